@@ -29,11 +29,12 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * What a cluster demands of writes, in Kubernetes' order: what the server adds itself, then webhooks that change, then what is given out,
- * then everybody who may refuse, and in the end what is counted.
+ * The admission plugins in Kubernetes' order: built-in defaults, mutating webhooks, Service address allocation,
+ * built-in checks, policies and validating webhooks, and finally quotas.
  *
- * @param clients for what clients write
- * @param server for what the server writes itself, and must be able to write when a webhook is out of reach: it could not start otherwise
+ * @param clients the chain for client requests
+ * @param server the chain for the server's own writes; it omits webhooks and policies, so that an unreachable webhook
+ *     cannot block startup
  */
 record AdmissionChains(AdmissionChain clients, AdmissionChain server) {
     static AdmissionChains over(Store store, ClusterReader cluster, RandomGenerator random, Authorizer authorizer,

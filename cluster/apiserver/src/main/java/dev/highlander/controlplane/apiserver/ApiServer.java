@@ -59,7 +59,7 @@ public final class ApiServer implements AutoCloseable {
         this.parts = parts;
     }
 
-    /** Puts an API server before a store. */
+    /** Creates an API server backed by the store, and starts its background tasks. */
     public static ApiServer over(Store store, ApiServerOptions options) {
         BuiltInSchemas schemas = BuiltInKinds.schemas();
         LiveRegistry registry = new LiveRegistry(
@@ -112,34 +112,35 @@ public final class ApiServer implements AutoCloseable {
                 () -> PolicyStatus.follow(store, registry, own));
     }
 
-    /** What answers requests. */
+    /** The handler for all API requests. */
     public Handler handler() {
         return handler;
     }
 
-    /** Stops what goes on by itself, and ends connections to others; the store stays its owner's. Idempotent. */
+    /** Stops the background tasks and closes outgoing connections, but not the store. Idempotent. */
     @Override
     public void close() {
         for (AutoCloseable part : parts) {
             try {
                 part.close();
             } catch (Exception e) {
-                // The others are closed all the same.
+                // Continue with the remaining parts.
                 LOG.warn("event=part-not-closed-cleanly part={}", part.getClass().getSimpleName(), e);
             }
         }
     }
 
     /**
-     * Begins to say in the status of admission policies what cannot be right in them; in Kubernetes the controller manager does that.
+     * Starts type-checking ValidatingAdmissionPolicies and reporting the result in their status, as
+     * kube-controller-manager does.
      *
-     * @return ends it when closed
+     * @return a handle that stops the checks
      */
     public AutoCloseable checkPolicies() {
         return policies.get();
     }
 
-    /** The checks behind liveness and readiness; others may add theirs. */
+    /** The liveness and readiness checks, to which other components may add their own. */
     public HealthChecks health() {
         return health;
     }

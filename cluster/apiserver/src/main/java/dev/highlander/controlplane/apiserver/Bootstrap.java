@@ -24,16 +24,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Makes what every cluster has from its first moment, where it is not there yet: namespaces, priority classes, and the roles that users of
- * Kubernetes bind by name. What it is stands in files beside this class.
+ * Creates the default namespaces, PriorityClasses and RBAC objects if they are missing. They are defined in JSON
+ * resources next to this class.
  */
 final class Bootstrap {
-    /** What every cluster has. */
+    /** The objects that every cluster has. */
     static final String ALWAYS = "bootstrap.json";
     /** Kubernetes' default roles and bindings; they need the namespaces of {@link #ALWAYS}. */
     static final String ROLES = "bootstrap-roles.json";
 
-    /** What a cluster has besides whose nodes tell what they use. */
+    /** Additional objects for a cluster that serves the metrics API. */
     static final String WITH_METRICS = "bootstrap-metrics.json";
 
     private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
@@ -41,7 +41,7 @@ final class Bootstrap {
 
     private Bootstrap() {}
 
-    /** All at once: each write waits for the disk, and they need nothing of each other. */
+    /** Creates a file's objects concurrently: they are independent, and each write waits for the disk. */
     static void run(String file, Registry registry, ObjectVerbs verbs) {
         Registry.Snapshot kinds = registry.snapshot();
         try (ExecutorService together = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -41,9 +41,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows custom resource definitions: accepts their names, serves their kinds, and empties them when they go.
+ * The CRD controller. It accepts a CRD's names, registers its kinds, and deletes its custom resources when the CRD is
+ * deleted.
  *
- * <p>Whoever writes a definition is answered only when it has been seen here, so that its kinds can be used at once.
+ * <p>The response to a CRD write waits for this controller, so the client can use the new kinds immediately.
  */
 final class DefinitionKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DefinitionKeeper.class);
@@ -61,10 +62,10 @@ final class DefinitionKeeper implements AutoCloseable {
     private final InstantSource clock;
     private final Thread thread;
     private final Revision atStart;
-    /** Of each definition what others are compared with. Only the keeper's own thread uses it. */
+    /** The parts of each CRD that name conflict checks need. Used only by the controller thread. */
     private final Map<String, ObjectNode> heads = new HashMap<>();
     private volatile boolean closed;
-    // Written under this: up to where definitions have been dealt with.
+    // The revision up to which CRDs have been processed. Written while holding this object's monitor.
     private volatile Revision seen = Revision.ZERO;
 
     private DefinitionKeeper(Store store, LiveRegistry registry, CustomKinds customKinds, ObjectVerbs verbs,
@@ -78,7 +79,7 @@ final class DefinitionKeeper implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("definitions").unstarted(this::run);
     }
 
-    /** Begins to deal with the definitions that are there, then follows the others. */
+    /** Starts listing and watching CRDs. */
     static DefinitionKeeper start(Store store, LiveRegistry registry, CustomKinds customKinds, ObjectVerbs verbs,
             InstantSource clock) {
         DefinitionKeeper keeper = new DefinitionKeeper(store, registry, customKinds, verbs, clock);
@@ -86,15 +87,15 @@ final class DefinitionKeeper implements AutoCloseable {
         return keeper;
     }
 
-    /** Waits until the kinds of all definitions are served that there were at the start. */
+    /** Waits until the CRDs that existed at startup are served. */
     void settle() {
         awaitSeen(atStart);
     }
 
-    /** Waits, after a write of a kind, until what follows from it for the kinds that are served is done. */
+    /** After a write to a CRD, waits until the registry reflects it. */
     void settle(Kind kind, Result written) {
         if (kind.groupVersion().equals(GROUP_VERSION) && !closed) {
-            // Not until everything is seen that there is by now: others may be writing all the time.
+            // Wait only for this write's revision, because other clients may be writing continuously.
             awaitSeen(written instanceof Result.Stored(Entry entry, _) ? entry.modified() : store.view().revision());
         }
     }
@@ -130,7 +131,7 @@ final class DefinitionKeeper implements AutoCloseable {
         }
     }
 
-    /** Whether definitions are not followed any more, because this was closed or its store. */
+    /** Whether the controller has stopped, because it or its store was closed. */
     boolean hasEnded() {
         return !thread.isAlive();
     }
@@ -155,7 +156,7 @@ final class DefinitionKeeper implements AutoCloseable {
 
     private static void waitAfter(RuntimeException failure) throws InterruptedException {
         if (failure instanceof StoreException) {
-            // It may be closing; then nobody can watch it any more, and the next try is the last.
+            // If the store is closing, the next attempt fails to open its watch and ends the loop.
             log.warn("CRDs wait for the store: {}", failure.getMessage());
         } else {
             log.error("the CRD watch failed; relisting", failure);
@@ -174,7 +175,8 @@ final class DefinitionKeeper implements AutoCloseable {
             heads.keySet().stream().filter(name -> view.get(new Key(COLLECTION, "", name)) == null)
                     .forEach(registry::remove);
             heads.clear();
-            // All heads first: a name is free only if nobody has it. Whole definitions are large, and read again instead of being kept.
+            // Collect all names first, to detect conflicts. Full CRDs are large, so parse them twice instead of keeping
+            // them.
             for (Entry entry : view.range(Range.collection(COLLECTION))) {
                 heads.put(entry.key().name(), DefinitionStatus.head(Json.readObject(entry.bytes())));
             }
@@ -222,7 +224,7 @@ final class DefinitionKeeper implements AutoCloseable {
             heads.put(name, DefinitionStatus.head(accepted));
             serve(name, accepted);
         } catch (StatusException e) {
-            // Another write has come between, and with it another event; or the definition has gone.
+            // Either a concurrent write conflicted, and its event triggers another reconcile, or the CRD was deleted.
             log.debug("definition={} was not settled: {}", name, e.getMessage());
         }
     }
@@ -235,7 +237,7 @@ final class DefinitionKeeper implements AutoCloseable {
         }
     }
 
-    /** Deletes all objects of a definition that is going, then lets it go. */
+    /** Deletes the custom resources of a terminating CRD, then removes its cleanup finalizer. */
     private void empty(String name, ObjectNode definition) {
         if (!Metadata.of(definition).finalizers().contains(DefinitionStatus.CLEANUP)) {
             return;
@@ -257,7 +259,7 @@ final class DefinitionKeeper implements AutoCloseable {
             return old;
         });
         if (store.view().get(new Key(COLLECTION, "", name)) == null) {
-            // At once, and not with the event of its end: who asked for the deletion is about to be answered.
+            // Unregister now instead of on the deletion event, because the delete request is about to return.
             registry.remove(name);
         }
     }

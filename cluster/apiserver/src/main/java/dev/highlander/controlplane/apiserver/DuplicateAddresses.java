@@ -55,7 +55,7 @@ record DuplicateAddresses(ClusterReader cluster, Registry registry, ObjectVerbs 
     private void warn(String service, String value, String other) {
         String namespace = service.substring(0, service.indexOf('/'));
         String name = service.substring(namespace.length() + 1);
-        // The same on every server, so that one of them records it.
+        // A deterministic name, so that only one server records the Event.
         String eventName = name + ".duplicate-" + value.replace(':', '-');
         ObjectNode stored = cluster.get(Allocations.SERVICES, namespace, name);
         if (stored == null || cluster.get("events", namespace, eventName) != null) {

@@ -14,16 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Converts custom resources as their definitions say: by another name for the version, or by asking a webhook. */
+/** Implements the CRD conversion strategies {@code None}, which changes only the apiVersion, and {@code Webhook}. */
 final class VersionConverters {
-    /** As long as Kubernetes waits for a conversion. */
+    /** The same conversion timeout as in Kubernetes. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    /** What of metadata a conversion may change. */
+    /** The metadata fields that a conversion may change. */
     private static final List<String> CONVERTED = List.of("labels", "annotations");
 
     private VersionConverters() {}
 
-    /** The converter of a definition. */
+    /** Returns the converter for a CRD. */
     static VersionConverter of(ObjectNode definition, Reviewers reviewers) {
         JsonNode conversion = definition.path("spec").path("conversion");
         if (!conversion.path("strategy").asText().equals("Webhook")) {
@@ -75,7 +75,10 @@ final class VersionConverters {
             return all;
         }
 
-        /** The same object in the version that was asked for, with the metadata that it had. */
+        /**
+         * Checks a converted object's version and identity, and restores its metadata except for labels and
+         * annotations.
+         */
         private static ObjectNode check(JsonNode converted, ObjectNode object, String apiVersion, int index)
                 throws RemoteFailedException {
             String at = "invalid converted object at index " + index + ": ";

@@ -1,9 +1,10 @@
 /**
- * Kubernetes' API over a store; each sub-package is one room that a request walks through.
+ * A Kubernetes API server on top of a store.
  *
- * <p>{@code http} → {@code request} → {@code identity}, {@code access} → {@code kinds}, {@code schema}, {@code patch},
- * {@code fields}, {@code admission} → {@code objects} (the only user of the store) → {@code present}. Beside them stand
- * {@code discovery}, {@code openapi} and {@code streams}.
+ * <p>A request passes through the subpackages in this order: {@code http} (transport), {@code identity}
+ * (authentication), {@code request} (parsing), {@code fairness} (rate limiting), {@code access} (authorization),
+ * {@code objects} (the verbs) and {@code present} (encoding). The verbs use {@code kinds}, {@code schema},
+ * {@code fields} and {@code admission}, and {@code endpoint} ties them all together.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver;

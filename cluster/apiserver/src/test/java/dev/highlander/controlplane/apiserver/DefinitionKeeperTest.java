@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** How following definitions ends. */
+/** Tests how the CRD controller shuts down. */
 class DefinitionKeeperTest {
     private static final BuiltInSchemas SCHEMAS = BuiltInKinds.schemas();
 

@@ -3,22 +3,22 @@ package dev.highlander.controlplane.apiserver.access;
 import dev.highlander.controlplane.apiserver.request.RequestInfo;
 
 /**
- * What is asked, as far as permission depends on it.
+ * The attributes of a request that authorization depends on.
  *
- * @param verb Kubernetes' word, or the method in lower case for a path that is no resource
- * @param group the group; empty for the core group and for paths
- * @param resource the resource; empty for paths
- * @param subresource the subresource; empty if none
- * @param namespace the namespace; empty if none
- * @param name the object; empty if none
- * @param path the path, if it is no resource; else empty
- * @param fields the field selector of a list or watch; empty if none
+ * @param verb the API verb, or the lowercase HTTP method for a non-resource URL
+ * @param group the API group; empty for the core group and non-resource URLs
+ * @param resource the resource; empty for non-resource URLs
+ * @param subresource the subresource, or empty
+ * @param namespace the namespace, or empty
+ * @param name the object's name, or empty
+ * @param path the non-resource URL, or empty
+ * @param fields the field selector of a list or watch, or empty
  */
 public record Attributes(String verb, String group, String resource, String subresource, String namespace, String name,
         String path, String fields) {
     private static final String ONE = "metadata.name=";
 
-    /** The same without a field selector. */
+    /** Creates attributes without a field selector. */
     public Attributes(String verb, String group, String resource, String subresource, String namespace, String name,
             String path) {
         this(verb, group, resource, subresource, namespace, name, path, "");
@@ -38,7 +38,7 @@ public record Attributes(String verb, String group, String resource, String subr
         };
     }
 
-    /** Whoever lists or watches the one object of a name asks for no more than that, as in Kubernetes. */
+    /** As in Kubernetes, a list or watch that selects only {@code metadata.name} is authorized for that name. */
     private static String name(RequestInfo.Resource resource) {
         String fields = resource.query().get("fieldSelector");
         return resource.name().isEmpty() && fields.startsWith(ONE) && fields.indexOf(',') < 0

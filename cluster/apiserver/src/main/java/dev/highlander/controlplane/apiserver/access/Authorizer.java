@@ -2,9 +2,10 @@ package dev.highlander.controlplane.apiserver.access;
 
 import dev.highlander.controlplane.apiserver.identity.User;
 
-/** Says whether a user may do something; pure as far as the caller can tell, and fast enough to be asked at each request. */
+/**
+ * Decides whether a user may make a request. It runs for every request, so it must be fast and have no side effects.
+ */
 @FunctionalInterface
 public interface Authorizer {
-    /** Whether the user may. */
     Decision authorize(User user, Attributes attributes);
 }

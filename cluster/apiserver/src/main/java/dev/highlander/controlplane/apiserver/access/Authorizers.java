@@ -3,11 +3,13 @@ package dev.highlander.controlplane.apiserver.access;
 import dev.highlander.controlplane.apiserver.identity.User;
 import java.util.List;
 
-/** Several authorizers: the first that allows something decides; if none does, the last reason given is told. */
+/**
+ * A union of authorizers: allows a request if any of them does, and otherwise denies it with the last non-empty reason.
+ */
 public final class Authorizers implements Authorizer {
     private final List<Authorizer> all;
 
-    /** These, asked in this order. */
+    /** Consults the authorizers in the given order. */
     public Authorizers(List<Authorizer> all) {
         this.all = List.copyOf(all);
     }

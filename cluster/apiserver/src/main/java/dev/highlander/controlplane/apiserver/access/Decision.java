@@ -1,18 +1,16 @@
 package dev.highlander.controlplane.apiserver.access;
 
 /**
- * An answer to "may they?".
+ * The result of an authorization check.
  *
- * @param allowed the answer
- * @param reason why, for people; may be empty
+ * @param allowed whether the request is allowed
+ * @param reason a human-readable explanation; may be empty
  */
 public record Decision(boolean allowed, String reason) {
-    /** Yes. */
     public static Decision allow(String reason) {
         return new Decision(true, reason);
     }
 
-    /** No. */
     public static Decision deny(String reason) {
         return new Decision(false, reason);
     }

@@ -2,9 +2,9 @@ package dev.highlander.controlplane.apiserver.access;
 
 import dev.highlander.controlplane.apiserver.identity.User;
 
-/** The permissions that hold without any role: administrators and the parts of the control plane may do anything. */
+/** Allows every request from {@code system:masters} and from the control plane's components, regardless of RBAC. */
 public final class GroupAuthorizer implements Authorizer {
-    /** The group of the control plane's own parts. */
+    /** The group of the control plane's components. */
     public static final String COMPONENTS = "highlander:components";
 
     @Override

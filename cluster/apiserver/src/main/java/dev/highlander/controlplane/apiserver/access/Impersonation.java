@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Lets one user ask as another, if roles allow it: {@code Impersonate-User}, {@code -Group}, {@code -Uid} and {@code -Extra-KEY}, which
- * {@code kubectl --as} and {@code --as-group} send. Each part is a permission of its own.
+ * Handles the headers {@code Impersonate-User}, {@code -Group}, {@code -Uid} and {@code -Extra-KEY}, as sent by
+ * {@code kubectl --as}. Each value needs its own {@code impersonate} permission.
  */
 public final class Impersonation {
     private static final String ANY = "Impersonate-";
@@ -26,15 +26,15 @@ public final class Impersonation {
 
     private final Authorizer authorizer;
 
-    /** Allowed by {@code authorizer}. */
     public Impersonation(Authorizer authorizer) {
         this.authorizer = authorizer;
     }
 
     /**
-     * The user as whom a request is to be answered: the one who asks, or another.
+     * Returns the impersonated user, or the authenticated user if there is no impersonation.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 403 if that is not allowed, 400 if no user is named
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 403 if not permitted, 400 if the headers
+     *     name no user
      */
     public User of(User asking, Exchange exchange) {
         if (!exchange.hasHeaders(ANY)) {
@@ -81,7 +81,7 @@ public final class Impersonation {
         }
     }
 
-    /** Everybody but the anonymous is authenticated, and a service account is in the groups of all and of its namespace. */
+    /** Adds the implied groups: authenticated or unauthenticated, and a service account's groups if none were given. */
     private static List<String> withImplied(String name, List<String> groups) {
         List<String> all = new ArrayList<>(groups);
         if (groups.isEmpty() && name.startsWith(ACCOUNT)) {

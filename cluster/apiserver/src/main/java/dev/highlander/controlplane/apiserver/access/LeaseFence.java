@@ -9,37 +9,37 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Refuses the writes of an owner that has been replaced.
+ * Rejects writes from a former holder of a Lease.
  *
- * <p>Whoever acts because it holds a Lease may say so with each request: {@value #LEASE} names the Lease as {@code namespace/name},
- * {@value #EPOCH} says under which epoch it holds it ({@code leaseTransitions} + 1). If the Lease has gone on to a higher epoch, nothing is
- * written. So a scheduler that was paused, cut off or swapped out wakes up harmless. Other API servers do not know these headers and ignore them.
+ * <p>A client opts in with two headers: {@value #LEASE} names the Lease as {@code namespace/name}, and {@value #EPOCH}
+ * gives its fencing token ({@code leaseTransitions} + 1). The write is rejected if the Lease has a higher epoch, so a
+ * scheduler that resumes after a pause or a partition does no harm. Other API servers ignore these headers.
  *
- * <p>The Lease is read when the request begins; a write that passed here just before the Lease changed hands may still be carried out within
- * the time that one write takes.
+ * <p>The Lease is read at the start of the request. A write that passes just before the holder changes can still commit
+ * afterwards.
  */
 public final class LeaseFence {
     /** The header that names the Lease. */
     public static final String LEASE = "Highlander-Lease";
-    /** The header that tells the epoch. */
+    /** The header with the client's epoch. */
     public static final String EPOCH = "Highlander-Epoch";
 
-    /** Requests that change something. */
+    /** The mutating verbs. */
     static final Set<String> WRITES = Set.of("create", "update", "patch", "delete", "deletecollection");
     private static final String BASE = "highlander.plexobject.io/lease-epoch-base";
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
     private final ClusterReader cluster;
 
-    /** Reads Leases from {@code cluster}. */
     public LeaseFence(ClusterReader cluster) {
         this.cluster = cluster;
     }
 
     /**
-     * Lets a request pass unless it shows a stale epoch.
+     * Rejects a write that carries a stale epoch.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 403 if the epoch is stale, 400 if the headers make no sense
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 403 if the epoch is stale, 400 if the
+     *     headers are malformed
      */
     public void check(Exchange exchange, RequestInfo request) {
         String lease = exchange.header(LEASE);

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What a node may do: look after itself, its lease and the pods bound to it, and read only what those pods need. So the certificate of one
- * node is worth no more than that node.
+ * Kubernetes' Node authorizer. A node may manage its own Node, its Lease and the pods bound to it, and read the objects
+ * that those pods need. This limits the damage from one node's stolen certificate.
  *
- * <p>A node is a user {@code system:node:NAME} in the group {@code system:nodes}, as in Kubernetes.
+ * <p>A node is a user {@code system:node:NAME} in the group {@code system:nodes}.
  */
 public final class NodeAuthorizer implements Authorizer {
     /** The group of all nodes. */
@@ -25,7 +25,6 @@ public final class NodeAuthorizer implements Authorizer {
 
     private final ClusterReader cluster;
 
-    /** Reads pods from {@code cluster}. */
     public NodeAuthorizer(ClusterReader cluster) {
         this.cluster = cluster;
     }
@@ -35,14 +34,14 @@ public final class NodeAuthorizer implements Authorizer {
         return nodeOf(user).map(node -> authorize(node, asked)).orElseGet(() -> Decision.deny(""));
     }
 
-    /** The name of the node that a user is; empty if it is none. */
+    /** Returns the user's node name, or empty if the user is not a node. */
     public static Optional<String> nodeOf(User user) {
         return user.isIn(NODES) && user.name().startsWith(USER)
                 ? Optional.of(user.name().substring(USER.length()))
                 : Optional.empty();
     }
 
-    /** Whether a volume is a directory of a node, and of no other. */
+    /** Whether a PersistentVolume is a local volume with affinity to exactly this node. */
     public static boolean isDirectoryOf(String node, JsonNode volume) {
         JsonNode terms = volume.path("spec").path("nodeAffinity").path("required").path("nodeSelectorTerms");
         JsonNode expression = terms.path(0).path("matchExpressions").path(0);
@@ -64,7 +63,7 @@ public final class NodeAuthorizer implements Authorizer {
             case "secrets", "configmaps" -> decide(READ.contains(asked.verb())
                     && !asked.name().isEmpty() && isNeeded(node, asked),
                     "no relationship found between node '" + node + "' and this object");
-            // A node gives claims directories of its own. Neither claims nor volumes hold secrets, so it may see which ask for one.
+            // Nodes provision local volumes. Claims and volumes hold no secrets, so a node may read all of them.
             case "persistentvolumeclaims" -> decide(READ.contains(asked.verb())
                     || (asked.verb().equals("patch") && asked.subresource().isEmpty() && isPlaced(node, asked)),
                     "the claim is not to be provided for by node '" + node + "'");
@@ -76,7 +75,7 @@ public final class NodeAuthorizer implements Authorizer {
                             .equals(asked.name())),
                     "node '" + node + "' runs no pod of this service account");
             case "events" -> decide(!READ.contains(asked.verb()) && !asked.verb().startsWith("delete"), "");
-            // It leads its pods to services, and answers their questions for names.
+            // Nodes run the service proxy and cluster DNS.
             case "services" -> decide(READ.contains(asked.verb())
                     || (asked.verb().equals("create") && asked.namespace().equals("kube-system")), "");
             case "endpointslices", "namespaces", "runtimeclasses", "csidrivers", "storageclasses" ->
@@ -92,9 +91,9 @@ public final class NodeAuthorizer implements Authorizer {
     private Decision pods(String node, Attributes asked) {
         if (asked.name().isEmpty()) {
             if (asked.verb().equals("create")) {
-                return Decision.allow(""); // admission sees to it that it is a mirror of a static pod
+                return Decision.allow(""); // NodeRestriction admits only mirror pods
             }
-            // A list of all pods would tell of others' secrets by name; the node's own are selected by this field.
+            // Require the node's own selector: other nodes' pods would reveal the names of their Secrets.
             return decide(READ.contains(asked.verb()) && asked.fields().contains("spec.nodeName=" + node),
                     "can only list and watch pods with field selector spec.nodeName=" + node);
         }
@@ -106,7 +105,7 @@ public final class NodeAuthorizer implements Authorizer {
             case "eviction" -> asked.verb().equals("create");
             default -> false;
         };
-        // One that is gone may be asked for: the answer is 404, and tells nothing.
+        // Allow requests for a missing pod: the 404 reveals nothing.
         return decide(may && (own || pod == null), "pod is not bound to node '" + node + "'");
     }
 

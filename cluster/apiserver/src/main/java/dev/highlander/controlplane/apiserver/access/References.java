@@ -5,11 +5,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The objects that a pod names and cannot run without, as {@code resource/name}. */
+/** Finds the Secrets, ConfigMaps and PersistentVolumeClaims that a pod references. */
 public final class References {
     private References() {}
 
-    /** Those of a pod. */
+    /** Returns the pod's references as {@code resource/name}. */
     public static Set<String> of(JsonNode pod) {
         Set<String> found = new HashSet<>();
         JsonNode spec = pod.path("spec");

@@ -4,11 +4,11 @@ import dev.highlander.controlplane.apiserver.identity.User;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import dev.highlander.controlplane.apiserver.status.StatusException;
 
-/** Says no in Kubernetes' sentence: who cannot do what where. */
+/** Builds authorization errors with Kubernetes' wording. */
 public final class Refusals {
     private Refusals() {}
 
-    /** The 403 for what was asked. */
+    /** Returns the 403 for a denied request. */
     public static StatusException forbidden(User user, Attributes attributes, Decision decision) {
         String why = decision.reason().isEmpty() ? "" : ": " + decision.reason();
         if (attributes.resource().isEmpty()) {

@@ -14,16 +14,15 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Role-based access control: what roles and their bindings, as stored, allow. They count from the very next request on.
+ * The RBAC authorizer. Changes to roles and bindings apply from the next request on.
  *
- * <p>The roles of a moment are read into a {@link RoleBook}, which is used until one of them changes. Whether one has is seen from the
- * revisions of their entries: no object is read for that. After a change one request builds the next book, and parses only the
- * changed objects.
+ * <p>Roles and bindings are cached in a {@link RoleBook}. Each request validates the cache by the entries' revisions,
+ * without parsing objects. After a change, one request rebuilds it and parses only the changed objects.
  */
 public final class RoleAuthorizer implements Authorizer {
     private static final List<String> COLLECTIONS = List.of("clusterroles", "roles", "clusterrolebindings",
             "rolebindings");
-    // The reader keeps the results of each function object.
+    // Separate constants, because the reader caches results per function instance.
     private static final Function<ObjectNode, ObjectNode> CLUSTER_ROLE = Function.identity();
     private static final Function<ObjectNode, RoleBook.Role> ROLE = RoleBook.Role::of;
     private static final Function<ObjectNode, RoleBook.Binding> CLUSTER_BINDING = RoleBook.Binding::of;
@@ -34,12 +33,11 @@ public final class RoleAuthorizer implements Authorizer {
     private volatile Read last = new Read(new Version(-1, -1),
             new RoleBook(List.of(), List.of(), List.of(), List.of()));
 
-    /** Of all four collections: a change raises the newest revision, and a deletion lowers the count. */
+    /** A fingerprint of the four collections: a write raises the newest revision, and a deletion lowers the count. */
     private record Version(long newest, long count) {}
 
     private record Read(Version version, RoleBook book) {}
 
-    /** Roles are read from {@code store}. */
     public RoleAuthorizer(Store store) {
         this.store = store;
         this.reader = new StoreReader(store);
@@ -70,7 +68,7 @@ public final class RoleAuthorizer implements Authorizer {
     }
 
     private synchronized RoleBook rebuild() {
-        // Before the objects are read, so that a change in between causes another rebuild.
+        // Take the fingerprint before reading the objects, so that a concurrent change causes another rebuild.
         Version version = version();
         if (!last.version.equals(version)) {
             last = new Read(version,

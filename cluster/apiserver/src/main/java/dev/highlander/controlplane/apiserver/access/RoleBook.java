@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** All roles and bindings of one moment, by whom they concern. Immutable. */
+/** An immutable snapshot of all RBAC roles and bindings, indexed by subject. */
 final class RoleBook {
     static final String GROUP = "rbac.authorization.k8s.io";
 
@@ -23,10 +23,10 @@ final class RoleBook {
     private final Map<String, List<Grant>> grants = new HashMap<>();
 
     /**
-     * What a binding gives to one subject.
+     * The rules that a binding grants to one subject.
      *
-     * @param namespace where it holds; empty for everywhere
-     * @param reason who gives what to whom, in Kubernetes' words
+     * @param namespace where they apply; empty for cluster-wide
+     * @param reason the authorization reason, in Kubernetes' wording
      */
     record Grant(String namespace, List<Rule> rules, String reason) {
         boolean holdsIn(String place) {
@@ -96,14 +96,14 @@ final class RoleBook {
         }
     }
 
-    /** A role's own rules and, if it gathers those of others, theirs: view is part of edit, and edit of admin. */
+    /** Returns a role's rules, including those that its {@code aggregationRule} selects. */
     private static List<Rule> rules(ObjectNode role, List<ObjectNode> all) {
         Set<Rule> rules = new LinkedHashSet<>();
         gather(role, all, new HashSet<>(), rules);
         return List.copyOf(rules);
     }
 
-    /** Roles may gather each other in circles, so each is visited once. */
+    /** Aggregation can be cyclic, so each role is visited once. */
     private static void gather(ObjectNode role, List<ObjectNode> all, Set<String> visited, Set<Rule> rules) {
         if (!visited.add(name(role))) {
             return;
@@ -118,7 +118,7 @@ final class RoleBook {
         }
     }
 
-    /** What a user has been given, everywhere and in a namespace. */
+    /** Returns a user's cluster-wide grants and those in the namespace. */
     List<Grant> of(User user, String namespace) {
         List<Grant> found = new ArrayList<>();
         add(found, "User " + user.name(), namespace);

@@ -8,13 +8,14 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * One rule of a role: what it allows.
+ * An RBAC {@code PolicyRule}.
  *
  * @param verbs the verbs, or {@code *}
  * @param groups the API groups, or {@code *}; the core group is empty
- * @param resources resources and {@code resource/subresource}, {@code *}, or a subresource of all as {@code *}{@code /scale}
- * @param names the objects that are meant; empty for all
- * @param paths paths that are no resources, which may end with {@code *}
+ * @param resources {@code resource}, {@code resource/subresource}, {@code *}, or a wildcard such as
+ *     {@code *}{@code /scale}
+ * @param names the resource names; empty for all
+ * @param paths the non-resource URLs, which may end with {@code *}
  */
 record Rule(Set<String> verbs, Set<String> groups, Set<String> resources, Set<String> names, Set<String> paths) {
     private static final String ALL = "*";
@@ -41,7 +42,7 @@ record Rule(Set<String> verbs, Set<String> groups, Set<String> resources, Set<St
                 && (names.isEmpty() || names.contains(asked.name()));
     }
 
-    /** The rule as a review of rules tells it. */
+    /** Returns the rule as it appears in a {@code SelfSubjectRulesReview}. */
     ObjectNode document() {
         ObjectNode document = Json.object();
         put(document, "verbs", verbs);

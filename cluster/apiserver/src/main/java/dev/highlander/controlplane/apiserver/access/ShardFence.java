@@ -7,13 +7,13 @@ import dev.highlander.controlplane.apiserver.request.RequestInfo;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 
 /**
- * Refuses the writes of a worker whose shard was taken from it.
+ * Rejects writes from a worker that no longer holds its shard.
  *
- * <p>A process that owns a part of the keys may say so with each write: {@value #SHARD} names its ShardInstance as {@code namespace/name},
- * {@value #HOLDER} is the name under which it holds that. Once the manager has taken the shard away, because the process was silent for a whole lease,
- * nothing of it is written any more; and only after that do others get its keys. Other API servers do not know these headers and ignore them.
+ * <p>A worker opts in with two headers: {@value #SHARD} names its ShardInstance as {@code namespace/name}, and
+ * {@value #HOLDER} gives its holder identity. When the worker's lease expires, the manager first revokes the shard,
+ * which blocks its writes, and only then reassigns its keys. Other API servers ignore these headers.
  *
- * <p>The shard is read when the request begins, as by {@link LeaseFence}.
+ * <p>As in {@link LeaseFence}, the check happens at the start of the request.
  */
 public final class ShardFence {
     /** The header that names the shard. */
@@ -23,15 +23,15 @@ public final class ShardFence {
 
     private final ClusterReader cluster;
 
-    /** Reads shards from {@code cluster}. */
     public ShardFence(ClusterReader cluster) {
         this.cluster = cluster;
     }
 
     /**
-     * Lets a request pass unless the shard that it shows is another's.
+     * Rejects a write whose sender does not hold the shard that it names.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 403 if it is, 400 if the headers make no sense
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 403 in that case, 400 if the headers are
+     *     malformed
      */
     public void check(Exchange exchange, RequestInfo request) {
         String shard = exchange.header(SHARD);

@@ -1,8 +1,8 @@
 /**
- * Whether a user may do what is asked.
+ * Authorization: RBAC, the Node authorizer, impersonation, and fencing by request headers.
  *
- * <p>In: a user and the {@link dev.highlander.controlplane.apiserver.access.Attributes} of a request. Out: a
- * {@link dev.highlander.controlplane.apiserver.access.Decision} with a reason. It knows nothing of bodies.
+ * <p>Authorizers see the user and the request's {@link dev.highlander.controlplane.apiserver.access.Attributes}, never
+ * its body.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.access;

@@ -1,19 +1,19 @@
 package dev.highlander.controlplane.apiserver.admission;
 
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
-/** One demand of the cluster; stateless, and cheap for objects that it does not concern. */
+/** An admission plugin. It must be stateless, and cheap for requests that it does not apply to. */
 public interface AdmissionStep {
     /**
-     * Changes the object or refuses it, before its rules are checked.
+     * Mutates or rejects the object before it is validated.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException if it is refused
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException to reject the request
      */
     default void mutate(AdmissionRequest request, ClusterReader cluster) {}
 
     /**
-     * Refuses the object or lets it pass, after its rules were checked.
+     * Accepts or rejects the object after it has been validated.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException if it is refused
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException to reject the request
      */
     default void validate(AdmissionRequest request, ClusterReader cluster) {}
 }

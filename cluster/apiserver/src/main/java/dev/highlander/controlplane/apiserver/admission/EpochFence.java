@@ -14,17 +14,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses stale epochs: the two policies of {@code deploy/fencing}, built in, with the same refusals.
- *
+ * An admission plugin that rejects stale epochs. It is the built-in equivalent of the two policies in
+ * {@code deploy/fencing}, with the same messages.
  * <ol>
- * <li>An object's epoch only grows, and neither it nor the labels by which the object is found are taken away. Strict: the old object is
- * the one that the commit replaces, or admission is asked again.
- * <li>Nobody shows a lower epoch than the tenant's fence. The fence is read from the newest state, but not locked until the commit: one
- * that is raised in between (the time that a commit takes to become durable) is seen by the next write only.
+ * <li>An object's epoch never decreases, and neither the epoch nor the identifying labels can be removed. This check is
+ *     atomic with the commit: if the stored object changes, admission runs again.
+ * <li>A write's epoch must not be lower than the tenant's fence. The fence is read from the newest state but not
+ *     locked, so one that is raised during a commit applies only from the next write on.
  * </ol>
  *
- * <p>Like the policies it looks at objects with the label {@code managed-by=k8-highlander}, at creations and updates, and not at
- * subresources. A deletion shows no epoch: it is fenced by its preconditions.
+ * <p>Like the policies, it checks creations and updates of objects labelled {@code managed-by=k8-highlander}, but not
+ * subresources. Deletions carry no epoch and are fenced by their preconditions.
  */
 public final class EpochFence implements AdmissionStep {
     private static final String EPOCH_POLICY = "epoch.highlander.plexobject.io";
@@ -36,13 +36,12 @@ public final class EpochFence implements AdmissionStep {
     private static final String TENANT = DOMAIN + "tenant";
     private static final String FENCE = DOMAIN + "fence";
     private static final String FENCE_NAMES = "highlander-fence-";
-    /** What Highlander makes itself and never without an epoch. */
+    /** The resources that Highlander always creates with an epoch. */
     private static final Set<String> FENCED = Set.of("pods", "services", "deployments", "statefulsets", "cronjobs");
     /** Eighteen digits fit a {@code long}, always. */
     private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,17}");
     private static final String EXPECTED = "'; expected a whole number of at most 18 digits";
 
-    /** A step without state. */
     public EpochFence() {}
 
     @Override
@@ -64,7 +63,7 @@ public final class EpochFence implements AdmissionStep {
         return object != null && labels(object).path(MANAGED_BY).asText().equals(MANAGER);
     }
 
-    /** The first policy. */
+    /** The first policy: an object's epoch never decreases. */
     private static void requireGrowth(AdmissionRequest request, JsonNode object, JsonNode old) {
         String before = epochOf(old);
         String after = epochOf(object);
@@ -92,7 +91,7 @@ public final class EpochFence implements AdmissionStep {
         }
     }
 
-    /** The first policy about fences: what stands in their data only grows as well. */
+    /** The first policy for fence ConfigMaps: the epoch in their data never decreases either. */
     private static void requireFenceGrowth(AdmissionRequest request, JsonNode object, JsonNode old) {
         if (!labels(object).has(FENCE)) {
             throw refusal(request, EPOCH_POLICY, "a write must not take label " + FENCE + " away");
@@ -106,7 +105,7 @@ public final class EpochFence implements AdmissionStep {
         }
     }
 
-    /** The second policy. */
+    /** The second policy: a write's epoch is at least that of the tenant's fence. */
     private static void requireFence(AdmissionRequest request, JsonNode object, JsonNode old, ClusterReader cluster) {
         String tenant = labels(old).path(TENANT).asText(labels(object).path(TENANT).asText());
         boolean creation = request.operation() == Operation.CREATE;
@@ -148,7 +147,9 @@ public final class EpochFence implements AdmissionStep {
                 .toList();
     }
 
-    /** Whether one of Kubernetes' own controllers looks after the object: it is fenced where it is derived from. */
+    /**
+     * Whether the object's controller owner is not a Highlander resource. Such an object is fenced through its owner.
+     */
     private static boolean derived(JsonNode object) {
         for (JsonNode owner : object.path("metadata").path("ownerReferences")) {
             if (owner.path("controller").asBoolean() && !owner.path("apiVersion").asText().startsWith(DOMAIN)) {
@@ -180,7 +181,7 @@ public final class EpochFence implements AdmissionStep {
         return "annotation " + EPOCH + " is '" + epoch + EXPECTED;
     }
 
-    /** What an API server answers whose policy says no. */
+    /** Builds the error that the equivalent ValidatingAdmissionPolicy would return. */
     private static RuntimeException refusal(AdmissionRequest request, String policy, String message) {
         String group = request.kind().group();
         String why = "ValidatingAdmissionPolicy '" + policy + "' with binding '" + policy + "' denied request: "

@@ -8,7 +8,10 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus.Details;
 import java.util.List;
 import java.util.Set;
 
-/** Nothing is made in a namespace that is not there or is going, and the namespaces that the cluster lives on stay. */
+/**
+ * Kubernetes' {@code NamespaceLifecycle} admission plugin: rejects creations in a missing or terminating namespace, and
+ * the deletion of system namespaces.
+ */
 public final class NamespaceLifecycle implements AdmissionStep {
     private static final Set<String> IMMORTAL = Set.of("default", "kube-system", "kube-public");
 

@@ -15,7 +15,7 @@ import java.util.Optional;
  * {@code StorageObjectInUseProtection}, {@code DefaultStorageClass} and {@code DefaultIngressClass}.
  */
 public final class NewObjects implements AdmissionStep {
-    /** Of several default classes the newest counts, and of equally new ones the first by name. */
+    /** Among several default classes, the newest wins. Ties go to the first by name. */
     private static final Comparator<ObjectNode> PREFERRED = Comparator
             .<ObjectNode, String>comparing(object -> object.at("/metadata/creationTimestamp").asText()).reversed()
             .thenComparing(object -> object.at("/metadata/name").asText());

@@ -10,19 +10,17 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.util.Optional;
 
 /**
- * What a node may create: itself, mirrors of its static pods, volumes that are directories of its own, and
- * the service of the name server that it is. A pod that a node could make as it
- * likes would read any secret, and a volume elsewhere would be another node's files.
+ * Kubernetes' {@code NodeRestriction} admission plugin, extended to volumes and Services.
  *
- * <p>For nodes and pods as Kubernetes' admission plugin of this name does it, in its words. {@link NodeAuthorizer} says what a node may
- * ask for at all.
+ * <p>A node may create only its own Node, its mirror pods, its local volumes and the cluster DNS Service. With
+ * arbitrary pods it could read any Secret, and with arbitrary volumes another node's files. {@link NodeAuthorizer}
+ * decides which requests a node may make at all.
  */
 public final class NodeRestriction implements AdmissionStep {
     private static final String MIRROR = "kubernetes.io/config.mirror";
     private static final String NAME_SERVER = "kube-dns";
     private static final String HOST_NAME = "kubernetes.io/hostname";
 
-    /** A step without state. */
     public NodeRestriction() {}
 
     @Override

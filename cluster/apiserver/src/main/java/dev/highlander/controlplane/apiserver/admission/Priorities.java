@@ -10,7 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A pod's priority is that of its class; without one, of the class that is marked as the default, or zero. */
+/**
+ * Kubernetes' {@code Priority} admission plugin: sets a pod's priority from its PriorityClass, or else from the global
+ * default class, or else to zero.
+ */
 public final class Priorities implements AdmissionStep {
     private static final String CLASSES = "priorityclasses.scheduling.k8s.io";
 

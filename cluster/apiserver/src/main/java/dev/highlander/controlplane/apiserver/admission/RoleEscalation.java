@@ -15,15 +15,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nobody gives away what they do not have: who writes a role must have every right in it (or the verb {@code escalate} on it), and who binds one
- * must have every right of the role (or the verb {@code bind} on it).
+ * Prevents RBAC privilege escalation. To write a role, a user needs all of its permissions or the {@code escalate}
+ * verb. To bind a role, a user needs all of its permissions or the {@code bind} verb.
  */
 public final class RoleEscalation implements AdmissionStep {
     private static final String GROUP = "rbac.authorization.k8s.io";
 
     private final Authorizer authorizer;
 
-    /** What somebody has is asked of {@code authorizer}. */
     public RoleEscalation(Authorizer authorizer) {
         this.authorizer = authorizer;
     }
@@ -55,7 +54,7 @@ public final class RoleEscalation implements AdmissionStep {
         String name = reference.path("name").asText();
         ObjectNode role = cluster.get(plural + "." + GROUP, plural.equals("roles") ? request.namespace() : "", name);
         if (role == null) {
-            // It may come later, with any rights: only who may bind it by name, or may do anything, can promise it.
+            // The role could be created later with any rules, so require `bind` on it or full access.
             require(request, "bind", plural, name, everything());
         } else {
             require(request, "bind", plural, name, role.path("rules"));

@@ -8,10 +8,11 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.util.random.RandomGenerator;
 
 /**
- * Every pod runs under a service account, whose token is mounted unless somebody says no.
+ * Kubernetes' {@code ServiceAccount} admission plugin: assigns each pod a service account, and mounts its token unless
+ * that is disabled.
  *
- * <p>The account {@code default} is taken for granted even before the controller has made it: a pod created right after its
- * namespace should not lose a race that its author cannot see.
+ * <p>The {@code default} account need not exist yet, so a pod created right after its namespace does not race with the
+ * service account controller.
  */
 public final class ServiceAccounts implements AdmissionStep {
     private static final String LETTERS = "bcdfghjklmnpqrstvwxz2456789";
@@ -19,7 +20,7 @@ public final class ServiceAccounts implements AdmissionStep {
 
     private final RandomGenerator random;
 
-    /** Makes names of volumes from {@code random}. */
+    /** Uses {@code random} for the suffix of the token volume's name. */
     public ServiceAccounts(RandomGenerator random) {
         this.random = random;
     }

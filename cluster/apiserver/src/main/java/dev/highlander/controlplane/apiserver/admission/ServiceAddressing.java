@@ -18,7 +18,6 @@ public final class ServiceAddressing implements AdmissionStep {
     private final ServiceAddresses addresses;
     private final RandomGenerator random;
 
-    /** Gives some of these, chosen by {@code random}. */
     public ServiceAddressing(ServiceAddresses addresses, RandomGenerator random) {
         this.addresses = addresses;
         this.random = random;
@@ -47,7 +46,7 @@ public final class ServiceAddressing implements AdmissionStep {
             // A Service keeps what it has, even a duplicate.
             taken.removeAll(Allocations.of(request.old()).values());
         }
-        // A dry run looks at ports, but not at addresses, as in Kubernetes.
+        // As in Kubernetes, a dry run checks node ports for conflicts, but not cluster IPs.
         addresses.assign(service, address -> !request.dryRun() && taken.contains(address),
                 port -> taken.contains(port.toString()), random::nextInt, problems);
     }

@@ -1,9 +1,8 @@
 /**
- * What a cluster demands of a write beyond the rules of its kind: steps in Kubernetes' order, each of which may change the object
- * or refuse it.
+ * The built-in admission plugins, which mutate or reject writes.
  *
- * <p>In: the new object, the old one, and who does what to it. Out: the object, perhaps changed, or a refusal. It reads the
- * cluster through {@link dev.highlander.controlplane.apiserver.cluster.ClusterReader} and never writes.
+ * <p>Plugins read other objects through a {@link dev.highlander.controlplane.apiserver.cluster.ClusterReader}, and do
+ * not write to the store.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.admission;

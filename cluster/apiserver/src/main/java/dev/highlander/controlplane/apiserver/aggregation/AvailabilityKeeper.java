@@ -28,13 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after APIServices: asks each server what it serves, at once when the APIService changes and from time to time, and says in its
- * condition {@code Available} whether it answers. Without APIServices it waits, and does nothing else.
+ * The APIService availability controller. It fetches each aggregated API's discovery document, on every change and
+ * periodically, and sets the {@code Available} condition.
  */
 public final class AvailabilityKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(AvailabilityKeeper.class);
     private static final String SERVICES = "apiservices.apiregistration.k8s.io";
-    /** Who waits for a server to come up looks again and again. */
+    /** Poll quickly while a server is unavailable, so that its startup is noticed soon. */
     private static final Duration WHILE_AWAY = Duration.ofSeconds(1);
     private static final Duration WHILE_THERE = Duration.ofSeconds(30);
     private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
@@ -44,11 +44,10 @@ public final class AvailabilityKeeper {
     private final RemoteApis apis;
     private final ObjectVerbs verbs;
     private final InstantSource clock;
-    // For one thread at a time: what each API's server has told last, by the APIService's name.
+    // The last discovery document of each APIService, by name. Used by one thread at a time.
     private final Map<String, JsonNode> told = new HashMap<>();
     private volatile RemoteGroups groups = RemoteGroups.NONE;
 
-    /** Looks after APIServices as soon as {@link #start} is called. */
     public AvailabilityKeeper(Registry registry, RemoteApis apis, ObjectVerbs verbs, InstantSource clock) {
         this.registry = registry;
         this.apis = apis;
@@ -56,17 +55,17 @@ public final class AvailabilityKeeper {
         this.clock = clock;
     }
 
-    /** Begins to look after the APIServices of a store, until the result is closed. */
+    /** Runs the controller until the result is closed. */
     public AutoCloseable start(Store store) {
         return ChangeLoop.start("api-services", store, SERVICES, this::check);
     }
 
-    /** What other servers serve, for discovery. */
+    /** The aggregated API groups, for discovery. */
     public RemoteGroups groups() {
         return groups;
     }
 
-    /** Asks all servers, and returns when to ask again. */
+    /** Checks all APIServices, and returns the delay until the next check. */
     private Duration check() {
         List<RemoteApi> all = new ArrayList<>(apis.all());
         all.sort(Comparator.comparingInt(RemoteApi::groupPriority).reversed().thenComparing(RemoteApi::group)
@@ -123,12 +122,12 @@ public final class AvailabilityKeeper {
             verbs.modify(new WriteRequest(snapshot, kind, "", name, Subresource.STATUS, SELF,
                     WriteOptions.by("kube-apiserver"), new ArrayList<>()), service -> told(service, condition));
         } catch (StatusException e) {
-            // It has just been deleted, or the store is away: the next check will tell.
+            // The APIService was just deleted, or the store is unavailable. The next check retries.
             LOG.debug("event=api-service-not-told name={} why={}", name, e.getMessage());
         }
     }
 
-    /** The APIService with its condition; the time of a condition is that of its last change. */
+    /** Sets the condition. Its {@code lastTransitionTime} changes only with its status. */
     private ObjectNode told(ObjectNode service, Condition condition) {
         ObjectNode status = service.withObject("/status");
         ArrayNode conditions = status.get("conditions") instanceof ArrayNode known

@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * By what the servers of aggregated APIs know this one.
+ * The front-proxy identity with which this server authenticates to aggregated API servers.
  *
- * @param own the certificate that it shows, made for {@link #NAME}
- * @param authority who vouches for it, and for the cluster's clients
+ * @param own the client certificate, issued for {@link #NAME}
+ * @param authority the CA of that certificate and of the cluster's other clients
  */
 public record FrontProxy(Credential own, X509Certificate authority) {
     /** The common name of the certificate. */
@@ -32,7 +32,9 @@ public record FrontProxy(Credential own, X509Certificate authority) {
     private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
             Map.of());
 
-    /** Writes down whom to believe, where those servers look for it when they start. */
+    /**
+     * Writes the {@code extension-apiserver-authentication} ConfigMap, which aggregated API servers read at startup.
+     */
     public void publish(Registry registry, ObjectVerbs verbs) {
         Registry.Snapshot snapshot = registry.snapshot();
         Kind maps = snapshot.findByKind(new GroupVersion("", "v1"), "ConfigMap");
@@ -58,7 +60,7 @@ public record FrontProxy(Credential own, X509Certificate authority) {
         }
     }
 
-    /** Another server over the same store may be a moment faster, and writes the same. */
+    /** Ignores a conflict: another server on the same store has created the same contents. */
     private static void create(WriteRequest request, ObjectNode map, ObjectVerbs verbs) {
         try {
             verbs.create(request, map);

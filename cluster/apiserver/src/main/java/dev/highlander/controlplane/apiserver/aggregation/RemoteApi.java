@@ -5,17 +5,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.remote.RemoteClients.Trust;
 
 /**
- * An {@code APIService}: a group at a version, and who serves it.
+ * A parsed {@code APIService}.
  *
  * @param name the object's name
- * @param group the group
- * @param version the version
- * @param namespace the service's namespace; empty if this server serves it itself
- * @param service the service's name; empty if this server serves it itself
- * @param port the service's port
- * @param trust who vouches for the server
- * @param groupPriority orders groups in discovery, the highest first
- * @param versionPriority orders versions of a group, the highest first
+ * @param group the API group
+ * @param version the API version
+ * @param namespace the Service's namespace; empty for a local API
+ * @param service the Service's name; empty for a local API
+ * @param port the Service's port
+ * @param trust how to verify the server's certificate
+ * @param groupPriority orders groups in discovery, highest first
+ * @param versionPriority orders a group's versions, highest first
  */
 record RemoteApi(String name, String group, String version, String namespace, String service, int port, Trust trust,
         int groupPriority, int versionPriority) {
@@ -33,12 +33,12 @@ record RemoteApi(String name, String group, String version, String namespace, St
                 spec.path("groupPriorityMinimum").asInt(), spec.path("versionPriority").asInt());
     }
 
-    /** Whether this server serves it itself. */
+    /** Whether this API server serves the API itself. */
     boolean isLocal() {
         return service.isEmpty();
     }
 
-    /** Where its resources are. */
+    /** The API's URL prefix. */
     String path() {
         return "/apis/" + group + "/" + version;
     }

@@ -34,8 +34,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers behind APIServices. They get a client's request as it is, with who is asking in headers that they believe because this server
- * shows the certificate of a front proxy. Thread-safe.
+ * Proxies requests to aggregated API servers. It passes the user in {@code X-Remote-*} headers, which those servers
+ * trust because of the front-proxy client certificate. Thread-safe.
  */
 public final class RemoteApis implements AutoCloseable {
     private static final String COLLECTION = "apiservices.apiregistration.k8s.io";
@@ -47,17 +47,17 @@ public final class RemoteApis implements AutoCloseable {
     private final RemoteClients clients;
 
     /**
-     * Nobody is asked yet.
+     * Creates the proxy without connecting.
      *
-     * @param store where APIServices are
-     * @param addresses finds the servers
-     * @param own the front proxy's certificate; null: it shows none, and few servers will believe it
+     * @param store holds the APIServices
+     * @param addresses resolves Services to endpoints
+     * @param own the front-proxy certificate; if null, most servers ignore the user headers
      */
     public RemoteApis(Store store, ServiceResolver addresses, @Nullable Credential own) {
         this(store, addresses, new RemoteClients(own));
     }
 
-    /** The same with a certificate that may be renewed; see {@link RemoteClients#renewing}. */
+    /** Creates a proxy whose certificate can be rotated; see {@link RemoteClients#renewing}. */
     public static RemoteApis renewing(Store store, ServiceResolver addresses, Supplier<Optional<Credential>> own) {
         return new RemoteApis(store, addresses, RemoteClients.renewing(own));
     }
@@ -68,12 +68,12 @@ public final class RemoteApis implements AutoCloseable {
         this.clients = clients;
     }
 
-    /** All APIServices, those of this server included. */
+    /** All APIServices, including local ones. */
     List<RemoteApi> all() {
         return services.now();
     }
 
-    /** Whether another server serves what is at a path; what this one serves, it serves itself. */
+    /** Whether the path belongs to an aggregated API. Locally served APIs take precedence. */
     public boolean serves(String path, Registry.Snapshot registry) {
         RemoteApi api = find(path);
         return api != null && !registry.serves(new GroupVersion(api.group(), api.version()));
@@ -94,11 +94,11 @@ public final class RemoteApis implements AutoCloseable {
     }
 
     /**
-     * Hands a request on.
+     * Proxies a request.
      *
-     * @param path the request's path, decoded
-     * @param user who is asking
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if nobody answers
+     * @param path the request's decoded path
+     * @param user the authenticated user
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if the server is unavailable
      */
     public void forward(String path, User user, Exchange exchange) throws IOException {
         RemoteApi api = find(path);
@@ -116,7 +116,7 @@ public final class RemoteApis implements AutoCloseable {
         }
     }
 
-    /** Nobody but this server says who is asking. */
+    /** Replaces any identity headers from the client with those of the authenticated user. */
     private static Map<String, List<String>> identified(Map<String, List<String>> headers, User user) {
         Map<String, List<String>> all = new LinkedHashMap<>(headers);
         all.keySet().removeIf(name -> name.startsWith("x-remote-") || name.startsWith("impersonate-"));
@@ -128,9 +128,9 @@ public final class RemoteApis implements AutoCloseable {
     }
 
     /**
-     * The resources of an API, as its server tells them.
+     * Fetches an aggregated API's discovery document.
      *
-     * @throws RemoteFailedException if it does not
+     * @throws RemoteFailedException if the request fails
      */
     JsonNode resources(RemoteApi api) throws RemoteFailedException {
         Address address = addresses.find(api.namespace(), api.service(), api.port());
@@ -157,7 +157,6 @@ public final class RemoteApis implements AutoCloseable {
         }
     }
 
-    /** Ends all connections. */
     @Override
     public void close() {
         clients.close();

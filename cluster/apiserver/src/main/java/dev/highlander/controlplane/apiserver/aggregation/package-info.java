@@ -1,8 +1,6 @@
 /**
- * APIs that other servers serve ({@code APIService}): found, checked, told in discovery and asked on behalf of clients.
- *
- * <p>In: the APIServices as they are stored, and requests for what this server does not serve itself. Out: the other server's answers, and a
- * condition that says whether it is there.
+ * The API aggregation layer. It proxies requests to the servers that {@code APIService}s name, checks their
+ * availability and adds their resources to discovery.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.aggregation;

@@ -6,25 +6,25 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The signers that every Kubernetes cluster has, and what each demands of a request (see "Kubernetes signers" in its documentation).
- * {@code kubernetes.io/legacy-unknown} signs nothing for this version of the API.
+ * Kubernetes' built-in CSR signers and their requirements (see "Kubernetes signers" in its documentation).
+ * {@code kubernetes.io/legacy-unknown} is not available in this API version.
  */
 enum BuiltInSigner {
-    /** Users of the API server. */
+    /** Client certificates for the API server. */
     CLIENT("kubernetes.io/kube-apiserver-client", "client auth") {
         @Override
         String objection(SigningRequest request) {
             return "";
         }
     },
-    /** Nodes as users of the API server. */
+    /** Kubelet client certificates. */
     NODE_CLIENT("kubernetes.io/kube-apiserver-client-kubelet", "client auth") {
         @Override
         String objection(SigningRequest request) {
             return request.hasFurtherNames() ? "further names are not allowed" : notANode(request);
         }
     },
-    /** Nodes as servers. */
+    /** Kubelet serving certificates. */
     NODE_SERVER("kubernetes.io/kubelet-serving", "server auth") {
         @Override
         String objection(SigningRequest request) {
@@ -42,7 +42,7 @@ enum BuiltInSigner {
         this.usage = usage;
     }
 
-    /** Its name in requests. */
+    /** The {@code signerName}. */
     String id() {
         return id;
     }

@@ -35,19 +35,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Signs approved requests for the {@link BuiltInSigner built-in signers} with the cluster's authority, and deletes old ones. In Kubernetes the
- * controller manager does that; here the API server has the key.
+ * Signs approved CSRs for the {@link BuiltInSigner built-in signers} with the cluster CA, and deletes old CSRs.
+ * Kubernetes does this in the controller manager; here the API server has the CA key.
  *
- * <p>Several API servers may do so at once: whoever comes second finds the certificate and leaves it.
+ * <p>Several API servers may run it at once, because an existing certificate is never replaced.
  */
 public final class RequestSigner {
     private static final Logger LOG = LoggerFactory.getLogger(RequestSigner.class);
     private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
             Map.of());
     private static final Duration LONGEST = Duration.ofDays(365);
-    /** How often old requests are looked for. */
+    /** The interval between scans for old CSRs. */
     private static final Duration CLEANING = Duration.ofHours(1);
-    /** How long a request that was answered is kept, and how long one that nobody answers; as in Kubernetes. */
+    /** How long decided and pending CSRs are kept, as in Kubernetes. */
     private static final Duration ANSWERED = Duration.ofHours(1);
     private static final Duration PENDING = Duration.ofHours(24);
 
@@ -66,7 +66,7 @@ public final class RequestSigner {
         this.clock = clock;
     }
 
-    /** Signs what is approved, until the result is closed. */
+    /** Runs the signer until the result is closed. */
     public static AutoCloseable follow(Store store, Registry registry, ObjectVerbs verbs,
             CertificateAuthority authority, InstantSource clock) {
         RequestSigner signer = new RequestSigner(store, registry, verbs, authority, clock);
@@ -99,7 +99,7 @@ public final class RequestSigner {
         return since.plus(answered ? ANSWERED : PENDING).isBefore(clock.instant());
     }
 
-    /** Whether somebody approved it and nobody has answered yet. */
+    /** Whether the CSR is approved and has been neither signed nor rejected. */
     private static boolean isWaiting(JsonNode status) {
         return status.path("certificate").asText().isEmpty() && has(status, "Approved") && !has(status, "Denied")
                 && !has(status, "Failed");
@@ -175,7 +175,7 @@ public final class RequestSigner {
             action.run(new WriteRequest(kinds, kind, "", name, subresource, SELF,
                     WriteOptions.by("kube-controller-manager"), new ArrayList<>()));
         } catch (StatusException e) {
-            // It has just been deleted; a newer one is another change.
+            // The CSR was just deleted. Recreating it triggers another run.
             LOG.debug("event=signing-request-not-answered name={} why={}", name, e.getMessage());
         }
     }

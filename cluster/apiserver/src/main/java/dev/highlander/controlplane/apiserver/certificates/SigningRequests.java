@@ -16,11 +16,11 @@ import dev.highlander.controlplane.apiserver.kinds.Subresource;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 
 /**
- * What holds for certificate signing requests: they tell who asks, nobody changes what was asked for, and only who may
- * {@code approve} or {@code sign} for a signer does so. Nobody asks for a way into {@code system:masters}.
+ * Admission for CertificateSigningRequests. It records the requesting user, keeps the spec immutable, requires the
+ * {@code approve} or {@code sign} permission on the signer, and rejects client certificates for {@code system:masters}.
  *
- * <p>Does what Kubernetes' strategy of the kind and its admission plugins {@code CertificateApproval}, {@code CertificateSigning} and
- * {@code CertificateSubjectRestriction} do.
+ * <p>This combines Kubernetes' CSR strategy with its plugins {@code CertificateApproval}, {@code CertificateSigning}
+ * and {@code CertificateSubjectRestriction}.
  */
 public final class SigningRequests implements AdmissionStep {
     static final String GROUP = "certificates.k8s.io";
@@ -29,7 +29,6 @@ public final class SigningRequests implements AdmissionStep {
 
     private final Authorizer authorizer;
 
-    /** Who may approve and sign is asked of {@code authorizer}. */
     public SigningRequests(Authorizer authorizer) {
         this.authorizer = authorizer;
     }
@@ -111,7 +110,7 @@ public final class SigningRequests implements AdmissionStep {
         }
     }
 
-    /** A right on all signers of a domain is one on {@code DOMAIN/*}. */
+    /** Requires the verb on the signer's name or on {@code DOMAIN/*}. */
     private void require(String verb, String signer, AdmissionRequest request) {
         String domain = signer.substring(0, Math.max(0, signer.indexOf('/'))) + "/*";
         if (!may(request.user(), verb, signer) && !may(request.user(), verb, domain)) {

@@ -1,7 +1,6 @@
 /**
- * Certificate signing requests: who may ask, approve and sign, and the signers that Kubernetes has built in.
- *
- * <p>In: requests as clients write and approve them. Out: certificates of the cluster's authority in their status.
+ * CertificateSigningRequests: their admission rules, and the built-in signers that issue certificates from the cluster
+ * CA.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.certificates;

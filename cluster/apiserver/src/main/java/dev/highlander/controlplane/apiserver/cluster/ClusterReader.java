@@ -5,29 +5,32 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads other objects as they stand now. Several readers may be given the same tree: nobody may change one. */
+/**
+ * Read-only access to the current objects, for admission and authorization. The returned trees may be shared and must
+ * not be modified.
+ */
 public interface ClusterReader {
     /**
-     * The kept form of an object, or null if it does not exist.
+     * Returns an object in its storage version, or null if it does not exist.
      *
      * @param collection for example {@code namespaces} or {@code priorityclasses.scheduling.k8s.io}
-     * @param namespace the namespace; empty for objects without one
+     * @param namespace the namespace; empty for cluster-scoped objects
      */
     @Nullable
     ObjectNode get(String collection, String namespace, String name);
 
-    /** The kept forms of all objects of a collection, or of one namespace of it if that is not empty. */
+    /** Lists a collection's objects in their storage version. An empty namespace means all namespaces. */
     List<ObjectNode> list(String collection, String namespace);
 
     /**
-     * What a function extracts from each object of a collection. A reader may skip parsing objects that are unchanged since the last call.
+     * Applies a function to each object of a collection. Results may be cached for unchanged objects.
      *
-     * @param summary a pure function in a constant: its results are cached under it
+     * @param summary a pure function; keep it in a constant, because the instance is the cache key
      */
     default <T> List<T> summaries(String collection, Function<ObjectNode, T> summary) {
         return list(collection, "").stream().map(summary).toList();
     }
 
-    /** The kept forms of the objects of a collection, in whatever namespace, whose names begin so; nothing else is read. */
+    /** Lists the objects in all namespaces whose names start with the prefix, without parsing the others. */
     List<ObjectNode> named(String collection, String prefix);
 }

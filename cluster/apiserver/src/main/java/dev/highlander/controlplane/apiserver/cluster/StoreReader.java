@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Other objects as the store has them now. Those asked for lately are kept parsed: nearly every creation asks for the same few (its
- * namespace, its service account, the priority classes).
+ * A {@link ClusterReader} over the store, with a small cache of parsed objects. Nearly every creation reads the same
+ * few: its Namespace, its ServiceAccount and the PriorityClasses.
  */
 public final class StoreReader implements ClusterReader {
     /** A power of two. */
@@ -30,7 +30,6 @@ public final class StoreReader implements ClusterReader {
     /** The last results of each function, by the identity of entries; the inner maps are never changed. */
     private final Map<Function<ObjectNode, ?>, Map<Entry, ?>> summaries = new ConcurrentHashMap<>();
 
-    /** Reads from {@code store}. */
     public StoreReader(Store store) {
         this.store = store;
     }
@@ -75,7 +74,7 @@ public final class StoreReader implements ClusterReader {
         return objects;
     }
 
-    // An entry is one state of one object: a newer state is another entry.
+    // Entries are immutable, so the same instance means the same revision.
     @SuppressWarnings("ReferenceEquality")
     private ObjectNode parsed(Entry entry) {
         int hash = entry.key().hashCode();

@@ -1,8 +1,4 @@
-/**
- * What else is in the cluster, for those who must know it to judge a request: who may ask, and what a write may do.
- *
- * <p>In: a collection and a name. Out: the kept form of objects as they stand now. Knows nothing of requests.
- */
+/** Read-only access to stored objects for authorizers and admission plugins, comparable to Kubernetes' listers. */
 @NullMarked
 package dev.highlander.controlplane.apiserver.cluster;
 

@@ -14,7 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Everything that is served in one document ({@code apidiscovery.k8s.io/v2}), which saves clients a request for each group. */
+/**
+ * Builds the aggregated discovery documents ({@code apidiscovery.k8s.io/v2}), which save clients a request per group.
+ */
 final class AggregatedDiscovery {
     private AggregatedDiscovery() {}
 
@@ -59,7 +61,7 @@ final class AggregatedDiscovery {
         return version.put("freshness", "Current");
     }
 
-    /** What another server serves, from the documents that servers have always had. */
+    /** Converts an aggregated API server's legacy {@code APIResourceList}. */
     static ObjectNode version(RemoteGroups.Version remote) {
         ObjectNode version = Json.object().put("version", remote.version());
         ArrayNode resources = version.putArray("resources");
@@ -123,7 +125,7 @@ final class AggregatedDiscovery {
         return resource;
     }
 
-    /** For what has the group and version of its list, built-in kinds leave both empty. */
+    /** Built-in kinds leave group and version empty if they equal those of the enclosing list. */
     private static ObjectNode responseKind(GroupVersion groupVersion, String kind) {
         return Json.object().put("group", groupVersion.group()).put("version", groupVersion.version()).put("kind",
                 kind);

@@ -14,21 +14,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Discovery documents by path; each is made once for a version of the registry. */
+/** Serves discovery documents by path, and caches them until the registry or the aggregated APIs change. */
 public final class Discovery {
     private final Supplier<RemoteGroups> others;
     private volatile Cache cache = new Cache(-1, -1, Map.of());
 
-    /** Tells of this server's kinds, and of what others serve. */
+    /** Includes the aggregated APIs from {@code others} in the documents. */
     public Discovery(Supplier<RemoteGroups> others) {
         this.others = others;
     }
 
     /**
-     * A document with its entity tag.
+     * A document with its ETag.
      *
      * @param tree the document
-     * @param etag the tag, with quotes
+     * @param etag the ETag, with quotes
      */
     public record Tagged(ObjectNode tree, String etag) {}
 

@@ -16,7 +16,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 
-/** The documents that clients read one by one: groups, versions and resources. */
+/** Builds the unaggregated discovery documents: APIVersions, APIGroupList, APIGroup and APIResourceList. */
 final class LegacyDiscovery {
     private LegacyDiscovery() {}
 
@@ -54,7 +54,7 @@ final class LegacyDiscovery {
     static ObjectNode resources(Registry.Snapshot registry, GroupVersion groupVersion) {
         ObjectNode list = Json.object().put("kind", "APIResourceList");
         if (!groupVersion.group().isEmpty()) {
-            // The core group's list has never told its own version.
+            // Kubernetes omits apiVersion from the core group's list.
             list.put("apiVersion", "v1");
         }
         list.put("groupVersion", groupVersion.apiVersion());
@@ -118,7 +118,10 @@ final class LegacyDiscovery {
         }
     }
 
-    /** Tells clients when the kept form changes: the first eight bytes of a digest over group, version and kind. */
+    /**
+     * The first eight bytes of a digest over the storage group, version and kind, by which clients detect a new storage
+     * version.
+     */
     private static String storageVersionHash(Kind kind) {
         GroupVersion kept = kind.storage().groupVersion();
         String text = kept.group() + "/" + kept.version() + "/" + kind.names().kind();

@@ -11,27 +11,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What other servers serve, for the documents about everything that there is.
+ * The API groups of aggregated API servers, for inclusion in discovery.
  *
- * @param revision another number for whatever else is told here
- * @param versions groups at versions, in the order in which they are told
+ * @param revision changes whenever the contents do
+ * @param versions the group versions, in discovery order
  */
 public record RemoteGroups(long revision, List<Version> versions) {
-    /** No other servers. */
+    /** No aggregated APIs. */
     public static final RemoteGroups NONE = new RemoteGroups(0, List.of());
 
-    /** Copies the list. */
     public RemoteGroups {
         versions = List.copyOf(versions);
     }
 
     /**
-     * A group at a version.
+     * One aggregated group version.
      *
      * @param group the group
      * @param version the version
-     * @param resources the {@code APIResourceList} that its server told last, or null if it has told none
-     * @param current whether that is how it is now
+     * @param resources the last {@code APIResourceList} fetched, or null if there is none
+     * @param current false if the list is stale because the last fetch failed
      */
     public record Version(String group, String version, @Nullable JsonNode resources, boolean current) {}
 
@@ -41,19 +40,21 @@ public record RemoteGroups(long revision, List<Version> versions) {
         return groups;
     }
 
-    /** Whether a group is served by others. */
+    /** Whether an aggregated API server serves the group. */
     boolean has(String group) {
         return versions.stream().anyMatch(version -> version.group.equals(group));
     }
 
-    /** An {@code APIGroup} that others alone serve. */
+    /** Builds the {@code APIGroup} for a group with no local versions. */
     ObjectNode group(String name) {
         ObjectNode group = Json.object().put("kind", "APIGroup").put("apiVersion", "v1").put("name", name);
         addVersions(group, byGroup().getOrDefault(name, List.of()));
         return group;
     }
 
-    /** Adds to what this server tells itself: an {@code APIGroupList}, an {@code APIGroup} or their aggregated form; in place. */
+    /**
+     * Adds the aggregated APIs in place to an {@code APIGroupList}, {@code APIGroup} or {@code APIGroupDiscoveryList}.
+     */
     ObjectNode addTo(ObjectNode document) {
         switch (document.path("kind").asText()) {
             case "APIGroupList" -> byGroup().forEach((name, others) -> {

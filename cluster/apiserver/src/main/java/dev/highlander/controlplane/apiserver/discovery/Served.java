@@ -5,7 +5,7 @@ import dev.highlander.controlplane.apiserver.kinds.Kind;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
 import java.util.List;
 
-/** The kinds that can be asked for at a group and version; the bodies of subresources are kinds, too, but have no verbs. */
+/** Lists the resources of a group version. Kinds without verbs, which are only bodies of subresources, are excluded. */
 final class Served {
     private Served() {}
 

@@ -1,7 +1,6 @@
 /**
- * What this server serves, told to clients: the documents at {@code /api}, {@code /apis} and below, old and aggregated.
- *
- * <p>In: a snapshot of the registry. Out: documents, made once for each version of the registry and kept with their entity tags.
+ * API discovery: the legacy and aggregated documents at {@code /api}, {@code /apis} and below. They are built from a
+ * registry snapshot and cached with their ETags.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.discovery;

@@ -12,9 +12,11 @@ import java.util.stream.Collectors;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/** Sends an answer with the headers that every answer carries; large ones are compressed for clients that ask for it. */
+/**
+ * Writes a response with the standard headers and any warnings. Large bodies are gzipped if the client accepts that.
+ */
 final class Answer {
-    /** From this size on Kubernetes compresses, and so do we. */
+    /** The same compression threshold as in Kubernetes, in bytes. */
     private static final int COMPRESS_FROM = 128 * 1024;
 
     private final Exchange exchange;
@@ -32,27 +34,29 @@ final class Answer {
         headers.put(name, value);
     }
 
-    /** Adds warnings for the user; kubectl prints them. The list is read when the response begins, be that an error. */
+    /**
+     * Adds a source of {@code Warning} headers. The list is read when the response starts, even for an error response.
+     */
     void warnings(List<String> source) {
         warnings.add(source);
     }
 
-    /** Whether an answer has begun. */
+    /** Whether the response has started. */
     boolean isSent() {
         return status != 0;
     }
 
-    /** The status of the answer; 0 if none has begun. */
+    /** The response's status code, or 0 if it has not started. */
     int status() {
         return status;
     }
 
-    /** Notes that the exchange has become a WebSocket. */
+    /** Records that the connection was upgraded. */
     void upgraded() {
         status = 101;
     }
 
-    /** Notes that somebody else has answered, whatever it was. */
+    /** Records that the response was proxied. It counts as 200, whatever the upstream status. */
     void passedOn() {
         status = 200;
     }
@@ -73,7 +77,7 @@ final class Answer {
         return size >= COMPRESS_FROM;
     }
 
-    /** Begins an answer that is sent as it is written, compressed if the client asks for that; closing it ends it. */
+    /** Starts a streamed response, gzipped if the client accepts that. Closing the stream completes it. */
     OutputStream large(int status, String contentType) throws IOException {
         boolean compressed = accepts(exchange, "gzip");
         if (compressed) {
@@ -94,14 +98,14 @@ final class Answer {
         return exchange.stream(status, allHeaders());
     }
 
-    /** Begins an answer whose pieces each arrive at once. */
+    /** Starts a streamed response whose chunks are delivered without delay. */
     Exchange.Stream live(int status, String contentType) throws IOException {
         headers.put("Content-Type", contentType);
         this.status = status;
         return exchange.live(status, allHeaders());
     }
 
-    /** Each warning is sent once. */
+    /** Returns the headers, with duplicate warnings removed. */
     private Map<String, String> allHeaders() {
         if (!warnings.stream().allMatch(List::isEmpty)) {
             headers.put("Warning", warnings.stream().flatMap(List::stream).distinct()
@@ -138,7 +142,7 @@ final class Answer {
         return plain.toString();
     }
 
-    /** Speed before size: on a local network the processor is what is short. */
+    /** Uses the fastest compression level: on a local network, CPU is the bottleneck. */
     private static final class FastGzip extends GZIPOutputStream {
         FastGzip(OutputStream out) throws IOException {
             super(out, 64 * 1024);

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the bodies of requests. */
+/** Reads and decodes request bodies in JSON, YAML or protobuf. */
 final class Bodies {
     /** Kubernetes' limit for a request body, in bytes. */
     static final int LIMIT = 3 * 1024 * 1024;
@@ -30,7 +30,6 @@ final class Bodies {
     private static final List<String> UNDERSTOOD = List.of("application/json", "application/yaml",
             ProtobufBody.MEDIA_TYPE);
 
-    /** How a body is written. */
     private enum Form {
         JSON, YAML, PROTOBUF
     }
@@ -47,7 +46,7 @@ final class Bodies {
         }
     }
 
-    /** How the body is written; JSON if the client does not say. */
+    /** Returns the body's encoding from its Content-Type. The default is JSON. */
     private static Form form(Exchange exchange) {
         return switch (mediaType(exchange)) {
             case "", "application/json", "text/json" -> Form.JSON;
@@ -57,7 +56,7 @@ final class Bodies {
         };
     }
 
-    /** The media type without parameters, in lower case; empty if the client does not say. */
+    /** The lowercase Content-Type without parameters, or empty if the header is missing. */
     static String mediaType(Exchange exchange) {
         String header = exchange.header("Content-Type");
         if (header == null) {
@@ -67,7 +66,7 @@ final class Bodies {
         return (semicolon < 0 ? header : header.substring(0, semicolon)).strip().toLowerCase(Locale.ROOT);
     }
 
-    /** The body as an object of a kind; what is to be said about it goes to the write's warnings. */
+    /** Decodes the body as an object of the kind, and adds field validation warnings to the request. */
     static ObjectNode decode(Kind kind, Exchange exchange, WriteRequest write) throws IOException {
         Form form = form(exchange);
         if (form == Form.PROTOBUF && kind.custom()) {
@@ -87,7 +86,7 @@ final class Bodies {
         }
     }
 
-    /** A patched object as an object of a kind; one that no longer fits its types is the patch's fault. */
+    /** Decodes the result of a patch. A type mismatch is reported as an invalid patch. */
     static ObjectNode convert(Kind kind, ObjectNode tree, WriteRequest write) {
         try {
             return accept(decoder(kind).convert(tree, write.options().validation()), write);
@@ -99,7 +98,7 @@ final class Bodies {
         }
     }
 
-    /** A body that is no object of a kind, for example options; null if there is none. */
+    /** Parses a body without a schema, such as DeleteOptions. Returns null for an empty body. */
     static @Nullable JsonNode raw(Exchange exchange) throws IOException {
         byte[] body = read(exchange);
         if (body.length == 0) {

@@ -15,15 +15,15 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.io.IOException;
 import java.util.List;
 
-/** Reads the configurations that clients apply: what they name and nothing else, in YAML or its subset JSON. */
+/** Reads the body of a server-side apply: a partial object in YAML or JSON, to which no defaults are added. */
 final class Configurations {
     private Configurations() {}
 
     /**
-     * The body as a configuration of a kind; what is to be said about it goes to the write's warnings.
+     * Decodes the applied configuration, and adds field validation warnings to the request.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is malformed, for another object, has
-     *     unknown fields, owners, or lists whose items cannot be told apart
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is malformed, names another
+     *     object, or has unknown fields, managedFields, or list items with missing or duplicate keys
      */
     static ObjectNode read(WriteRequest write, Kind kind, Exchange exchange) throws IOException {
         byte[] body = Bodies.read(exchange);
@@ -45,7 +45,7 @@ final class Configurations {
         return configuration;
     }
 
-    /** Most clients send JSON, which is read much faster as what it is. */
+    /** Tries JSON first: most clients send it, and its parser is much faster than YAML's. */
     private static Decoded decode(Decoder decoder, byte[] body) {
         if (body.length > 0 && body[0] == '{') {
             try {
@@ -66,7 +66,7 @@ final class Configurations {
             case STRICT -> throw ApiStatus.badRequest("error strict decoding YAML: " + String.join(", ", duplicates));
             case WARN -> write.warnings().addAll(duplicates);
             case IGNORE -> {
-                // the client does not want to know
+                // fieldValidation=Ignore
             }
         }
     }

@@ -7,11 +7,11 @@ import dev.highlander.controlplane.apiserver.request.Query;
 import dev.highlander.controlplane.apiserver.request.RequestInfo;
 import java.util.List;
 
-/** What clients say about conversations, as the objects that Kubernetes makes of it for admission. */
+/** Converts the query of an exec, attach, port-forward or proxy request into the options object that admission sees. */
 final class Connections {
     private Connections() {}
 
-    /** For example {@code PodExecOptions}. */
+    /** Returns the request's options, for example a {@code PodExecOptions}. */
     static ObjectNode options(RequestInfo.Resource request) {
         String resource = request.kind().names().kind();
         Query query = request.query();

@@ -26,12 +26,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Asks the disruption budget of a pod, if it has one, for leave to evict it, and takes one from what the budget allows. */
+/** Checks an eviction against the pod's PodDisruptionBudget, and decrements its {@code disruptionsAllowed}. */
 final class DisruptionBudgets {
     private static final GroupVersion POLICY = new GroupVersion("policy", "v1");
     private static final String VIOLATED = "Cannot evict pod as it would violate the pod's disruption budget.";
     private static final String ALLOWED = "DisruptionAllowed";
-    /** So many evicted pods that are not gone mean that nobody looks after the budget. As in Kubernetes. */
+    /**
+     * Kubernetes' limit on {@code disruptedPods}. Exceeding it means that the disruption controller is not keeping up.
+     */
     private static final int MOST_AWAITED = 2000;
     private static final int PROCESSING_SECONDS = 10;
 
@@ -44,12 +46,12 @@ final class DisruptionBudgets {
     }
 
     /**
-     * Takes one disruption from the pod's budget.
+     * Consumes one disruption from the pod's budget, if it has one.
      *
-     * @param dryRun whether the budget is only asked
-     * @return false if the pod may go for being as unhealthy as it is now, which takes nothing from the budget
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 429 if the budget allows none now, 500 if the pod has
-     *     more than one budget
+     * @param dryRun whether to check without updating the budget
+     * @return false if the eviction is allowed only because the pod is unhealthy, which consumes nothing
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 429 if the budget allows no disruption, 500
+     *     if the pod has more than one budget
      */
     boolean take(ObjectNode pod, Registry.Snapshot registry, User user, boolean dryRun) {
         Kind budgets = registry.findByKind(POLICY, "PodDisruptionBudget");
@@ -84,7 +86,7 @@ final class DisruptionBudgets {
         return true;
     }
 
-    /** Whether a budget lets unhealthy pods go: always, or while its application has the healthy pods it needs. */
+    /** Whether the budget's {@code unhealthyPodEvictionPolicy} currently allows evicting unhealthy pods. */
     private static boolean lets(ObjectNode budget) {
         if (budget.path("spec").path("unhealthyPodEvictionPolicy").asText().equals("AlwaysAllow")) {
             return true;
@@ -121,7 +123,7 @@ final class DisruptionBudgets {
         return budget;
     }
 
-    /** A client that is told when to come again does so by itself: that makes sense only where waiting helps. */
+    /** Builds the 429. Clients retry automatically on Retry-After, so pass a delay only if waiting helps. */
     private static RuntimeException refusal(String why, int retryAfterSeconds) {
         return new ApiStatus(429, "TooManyRequests", VIOLATED, new Details(null, null, null, null,
                 List.of(new Cause("DisruptionBudget", why, null)), retryAfterSeconds)).exception();

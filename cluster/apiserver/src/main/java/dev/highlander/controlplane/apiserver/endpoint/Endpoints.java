@@ -29,14 +29,13 @@ import dev.highlander.controlplane.apiserver.usage.UsageObjects;
 import java.time.Duration;
 import java.util.List;
 
-/** Wires the rooms into one handler. */
+/** Assembles the endpoints, authentication and flow control into the API server's handler. */
 public final class Endpoints {
-    /** As long as Kubernetes lets a request take that is no watch or stream. */
+    /** Kubernetes' timeout for requests that are not long-running. */
     private static final Duration REQUEST_TIME = Duration.ofSeconds(60);
 
     private Endpoints() {}
 
-    /** The handler over these parts. */
     public static Handler wire(Registry registry, ObjectVerbs verbs, ClusterReader cluster, HealthChecks health,
             ServiceAccountTokens tokens, Authorizer authorizer, RoleAuthorizer roles, Consistency consistency,
             ApiServerOptions options, RequestMetrics metrics, RemoteApis others, AvailabilityKeeper available) {

@@ -24,16 +24,15 @@ import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evicts pods: marks and deletes them, unless a disruption budget forbids it.
- *
+ * The Eviction API: marks and deletes a pod unless its PodDisruptionBudget forbids that.
  * <ol>
- * <li>A pod that has ended, is going or never ran disrupts nobody: it needs no leave.
- * <li>Nor does one that is not ready, if its budget says so ({@code unhealthyPodEvictionPolicy}).
- * <li>Any other takes one disruption from its budget, by a compare-and-swap on the budget's status.
+ * <li>A pod that has finished, is terminating or is still pending bypasses the budget.
+ * <li>So does a pod that is not ready, if {@code unhealthyPodEvictionPolicy} allows it.
+ * <li>Any other pod consumes one disruption, by a compare-and-swap on the budget's status.
  * </ol>
  *
- * <p>What is true of a pod when it is looked at must be so when it is deleted: where leave was given for the state the pod is in, the
- * deletion names the revision, and a pod that has changed meanwhile is looked at again.
+ * <p>If a pending or unready pod bypasses the budget, its deletion has a resourceVersion precondition. A pod that
+ * changed in between is checked again.
  */
 final class Evictions {
     private static final int TRIES = 20;
@@ -81,7 +80,7 @@ final class Evictions {
         }
     }
 
-    /** What was sent, with what may be left out of it. */
+    /** Returns the Eviction with its kind, name and namespace filled in. */
     private static ObjectNode asked(RequestInfo.Resource request, JsonNode eviction) {
         ObjectNode asked = Json.object().put("kind", "Eviction").put("apiVersion", "policy/v1");
         eviction.properties().forEach(field -> asked.set(field.getKey(), field.getValue()));
@@ -106,7 +105,7 @@ final class Evictions {
                 options.propagation(), options.uid(), revision, options.dryRun()));
     }
 
-    /** Notes on the pod why it ends, unless it is not the one that is meant: the deletion will say so. */
+    /** Adds the {@code DisruptionTarget} condition. Skips a pod with the wrong UID, whose deletion then fails. */
     private ObjectNode mark(ObjectNode pod, String revision, String uid) {
         Metadata metadata = Metadata.of(pod);
         if (!revision.isEmpty() && !revision.equals(metadata.resourceVersion())) {

@@ -12,7 +12,7 @@ import dev.highlander.controlplane.apiserver.request.RequestInfo;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.io.IOException;
 
-/** {@code namespaces/finalize}: whoever has emptied a namespace takes its name off {@code spec.finalizers}. */
+/** The {@code namespaces/finalize} subresource, which updates a Namespace's {@code spec.finalizers}. */
 final class FinalizeEndpoint {
     private final ObjectVerbs verbs;
     private final Results results;

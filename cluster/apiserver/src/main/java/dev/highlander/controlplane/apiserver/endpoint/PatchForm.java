@@ -6,15 +6,15 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import dev.highlander.controlplane.apiserver.status.StatusException;
 import java.util.List;
 
-/** The forms that a patch may have, each with its media type. */
+/** The supported patch types and their media types. */
 enum PatchForm {
-    /** A list of operations. */
+    /** JSON Patch (RFC 6902). */
     JSON("application/json-patch+json"),
-    /** An object that is laid over the old one. */
+    /** JSON Merge Patch (RFC 7386). */
     MERGE("application/merge-patch+json"),
-    /** A merge that knows the keys of lists; custom resources have no such keys. */
+    /** Strategic merge patch, which custom resources do not support. */
     STRATEGIC("application/strategic-merge-patch+json"),
-    /** What one manager wants of the object, merged with what others own. */
+    /** Server-side apply. */
     APPLY("application/apply-patch+yaml");
 
     private static final List<String> BUILT_IN = List.of(JSON.mediaType, MERGE.mediaType, STRATEGIC.mediaType,
@@ -28,9 +28,9 @@ enum PatchForm {
     }
 
     /**
-     * The form that the request's media type names.
+     * Returns the patch type that the request's Content-Type names.
      *
-     * @throws StatusException 415 for what is no patch or does not go with the kind
+     * @throws StatusException 415 if it is unknown or the kind does not support it
      */
     static PatchForm of(Exchange exchange, Kind kind) {
         String given = Bodies.mediaType(exchange);
@@ -46,7 +46,7 @@ enum PatchForm {
         throw noPatch(understood);
     }
 
-    /** Kubernetes tells a form that is no patch at all from one that does not go with the kind by empty details. */
+    /** As in Kubernetes, the error for an unknown patch type has empty details, unlike that for an unsupported one. */
     private static StatusException noPatch(List<String> understood) {
         ApiStatus refusal = ApiStatus.unsupportedMediaType(understood).status();
         return new ApiStatus(refusal.code(), refusal.reason(), refusal.message(), ApiStatus.Details.EMPTY).exception();

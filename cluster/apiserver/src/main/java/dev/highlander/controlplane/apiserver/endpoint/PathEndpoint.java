@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Answers paths that are no resources: discovery, documents, health, version and metrics. */
+/** Serves non-resource URLs: discovery, OpenAPI, OIDC discovery, health, version and metrics. */
 final class PathEndpoint {
     private static final String JSON = "application/json";
     private static final String KEYS = "/openid/v1/jwks";
@@ -79,7 +79,7 @@ final class PathEndpoint {
         }
     }
 
-    /** Where others learn how to check the tokens of service accounts. */
+    /** The OIDC discovery document for service account tokens. */
     private static ObjectNode issuer(Exchange exchange) {
         String host = exchange.header("Host");
         ObjectNode issuer = Json.object().put("issuer", ServiceAccountTokens.ISSUER);
@@ -130,7 +130,7 @@ final class PathEndpoint {
         if (beta) {
             tree = Json.object().<ObjectNode>setAll(tree).put("apiVersion", "apidiscovery.k8s.io/v2beta1");
         }
-        // A client takes the type from this answer even where it has kept the document from an earlier one.
+        // Send the Content-Type with a 304 too: clients use it to decode their cached copy.
         boolean known = document.etag().equals(exchange.header("If-None-Match"));
         answer.send(known ? 304 : 200, told,
                 known ? new byte[0] : ObjectPresenter.bytes(tree, representation));

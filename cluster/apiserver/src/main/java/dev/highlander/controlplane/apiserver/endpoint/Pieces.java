@@ -6,8 +6,8 @@ import java.io.OutputStream;
 import java.util.Arrays;
 
 /**
- * An answer's body, sent in pieces of one size out of one array: a list of many megabytes needs no memory of its size. Closing it ends the
- * answer.
+ * Sends a response body in fixed-size chunks from one reused buffer, so that a large list needs little memory. Closing
+ * the stream completes the response.
  */
 final class Pieces extends OutputStream {
     /** Four TLS records. */

@@ -26,7 +26,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 
-/** What is particular to pods: their logs, their binding to a node, and their eviction. */
+/** The pod subresources {@code log}, {@code binding} and {@code eviction}. */
 final class PodEndpoint {
     private final ObjectVerbs verbs;
     private final PodLogs logs;
@@ -40,11 +40,11 @@ final class PodEndpoint {
         this.evictions = new Evictions(verbs, clock);
     }
 
-    /** Copies a container's log to the client as it comes. */
+    /** Streams a container's log to the client. */
     void log(RequestInfo.Resource request, Exchange exchange, Answer answer) throws IOException {
         Kind pods = request.kind();
         ObjectNode pod = ObjectCodec.decode(verbs.get(pods, request.namespace(), request.name()), pods);
-        // As long as something is unread nobody notices that the client has gone.
+        // Drain the request body, or a client disconnect goes unnoticed.
         Bodies.read(exchange);
         if (exchange.method().equals("HEAD")) {
             answer.send(200, "text/plain", new byte[0]);
@@ -111,7 +111,7 @@ final class PodEndpoint {
         return pod;
     }
 
-    /** Has the pod's status say that something holds, from now on. */
+    /** Replaces a pod condition with a true one, timestamped now. */
     private ObjectNode condition(ObjectNode pod, String type) {
         ArrayNode conditions = pod.withObject("/status").withArray("/conditions");
         for (int i = conditions.size() - 1; i >= 0; i--) {

@@ -15,7 +15,7 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 
-/** Parts of a running pod that change by a subresource of their own: {@code ephemeralcontainers}, {@code resize}. */
+/** The pod subresources {@code ephemeralcontainers} and {@code resize}. */
 final class PodPartEndpoint {
     private final ObjectVerbs verbs;
     private final ObjectPresenter objects;

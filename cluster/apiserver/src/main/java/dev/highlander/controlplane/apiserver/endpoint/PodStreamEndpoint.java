@@ -12,7 +12,7 @@ import dev.highlander.controlplane.apiserver.streams.PodCommands;
 import dev.highlander.controlplane.apiserver.streams.PodPorts;
 import java.io.IOException;
 
-/** The subresources of pods that turn a request into a conversation: exec, attach, port-forward. */
+/** The streaming pod subresources {@code exec}, {@code attach} and {@code portforward}. */
 final class PodStreamEndpoint {
     private final ObjectVerbs verbs;
     private final PodCommands commands;
@@ -29,7 +29,7 @@ final class PodStreamEndpoint {
         ObjectNode pod = ObjectCodec.decode(verbs.get(request.kind(), request.namespace(), request.name()),
                 request.kind());
         verbs.admit(Writes.connection(request, registry, user), false, Connections.options(request));
-        // Some clients send an empty body with it, which would stand in the way of what follows.
+        // Some clients send an empty body, which must be consumed before the upgrade.
         Bodies.read(exchange);
         try {
             switch (request.subresource()) {

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** {@code pods/proxy}, {@code services/proxy} and {@code nodes/proxy}: finds out where a request is meant to go. */
+/** The {@code proxy} subresource of pods, Services and nodes. Resolves the target address and forwards the request. */
 final class ProxyEndpoint {
     private static final GroupVersion CORE = new GroupVersion("", "v1");
     private static final int HTTP = 80;

@@ -32,7 +32,10 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The one handler of the API server: identify → read → wait for a turn → authorize → answer. */
+/**
+ * The API server's top-level handler. For each request it runs authentication, URL parsing, flow control, authorization
+ * and fencing, and then dispatches to an endpoint.
+ */
 public final class RequestWalk implements Handler {
     private static final Logger log = LoggerFactory.getLogger(RequestWalk.class);
 
@@ -132,7 +135,7 @@ public final class RequestWalk implements Handler {
         }
     }
 
-    /** What this server has nothing for may be another's. */
+    /** Marks a request for an unknown path as remote if an aggregated API serves it. */
     private RequestInfo elsewhere(RequestInfo request, Registry.Snapshot snapshot) {
         return request instanceof RequestInfo.NonResource path && others.serves(path.path(), snapshot)
                 ? RequestInfo.Remote.of(path)
@@ -187,14 +190,14 @@ public final class RequestWalk implements Handler {
     private static void refuse(ApiStatus status, Exchange exchange, Answer answer)
             throws IOException {
         if (answer.isSent()) {
-            // The head is on its way already: all that is left is to break off, which the transport does.
+            // The headers have been sent, so the only option is to make the transport abort the response.
             throw new IOException("the answer was broken off: " + status.message());
         }
         if (status.details() != null && status.details().retryAfterSeconds() > 0) {
             answer.header("Retry-After", Integer.toString(status.details().retryAfterSeconds()));
         }
         if (status.code() == REQUEST_TIMEOUT) {
-            // What of the request is still under way must not be taken for the next one.
+            // The unread rest of this request must not be parsed as the next request.
             answer.header("Connection", "close");
         }
         Representation representation;

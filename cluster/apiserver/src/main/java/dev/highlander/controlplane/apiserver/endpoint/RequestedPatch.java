@@ -9,7 +9,7 @@ import dev.highlander.controlplane.apiserver.patch.PatchBody;
 import dev.highlander.controlplane.apiserver.patch.StrategicMergePatch;
 import java.io.IOException;
 
-/** A patch that makes a new tree out of the old one, whoever owns what. */
+/** A parsed JSON, merge or strategic merge patch. Unlike server-side apply, these ignore field ownership. */
 @FunctionalInterface
 interface RequestedPatch {
     /** The patched tree, not yet checked; {@code old} may be changed. */

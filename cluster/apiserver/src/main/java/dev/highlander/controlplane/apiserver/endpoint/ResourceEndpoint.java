@@ -22,7 +22,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/** Answers requests for resources: what the verb says to the objects, in the representation that the client wants. */
+/** Serves resource requests: runs the API verb and encodes the result in the negotiated representation. */
 final class ResourceEndpoint {
     private final ObjectVerbs verbs;
     private final BackgroundWork background;
@@ -56,7 +56,7 @@ final class ResourceEndpoint {
             subresources.handle(request, registry, user, exchange, answer);
             return;
         }
-        // Chosen first: a client that cannot read any answer should not have changed anything.
+        // Negotiate first, so that a request that fails with 406 has no effect.
         Representation representation = Results.representation(exchange, request.query().flag("pretty"));
         for (ComputedObjects made : computed) {
             if (made.answers(request)) {
@@ -134,7 +134,7 @@ final class ResourceEndpoint {
             answer.send(200, mediaType, out.toByteArray());
             return;
         }
-        // Not closed on failure: a list that broke off must not look like a whole one.
+        // Do not close on failure: a truncated list must not look complete.
         OutputStream out = answer.large(200, mediaType);
         lists.write(listing, representation, include, out);
         out.close();

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
 
-/** Sends what a write has come to. */
+/** Sends the result of a write as the response. */
 final class Results {
     private static final Set<Form> FORMS = Set.of(Form.OBJECT, Form.METADATA, Form.TABLE);
 

@@ -31,7 +31,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.Map;
 
-/** Kinds that are only questions: who am I, may I, may they. The answer is the question with its status filled in. */
+/**
+ * Serves the review APIs, such as SubjectAccessReview and TokenReview. A review is not stored: the response is the
+ * request with its status filled in.
+ */
 final class ReviewEndpoint {
     private final Authorizer authorizer;
     private final RoleAuthorizer roles;
@@ -45,7 +48,7 @@ final class ReviewEndpoint {
         this.clock = clock;
     }
 
-    /** Whether a kind is such a question. */
+    /** Whether the kind is a review. */
     boolean answers(Kind kind) {
         return kind.group().equals("authorization.k8s.io") || kind.group().equals("authentication.k8s.io");
     }
@@ -53,7 +56,7 @@ final class ReviewEndpoint {
     void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
             throws IOException {
         Kind kind = request.kind();
-        // Answers to questions are no objects that are there: they have no table, and no metadata to show by itself.
+        // Reviews have no Table or PartialObjectMetadata representation.
         Representation representation = Representation.choose(exchange.headers("Accept"),
                 request.query().flag("pretty"), Set.of(Form.OBJECT));
         WriteOptions options = WriteOptions.read(request.query(), "CreateOptions", exchange.header("User-Agent"));

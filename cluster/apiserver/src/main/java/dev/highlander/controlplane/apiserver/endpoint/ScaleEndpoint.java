@@ -25,7 +25,7 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.io.IOException;
 import java.util.Set;
 
-/** The scale subresource: the numbers of anything with replicas, in one form for all. */
+/** The {@code scale} subresource, which exposes any scalable resource as an {@code autoscaling/v1} Scale. */
 final class ScaleEndpoint {
     private static final GroupVersion AUTOSCALING = new GroupVersion("autoscaling", "v1");
 
@@ -80,7 +80,7 @@ final class ScaleEndpoint {
         return ScaleForm.of(object, paths);
     }
 
-    /** A scale has nothing to apply but its number. */
+    /** Reads an applied Scale, which must set {@code spec.replicas}. */
     private static ObjectNode applied(WriteRequest write, Kind scaleKind, Exchange exchange) throws IOException {
         ObjectNode scale = Configurations.read(write, scaleKind, exchange);
         if (!scale.path("spec").path("replicas").isInt()) {
@@ -91,7 +91,7 @@ final class ScaleEndpoint {
         return scale;
     }
 
-    /** What a scale is to become, given what it is. */
+    /** Computes the desired Scale from the current one. */
     private interface Wish {
         ObjectNode wanted(ObjectNode now);
     }

@@ -5,7 +5,7 @@ import dev.highlander.controlplane.apiserver.json.Json;
 import java.util.Locale;
 
 /**
- * What this server says it is: which Kubernetes it behaves like, and which Highlander it is.
+ * The {@code /version} document, with the emulated Kubernetes version and Highlander's own.
  *
  * @param highlander the version of Highlander
  */

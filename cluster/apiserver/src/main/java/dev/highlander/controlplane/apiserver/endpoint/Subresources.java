@@ -8,7 +8,7 @@ import dev.highlander.controlplane.apiserver.request.RequestInfo;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.io.IOException;
 
-/** Sends requests for subresources, and for kinds that are only questions, to whoever answers them. */
+/** Routes requests for subresources, reviews and bindings to their endpoints. */
 final class Subresources {
     private final ScaleEndpoint scales;
     private final PodEndpoint pods;
@@ -31,7 +31,7 @@ final class Subresources {
         this.tokens = tokens;
     }
 
-    /** Whether a request is for one of these, and not for an object or its status. */
+    /** Whether the request needs a special endpoint. Plain objects, {@code status} and {@code approval} do not. */
     boolean handles(RequestInfo.Resource request) {
         return switch (request.subresource()) {
             case "" -> reviews.answers(request.kind()) || isBinding(request);

@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Interrupts requests that take longer than one may. All requests share one timer, so that a request costs next to nothing: it is
- * set for the first of them to be due, and set again as long as any is under way.
+ * Enforces the request timeout by interrupting the request's thread. To keep requests cheap, they share one timer,
+ * which is set for the earliest deadline while any request is in flight.
  */
 final class TimeLimit {
     private final TimeSource time;
@@ -21,7 +21,7 @@ final class TimeLimit {
         this.limit = limit;
     }
 
-    /** A request under way, on its own thread. */
+    /** A request in flight and its thread. */
     final class Running {
         private final Thread thread = Thread.currentThread();
         private final long began = time.nanos();
@@ -32,9 +32,9 @@ final class TimeLimit {
         private Running() {}
 
         /**
-         * Ends the request; nothing interrupts its thread any more. Idempotent; to be called by the request's own thread.
+         * Cancels the timeout. Idempotent; must be called on the request's own thread.
          *
-         * @return whether it has been interrupted for taking too long
+         * @return whether the request timed out
          */
         boolean end() {
             synchronized (this) {
@@ -59,7 +59,7 @@ final class TimeLimit {
         }
     }
 
-    /** Begins to watch over a request that the calling thread is about to answer. */
+    /** Starts the timeout for the calling thread's request. */
     Running begin() {
         Running begun = new Running();
         running.add(begun);
@@ -92,7 +92,7 @@ final class TimeLimit {
             return;
         }
         armed.set(false);
-        // Whoever came after the walk and before the timer was free again has relied on it.
+        // A request that started after the scan, but before `armed` was cleared, has no timer yet.
         if (running.stream().anyMatch(request -> request.left().isPositive())) {
             arm();
         }

@@ -29,7 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code serviceaccounts/token}: makes a token for an account. */
+/** The TokenRequest API at {@code serviceaccounts/token}, which issues service account tokens. */
 final class TokenEndpoint {
     private static final long SHORTEST = Duration.ofMinutes(10).toSeconds();
     private static final long LONGEST = 1L << 32;
@@ -104,7 +104,7 @@ final class TokenEndpoint {
         return audiences;
     }
 
-    /** What the token is to be bound to, which must be there. */
+    /** Resolves {@code boundObjectRef}, whose object must exist. */
     private @Nullable Bound bound(JsonNode reference, RequestInfo.Resource request, Registry.Snapshot registry) {
         if (!reference.isObject()) {
             return null;

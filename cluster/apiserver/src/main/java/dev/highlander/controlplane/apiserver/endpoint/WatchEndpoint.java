@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Streams a watch, over HTTP as lines or over a WebSocket as messages, until its time is over or either side ends it. */
+/** Streams watch events as HTTP lines or WebSocket messages, until the watch times out or either side closes it. */
 final class WatchEndpoint {
     private static final Duration BOOKMARK_EVERY = Duration.ofMinutes(1);
     private static final Duration LAST_BOOKMARK = Duration.ofSeconds(2);
@@ -38,7 +38,7 @@ final class WatchEndpoint {
     void handle(RequestInfo.Resource request, Exchange exchange, Answer answer, Representation representation)
             throws IOException {
         ListOptions options = ListOptions.read(request, true);
-        // Nobody wants what came along, but as long as it is unread nobody notices that the client has gone.
+        // Drain the request body, or a client disconnect goes unnoticed.
         Bodies.read(exchange);
         WatchFrames.Session session = frames.session(request.kind(), representation, request.query());
         if (exchange.method().equals("HEAD")) {
@@ -52,7 +52,7 @@ final class WatchEndpoint {
             if (e.status().code() != GONE) {
                 throw e;
             }
-            // Kubernetes begins such a watch and ends it with an error event; clients tell by that to list anew.
+            // Like Kubernetes, start the watch and send the 410 as an ERROR event, which makes clients relist.
             send(session, exchange, answer, sink -> tell(session, e.status(), sink));
             return;
         }
@@ -62,7 +62,7 @@ final class WatchEndpoint {
         }
     }
 
-    /** Begins the answer in the way that the client asked for, and lets {@code writer} fill it. */
+    /** Opens an HTTP stream or a WebSocket, as requested, and passes it to {@code writer}. */
     private static void send(WatchFrames.Session session, Exchange exchange, Answer answer, FrameWriter writer)
             throws IOException {
         if (exchange.wantsWebSocket()) {
@@ -87,7 +87,7 @@ final class WatchEndpoint {
         Duration lifetime = options.timeout() != null
                 ? options.timeout()
                 : SHORTEST.plusMillis(random.nextLong(SHORTEST.toMillis()));
-        // Whatever it waits for then: a watch that nothing concerns is not woken by anything else.
+        // Close by timer, because nothing else wakes a watch without events.
         TimeSource.Cancellable end = time.after(lifetime, feed::close);
         long marked = time.nanos();
         // As in Kubernetes, a short watch gets a bookmark just before it ends, so that the next one starts from a recent revision.
@@ -124,7 +124,7 @@ final class WatchEndpoint {
         void writeTo(Sink sink) throws IOException;
     }
 
-    /** Where frames go. */
+    /** The transport for watch frames. */
     private interface Sink {
         void write(byte[] frame) throws IOException;
 
@@ -151,7 +151,7 @@ final class WatchEndpoint {
 
         @Override
         public void flush() {
-            // Each frame is a message of its own and has gone already.
+            // Each frame has already been sent as its own message.
         }
     }
 }

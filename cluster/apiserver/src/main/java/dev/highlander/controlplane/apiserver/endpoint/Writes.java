@@ -19,18 +19,18 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 
-/** What a request to write says: how, and with which object. */
+/** Parses the options and the body of a mutating request. */
 final class Writes {
     private Writes() {}
 
-    /** How to create or update; {@code optionsKind} is what Kubernetes calls the options. */
+    /** Parses a create or update request. {@code optionsKind} is, for example, {@code CreateOptions}. */
     static WriteRequest read(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
             String optionsKind) {
         return write(request, registry, user,
                 WriteOptions.read(request.query(), optionsKind, exchange.header("User-Agent")));
     }
 
-    /** How to patch, in the form that the client has chosen. */
+    /** Parses a patch request. */
     static WriteRequest patch(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
             PatchForm form) {
         return write(request, registry, user,
@@ -43,31 +43,30 @@ final class Writes {
                 user, options, new ArrayList<>());
     }
 
-    /** A deletion, which has options of its own. */
+    /** Describes a delete request. Its options come from {@link #deleteOptions}. */
     static WriteRequest deletion(RequestInfo.Resource request, Registry.Snapshot registry, User user) {
         return new WriteRequest(registry, request.kind(), request.namespace(), request.name(), "", user,
                 WriteOptions.NONE,
                 new ArrayList<>());
     }
 
-    /** A conversation with an object, which changes nothing. */
+    /** Describes a connect or eviction request for admission. */
     static WriteRequest connection(RequestInfo.Resource request, Registry.Snapshot registry, User user) {
         return write(request, registry, user, WriteOptions.NONE);
     }
 
-    /** How to delete. */
     static DeleteOptions deleteOptions(RequestInfo.Resource request, Exchange exchange) throws IOException {
         return DeleteOptions.read(request.query(), Bodies.raw(exchange));
     }
 
-    /** The body as an object of the request's kind; it must not be meant for another namespace. */
+    /** Decodes the body, and checks that its namespace matches the URL's. */
     static ObjectNode decode(WriteRequest write, Exchange exchange) throws IOException {
         ObjectNode object = Bodies.decode(write.kind(), exchange, write);
         checkNamespace(write, object);
         return object;
     }
 
-    /** Notes who has set which fields of an object that is answered and not kept. */
+    /** Sets the managedFields of an object that is returned but not stored. */
     static void recordOwners(WriteRequest write, ObjectNode object, Schema schema, InstantSource clock) {
         Owner owner = new Owner(write.options().fieldManager(), Owner.Operation.UPDATE,
                 object.path("apiVersion").asText(), write.subresource());

@@ -1,8 +1,8 @@
 /**
- * The walk through the rooms: an exchange is read, its user identified and authorized, and then answered by the endpoint for what
- * it asks – a resource, a watch, a subresource or a path.
+ * The request pipeline and the endpoints. A request is authenticated, parsed and authorized, and then served as a
+ * resource, a watch, a subresource or a non-resource URL.
  *
- * <p>In: exchanges. Out: answers. This is the only room that knows all the others.
+ * <p>This package ties the API server's other packages together.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.endpoint;

@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A network address.
+ * The value of CEL's {@code net.IP} type.
  *
- * @param inet the address; never a name that would have to be looked up
+ * @param inet an address literal, never a host name
  */
 record Address(InetAddress inet) {
     /**
-     * Reads an address as Kubernetes allows it: no leading zeros, no zones, no version 4 within version 6.
+     * Parses an IP address as Kubernetes does, rejecting leading zeros, zones and IPv4-mapped IPv6 addresses.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if it is invalid
      */
     static Address parse(String text) {
         boolean six = Addresses.isV6(text);
@@ -36,7 +36,7 @@ record Address(InetAddress inet) {
         }
     }
 
-    /** Go's message for a text that is no address. */
+    /** Go's error message for an invalid address. */
     static String unparsable(String text) {
         return "ParseAddr(" + GoSyntax.quote(text) + "): unable to parse IP";
     }
@@ -88,7 +88,7 @@ record Address(InetAddress inet) {
         return true;
     }
 
-    /** The canonical form: of version 6 in lower case, the longest run of zeros left out. */
+    /** Returns the canonical form. IPv6 is lowercase, with the longest run of zeros compressed. */
     @Override
     public String toString() {
         byte[] bytes = bytes();

@@ -4,16 +4,16 @@ import dev.highlander.controlplane.apiserver.schema.Addresses;
 import dev.highlander.controlplane.apiserver.schema.internal.GoSyntax;
 
 /**
- * A block of network addresses.
+ * The value of CEL's {@code net.CIDR} type.
  *
- * @param address an address in the block
- * @param prefix how many leading bits all addresses of the block have in common: 0 to 32, or 128 in version 6
+ * @param address an address in the range
+ * @param prefix the prefix length: up to 32 for IPv4, and 128 for IPv6
  */
 record AddressBlock(Address address, int prefix) {
     /**
-     * Reads a block such as {@code 10.0.0.0/8}.
+     * Parses a CIDR such as {@code 10.0.0.0/8}.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if it is invalid
      */
     static AddressBlock parse(String text) {
         int slash = text.lastIndexOf('/');
@@ -36,7 +36,7 @@ record AddressBlock(Address address, int prefix) {
         return new AddressBlock(address, prefix);
     }
 
-    /** Kubernetes says the first part twice. */
+    /** The prefix is repeated on purpose, to match Kubernetes' message. */
     private static IllegalArgumentException malformed(String text, String why) {
         return new IllegalArgumentException("network address parse error during conversion from string: ".repeat(2)
                 + "netip.ParsePrefix(" + GoSyntax.quote(text) + "): " + why);
@@ -50,7 +50,7 @@ record AddressBlock(Address address, int prefix) {
         return other.prefix >= prefix && contains(other.address);
     }
 
-    /** The block by its first address. */
+    /** Returns the CIDR with its host bits cleared. */
     AddressBlock masked() {
         return new AddressBlock(masked(address, prefix), prefix);
     }

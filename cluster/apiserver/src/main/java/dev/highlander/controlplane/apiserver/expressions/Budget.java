@@ -4,17 +4,17 @@ import dev.cel.common.ast.CelExpr;
 import dev.cel.runtime.CelEvaluationListener;
 import org.jspecify.annotations.Nullable;
 
-/** Bounds how much work the rules of one object may make, in steps of evaluation. For one object and thread. */
+/** The runtime cost budget for one object's CEL rules, counted in evaluation steps. Not thread-safe. */
 final class Budget implements CelEvaluationListener {
-    /** What one evaluation of a rule may take, as in Kubernetes. */
+    /** The limit per rule evaluation, as in Kubernetes. */
     static final int OF_RULE = 1_000_000;
-    /** What all rules of an object may take together, as in Kubernetes. */
+    /** The limit for all rules of an object, as in Kubernetes. */
     static final int OF_OBJECT = 10_000_000;
 
     private int ofRule = OF_RULE;
     private int ofObject = OF_OBJECT;
 
-    /** There is nothing left of the budget. */
+    /** Aborts an evaluation that has exceeded the budget. */
     static final class ExhaustedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -23,12 +23,12 @@ final class Budget implements CelEvaluationListener {
         }
     }
 
-    /** Begins to count for another rule. */
+    /** Resets the per-rule budget. */
     void beginRule() {
         ofRule = OF_RULE;
     }
 
-    /** Whether the rule that was begun last has come to its bounds, or all rules together to theirs. */
+    /** Whether the per-rule or the per-object budget is used up. */
     boolean isExhausted() {
         return ofRule <= 0 || ofObject <= 0;
     }

@@ -31,11 +31,11 @@ final class CostEstimate {
     private final Map<String, List<String>> loopVariables = new HashMap<>();
 
     /**
-     * What is known of an expression.
+     * The estimate for a subexpression.
      *
-     * @param cost of evaluating it
-     * @param size the most bytes or items of its value
-     * @param path a variable and the steps from it to the value; empty if the value is computed
+     * @param cost the cost of evaluating it
+     * @param size the maximum bytes or items of its value
+     * @param path the variable and field path of the value; empty if the value is computed
      */
     private record Value(double cost, double size, List<String> path) {}
 
@@ -44,7 +44,7 @@ final class CostEstimate {
         this.self = self;
     }
 
-    /** The cost of an expression about a value of a schema. */
+    /** Estimates an expression's cost, given the schema of {@code self}. */
     static double of(Expression expression, Schema self) {
         return new CostEstimate(expression.tree(), self).estimate(expression.tree().getExpr()).cost;
     }

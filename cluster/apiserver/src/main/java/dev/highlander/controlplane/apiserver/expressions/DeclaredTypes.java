@@ -17,8 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What expressions know of the values of a schema. What the schema says nothing of has no type, and so cannot be named; of metadata
- * only the name is known.
+ * Derives CEL types from an OpenAPI schema. Fields that the schema does not declare are inaccessible, and
+ * {@code metadata} exposes only {@code name} and {@code generateName}.
  */
 final class DeclaredTypes {
     private final Map<String, CelType> structs = new HashMap<>();
@@ -36,12 +36,12 @@ final class DeclaredTypes {
         declare(root, "");
     }
 
-    /** The same with everything in metadata, as policies see it. */
+    /** Derives the types with all metadata fields exposed, for admission policies. */
     static DeclaredTypes ofWhole(Schema root) {
         return new DeclaredTypes(root, true);
     }
 
-    /** The type of a value, or null if expressions cannot know it. */
+    /** The CEL type of a schema node, or null if it is inaccessible. */
     @Nullable
     CelType typeOf(Schema schema) {
         return known.get(schema);
@@ -102,7 +102,7 @@ final class DeclaredTypes {
                 ImmutableMap.of("name", SimpleType.STRING, "generateName", SimpleType.STRING));
     }
 
-    /** No expression can spell a name with a colon: types are known by what has them, never by name. */
+    /** The colon in the type's name prevents expressions from referring to the type by name. */
     private StructType struct(String path, ImmutableMap<String, CelType> fields) {
         StructType type = StructType.create("object:" + path, fields.keySet(),
                 name -> Optional.ofNullable(fields.get(name)));
@@ -110,7 +110,7 @@ final class DeclaredTypes {
         return type;
     }
 
-    /** The types of objects, as compilers look them up. */
+    /** Provides the struct types to the CEL compiler. */
     CelTypeProvider provider() {
         return new Structs(ImmutableMap.copyOf(structs));
     }

@@ -17,11 +17,14 @@ import dev.cel.runtime.CelRuntimeFactory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** CEL with the functions that Kubernetes gives to its expressions. Made when the first expression is met: it takes a second. */
+/**
+ * The CEL compiler and runtime with Kubernetes' function libraries. Initialization takes about a second, so it is
+ * deferred until the first expression.
+ */
 final class Environment {
-    /** The value that a rule is about. */
+    /** The variable for the value being validated. */
     static final String SELF = "self";
-    /** The value that stood there before. */
+    /** The variable for the previous value, in transition rules. */
     static final String OLD_SELF = "oldSelf";
 
     static final CelOptions OPTIONS = CelOptions.current()
@@ -55,7 +58,10 @@ final class Environment {
     }
 
     private static final int MOST_SHARED = 1_000;
-    /** Compiling takes milliseconds, and rules on scalars recur: in a CRD's fields and versions, and at its first use. */
+    /**
+     * Caches compiled rules on scalars. Compiling takes milliseconds, and such rules recur across a CRD's fields and
+     * versions, and at its first use.
+     */
     private static final Map<Shared, Expression> SHARED = new ConcurrentHashMap<>();
 
     private final DeclaredTypes types;
@@ -70,9 +76,9 @@ final class Environment {
     }
 
     /**
-     * What was compiled, ready to run.
+     * Creates an executable program from a checked syntax tree.
      *
-     * @throws MalformedExpressionException if it cannot be run
+     * @throws MalformedExpressionException if that fails
      */
     static Expression program(CelAbstractSyntaxTree tree) {
         try {
@@ -90,11 +96,11 @@ final class Environment {
     }
 
     /**
-     * For expressions about values of one type.
+     * Returns an environment for rules on values of one type.
      *
-     * @param types what is known of the object that the value is in
-     * @param self the value's type
-     * @param optionalOld whether what stood there before may be asked for even if nothing did
+     * @param types the types of the enclosing object
+     * @param self the type of {@code self}
+     * @param optionalOld the rule's {@code optionalOldSelf}
      */
     static Environment of(DeclaredTypes types, CelType self, boolean optionalOld) {
         return new Environment(types, self, optionalOld);
@@ -103,8 +109,8 @@ final class Environment {
     /**
      * Compiles an expression.
      *
-     * @param result the type that its value must have
-     * @throws MalformedExpressionException if it makes no sense, or has a value of another type
+     * @param result the required result type
+     * @throws MalformedExpressionException if it does not compile or has another result type
      */
     Expression compile(String source, CelType result) {
         if (!(self instanceof SimpleType)) {

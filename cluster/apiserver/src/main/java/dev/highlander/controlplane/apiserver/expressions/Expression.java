@@ -10,15 +10,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A compiled expression. For any number of threads.
+ * A compiled CEL expression. Thread-safe.
  *
  * @param tree the checked syntax tree
  * @param program the program
- * @param usesOld whether it asks for what stood there before
+ * @param usesOld whether it references {@code oldSelf}
  */
 record Expression(CelAbstractSyntaxTree tree, CelRuntime.Program program, boolean usesOld) {
     private static final Pattern PLACE = Pattern.compile("^evaluation error(?: at <input>:\\d+)?: ");
-    /** The messages of the Java library, each with that of Kubernetes' Go library. */
+    /** Translates cel-java's error messages to those of cel-go, which Kubernetes uses. */
     private static final Map<Pattern, String> GO_WORDING = Map.of(
             Pattern.compile("key '(.*)' is not present in map\\."), "no such key: $1",
             Pattern.compile("Index out of bounds: (.*)"), "index out of bounds: $1",
@@ -26,7 +26,7 @@ record Expression(CelAbstractSyntaxTree tree, CelRuntime.Program program, boolea
             Pattern.compile("/ by zero"), "division by zero",
             Pattern.compile("No matching overload .*"), "no such overload");
 
-    /** An evaluation that has come to no value. */
+    /** A CEL evaluation error. */
     static final class FailedException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -36,9 +36,9 @@ record Expression(CelAbstractSyntaxTree tree, CelRuntime.Program program, boolea
     }
 
     /**
-     * The value for these variables.
+     * Evaluates the expression.
      *
-     * @throws FailedException if there is none; the budget knows whether it is to blame
+     * @throws FailedException on an error; the budget shows whether it was exhausted
      */
     Object evaluate(Map<String, Object> variables, Budget budget) throws FailedException {
         return evaluate(name -> Optional.ofNullable(variables.get(name)), budget);
@@ -53,12 +53,12 @@ record Expression(CelAbstractSyntaxTree tree, CelRuntime.Program program, boolea
         } catch (StackOverflowError e) {
             throw new FailedException("the expression is nested too deeply", e);
         } catch (RuntimeException e) {
-            // Functions fail so for values that make no sense to them.
+            // Library functions throw unchecked exceptions for invalid arguments.
             throw new FailedException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    /** What the function said that failed, or else what the library says. */
+    /** Returns the failing function's message, or else the runtime's message in cel-go's wording. */
     private static String words(CelEvaluationException failure) {
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
             if (cause.getClass() == IllegalArgumentException.class && cause.getMessage() != null) {

@@ -11,26 +11,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Functions while they are put together: how they are called, and what they do. */
+/** Collects the declarations and runtime bindings of custom CEL functions. */
 final class FunctionTable {
     private final Map<String, List<CelOverloadDecl>> overloads = new LinkedHashMap<>();
     private final List<CelFunctionBinding> bindings = new ArrayList<>();
 
     /**
-     * A parameter.
+     * A function parameter.
      *
-     * @param type what expressions pass
-     * @param form what Java gets
+     * @param type its CEL type
+     * @param form its Java class at runtime
      */
     record Parameter(CelType type, Class<?> form) {}
 
-    /** Adds a function that is called by itself: {@code name(first, …)}. */
+    /** Adds a global function: {@code name(first, …)}. */
     void global(String name, CelType result, CelFunctionOverload body, Parameter... parameters) {
         String id = id(name, parameters);
         add(name, CelOverloadDecl.newGlobalOverload(id, result, types(parameters)), body, parameters);
     }
 
-    /** Adds a function that is called on its first parameter: {@code first.name(second, …)}. */
+    /** Adds a member function: {@code first.name(second, …)}. */
     void member(String name, CelType result, CelFunctionOverload body, Parameter... parameters) {
         String id = "on_" + id(name, parameters);
         add(name, CelOverloadDecl.newMemberOverload(id, result, types(parameters)), body, parameters);

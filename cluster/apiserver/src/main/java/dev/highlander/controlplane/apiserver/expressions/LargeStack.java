@@ -5,16 +5,16 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 
 /**
- * Runs what recurses as deeply as somebody else's expression is nested, on a thread whose stack is made for that: those that answer
- * requests have small ones.
+ * Runs CEL compilation on a thread with a large stack. It recurses as deeply as the user's expression is nested, and
+ * request threads have small stacks.
  */
 final class LargeStack {
-    /** For as deep as CEL lets an expression be, several times over. */
+    /** Several times what CEL's maximum nesting depth needs. */
     private static final long BYTES = 32L << 20;
 
     private LargeStack() {}
 
-    /** The result of {@code work}; what it throws is thrown. Waits for it even if interrupted, for it does not take long. */
+    /** Runs {@code work} and returns its result or rethrows its exception. The wait is short and uninterruptible. */
     static <T> T call(Supplier<T> work) {
         FutureTask<T> task = new FutureTask<>(work::get);
         Thread.ofPlatform().name("rule-compiler").stackSize(BYTES).start(task);

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/** Kubernetes' functions of lists: {@code isSorted, sum, min, max, indexOf, lastIndexOf}. */
+/** Kubernetes' CEL list library: {@code isSorted, sum, min, max, indexOf, lastIndexOf}. */
 final class ListFunctions {
     private static final List<CelType> ORDERED = List.of(SimpleType.INT, SimpleType.UINT, SimpleType.DOUBLE,
             SimpleType.BOOL, SimpleType.DURATION, SimpleType.TIMESTAMP, SimpleType.STRING);
@@ -44,7 +44,7 @@ final class ListFunctions {
         return (List<?>) arguments[0];
     }
 
-    /** Items of one type, which the checker has seen to, can be compared with each other. */
+    /** The type checker guarantees that both items have the same comparable type. */
     @SuppressWarnings("unchecked")
     private static int compare(Object one, Object other) {
         return ((Comparable<Object>) one).compareTo(other);

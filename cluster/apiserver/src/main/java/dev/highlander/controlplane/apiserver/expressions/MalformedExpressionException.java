@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.apiserver.expressions;
 
-/** An expression that makes no sense, in words for whoever wrote it. */
+/** A CEL expression does not compile. The message is meant for its author. */
 public final class MalformedExpressionException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -11,7 +11,6 @@ public final class MalformedExpressionException extends RuntimeException {
         this.words = words;
     }
 
-    /** The words. */
     @Override
     public String getMessage() {
         return words;

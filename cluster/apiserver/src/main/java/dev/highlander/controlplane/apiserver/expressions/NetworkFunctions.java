@@ -4,7 +4,7 @@ import dev.cel.common.types.OpaqueType;
 import dev.cel.common.types.SimpleType;
 import dev.highlander.controlplane.apiserver.expressions.FunctionTable.Parameter;
 
-/** Kubernetes' functions of network addresses and blocks of them. */
+/** Kubernetes' CEL libraries for IP addresses and CIDRs. */
 final class NetworkFunctions {
     private static final Parameter TEXT = new Parameter(SimpleType.STRING, String.class);
     private static final Parameter IP = new Parameter(OpaqueType.create("net.IP"), Address.class);

@@ -31,7 +31,7 @@ final class Operators {
 
     private Operators() {}
 
-    /** Gives a runtime the standard functions, with these in place of their namesakes. */
+    /** Installs the standard functions in a runtime, with these replacements. */
     static CelRuntimeBuilder addTo(CelRuntimeBuilder runtime) {
         return runtime.setStandardEnvironmentEnabled(false)
                 .setStandardFunctions(CelStandardFunctions.newBuilder()

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Kubernetes' functions by which an expression asks what somebody may do:
- * {@code authorizer.group('apps').resource('deployments').namespace('x').check('create').allowed()}.
+ * Kubernetes' CEL authorizer library: {@code
+ * authorizer.group('apps').resource('deployments').namespace('x').check('create').allowed()}.
  */
 final class PermissionFunctions {
     private static final String PACKAGE = "kubernetes.authorization.";
     private static final Parameter TEXT = new Parameter(SimpleType.STRING, String.class);
-    /** Somebody, and who knows what they may do. */
+    /** The type of the variable {@code authorizer}. */
     static final OpaqueType AUTHORIZER = OpaqueType.create(PACKAGE + "Authorizer");
-    /** A question about a resource. */
+    /** The type of the variable {@code authorizer.requestResource}. */
     static final OpaqueType RESOURCE_CHECK = OpaqueType.create(PACKAGE + "ResourceCheck");
     private static final Parameter SUBJECT = new Parameter(AUTHORIZER, Subject.class);
     private static final Parameter PATH = new Parameter(OpaqueType.create(PACKAGE + "PathCheck"), PathCheck.class);
@@ -29,7 +29,7 @@ final class PermissionFunctions {
 
     private PermissionFunctions() {}
 
-    /** Somebody, and who knows what they may do. */
+    /** An authorizer bound to the user whose permissions are checked. */
     record Subject(Authorizer authorizer, User user) {
         private Decision check(Attributes attributes) {
             return authorizer.authorize(user, attributes);
@@ -40,7 +40,7 @@ final class PermissionFunctions {
 
     private record GroupCheck(Subject subject, String group) {}
 
-    /** What is asked of a resource, but for the verb. */
+    /** The attributes of a resource check, except for the verb. */
     record ResourceCheck(Subject subject, String group, String resource, String subresource, String namespace,
             String name) {
         private Decision check(String verb) {
@@ -67,7 +67,7 @@ final class PermissionFunctions {
                 TEXT);
         table.member("allowed", SimpleType.BOOL, given -> ((Decision) given[0]).allowed(), DECISION);
         table.member("reason", SimpleType.STRING, given -> ((Decision) given[0]).reason(), DECISION);
-        // Who is asked here always answers.
+        // This server's authorizers never return an error.
         table.member("errored", SimpleType.BOOL, _ -> false, DECISION);
         table.member("error", SimpleType.STRING, _ -> "", DECISION);
     }

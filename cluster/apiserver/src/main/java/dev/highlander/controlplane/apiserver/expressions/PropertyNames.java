@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** How the names of fields are spelled in expressions, where some characters and words mean something else. */
+/** Escapes property names that are not valid CEL identifiers, as Kubernetes does. */
 final class PropertyNames {
     private static final Pattern SPELLABLE = Pattern.compile("[a-zA-Z_./-][a-zA-Z0-9_./-]*");
     private static final Set<String> RESERVED = Set.of("true", "false", "null", "in", "as", "break", "const",
@@ -14,12 +14,12 @@ final class PropertyNames {
 
     private PropertyNames() {}
 
-    /** Whether the name is a reserved word; after a dot it may be spelled as it is, too. */
+    /** Whether the name is a CEL reserved word. As a field name, it may also be written unescaped. */
     static boolean isReserved(String name) {
         return RESERVED.contains(name);
     }
 
-    /** The name as expressions spell it, or null if they cannot. */
+    /** Returns the escaped name, or null if it cannot be represented in CEL. */
     static @Nullable String escape(String name) {
         if (RESERVED.contains(name)) {
             return "__" + name + "__";

@@ -7,7 +7,7 @@ import dev.highlander.controlplane.apiserver.schema.DocumentException;
 import dev.highlander.controlplane.apiserver.schema.Quantity;
 import java.math.BigDecimal;
 
-/** Kubernetes' functions of amounts such as {@code 1500m} and {@code 2Gi}. */
+/** Kubernetes' CEL quantity library, for values such as {@code 1500m} and {@code 2Gi}. */
 final class QuantityFunctions {
     private static final Parameter TEXT = new Parameter(SimpleType.STRING, String.class);
     private static final Parameter NUMBER = new Parameter(SimpleType.INT, Long.class);

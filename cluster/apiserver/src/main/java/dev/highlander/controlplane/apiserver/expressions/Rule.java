@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compiled rule.
+ * A compiled entry of {@code x-kubernetes-validations}.
  *
- * @param source the expression as written
- * @param condition what must be true
- * @param optionalOld whether the rule is checked even if nothing stood there before
- * @param message what to say if it is broken; empty for none
- * @param messageExpression what makes up the message, or null
- * @param kind what kind of problem a broken rule is
- * @param at which field of the value the problem is told of, by its path from there; empty for the value itself
+ * @param source the rule's source text
+ * @param condition the compiled rule
+ * @param optionalOld its {@code optionalOldSelf}: whether it also runs without an old value
+ * @param message the failure message, or empty
+ * @param messageExpression the compiled {@code messageExpression}, or null
+ * @param kind the error type, from {@code reason}
+ * @param at its {@code fieldPath}; empty for the value itself
  */
 record Rule(String source, Expression condition, boolean optionalOld, String message,
         @Nullable Expression messageExpression, FieldProblem.Kind kind, List<Step> at) {
@@ -25,12 +25,12 @@ record Rule(String source, Expression condition, boolean optionalOld, String mes
      */
     record Step(String name, boolean key) {}
 
-    /** Whether it speaks of a change, and so can only be checked where something stood before. */
+    /** Whether this is a transition rule that is skipped without an old value. */
     boolean needsOld() {
         return condition.usesOld() && !optionalOld;
     }
 
-    /** What to say if it has come to no value. */
+    /** The message for an evaluation error. */
     String failure(String error) {
         String name = message.isEmpty() ? source.strip() : message.strip();
         return error.startsWith("no such overload")
@@ -39,7 +39,7 @@ record Rule(String source, Expression condition, boolean optionalOld, String mes
                 : error + " evaluating rule: " + name;
     }
 
-    /** What to call it. */
+    /** The static message for a failed rule. */
     String words() {
         return message.isEmpty() ? "failed rule: " + source.strip() : message;
     }

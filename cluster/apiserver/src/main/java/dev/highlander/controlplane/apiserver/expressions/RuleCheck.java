@@ -15,8 +15,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One walk through an object with all its rules. A rule that an unchanged value fails is ratcheted to a warning, unless it is a
- * transition rule or cannot be evaluated. A value without an old partner is unchanged if its nearest parent with one is.
+ * Evaluates all CEL validation rules on one object.
+ *
+ * <p>A failure on an unchanged value is ratcheted to a warning, except for transition rules and evaluation errors. A
+ * value with no correlated old value counts as unchanged if its nearest correlated ancestor is.
  */
 final class RuleCheck {
     private static final int MAX_MESSAGE = 5 * 1024;
@@ -35,7 +37,7 @@ final class RuleCheck {
         value(root, whole, ratchet ? whole : null, FieldPath.ROOT);
     }
 
-    /** A default must be able to stay as it is, and to be new. */
+    /** A default value must pass the rules both as an unchanged value and as a new one. */
     void checkDefault(ValidationRules.Node node, JsonNode value, FieldPath path) {
         Correlation fresh = new Correlation(node.schema(), value, null);
         int before = problems.all().size();
@@ -45,7 +47,7 @@ final class RuleCheck {
         }
     }
 
-    /** {@code parent} is the nearest one that has a partner, or null if nothing is ratcheted. */
+    /** {@code parent} is the nearest ancestor with a correlated old value, or null if ratcheting is off. */
     private void value(ValidationRules.Node node, Correlation at, @Nullable Correlation parent, FieldPath path) {
         JsonNode value = at.value();
         if (value.isNull() || value.isMissingNode() || budget.isExhausted()) {
@@ -122,7 +124,10 @@ final class RuleCheck {
         }
     }
 
-    /** A message that cannot be made up, or that is none, gives way to the one that is written down. */
+    /**
+     * Evaluates the {@code messageExpression}, and falls back to the static message if it fails or its result is
+     * unusable.
+     */
     private String message(Rule rule, CelVariableResolver variables) {
         Expression expression = rule.messageExpression();
         if (expression != null) {

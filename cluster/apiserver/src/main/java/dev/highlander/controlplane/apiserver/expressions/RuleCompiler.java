@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles the rules of one object's schema, and says what is wrong with them. */
+/** Compiles the {@code x-kubernetes-validations} of a CRD schema, and reports their errors. */
 final class RuleCompiler {
     private static final Pattern STEP = Pattern.compile("\\G(?:\\.([^.\\[\\]]+)|\\['([^']+)'\\])");
     private static final Map<String, FieldProblem.Kind> REASONS = Map.of("", FieldProblem.Kind.INVALID,
@@ -33,12 +33,11 @@ final class RuleCompiler {
     }
 
     /**
-     * The rules of one value.
+     * Compiles the rules of one schema node.
      *
-     * @param schema the value's schema
-     * @param path where the schema stands in the definition
-     * @param loose the list above that keeps no track of its items, so that nothing is known of what stood before; null if there
-     *        is none
+     * @param schema the node
+     * @param path its path in the CRD
+     * @param loose the enclosing uncorrelatable list, within which {@code oldSelf} is forbidden; null if there is none
      */
     List<Rule> compile(Schema schema, FieldPath path, @Nullable FieldPath loose) {
         CelType self = types.typeOf(schema);

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** CEL's {@code "…".format([…])}: {@code %s %d %f %e %b %o %x %X %%}, the middle two with a precision. */
+/**
+ * Implements CEL's {@code "…".format([…])} with {@code %s %d %f %e %b %o %x %X %%}. {@code %f} and {@code %e} take a
+ * precision.
+ */
 final class TextFormat {
     private static final int MAX_PRECISION = 1000;
 
@@ -26,7 +29,7 @@ final class TextFormat {
     }
 
     /**
-     * The text.
+     * Formats the values.
      *
      * @throws IllegalArgumentException if the template is malformed, or a value is missing or of the wrong type
      */

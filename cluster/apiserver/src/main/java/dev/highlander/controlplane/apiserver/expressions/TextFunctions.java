@@ -11,7 +11,7 @@ import dev.highlander.controlplane.apiserver.schema.internal.GoUrl;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Kubernetes' functions of texts: {@code find, findAll, format} and those of addresses in the web. */
+/** Kubernetes' CEL regex and URL libraries, and the string function {@code format}. */
 final class TextFunctions {
     private static final Parameter TEXT = new Parameter(SimpleType.STRING, String.class);
     private static final Parameter COUNT = new Parameter(SimpleType.INT, Long.class);

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A list of a custom resource, whose items are converted when they are read. If it is a set or a map, the order of its items does
- * not count in a comparison, and a concatenation merges.
+ * A custom resource's list as a CEL value, with lazily converted items. For the list types {@code set} and {@code map},
+ * equality ignores order and concatenation merges.
  */
 final class TypedList extends AbstractList<Object> {
     private final List<JsonNode> items;
@@ -26,7 +26,7 @@ final class TypedList extends AbstractList<Object> {
         return schema.listType() == Schema.ListType.ATOMIC;
     }
 
-    /** For a set or a map. */
+    /** Compares a {@code set} or {@code map} list, ignoring order. */
     boolean hasSameItemsAs(List<?> other) {
         if (size() != other.size()) {
             return false;
@@ -39,7 +39,10 @@ final class TypedList extends AbstractList<Object> {
         });
     }
 
-    /** For a set or a map: an item of {@code other} takes the place of the one with its identity, or else is appended. */
+    /**
+     * Concatenates a {@code set} or {@code map} list: each item of {@code other} replaces the one with its key, or is
+     * appended.
+     */
     List<Object> merged(List<?> other) {
         List<Object> merged = new ArrayList<>(this);
         Map<Object, Integer> places = new HashMap<>();

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An object or map of a custom resource, whose values are converted when they are read. */
+/** A custom resource's object or map as a CEL value, with lazily converted fields. */
 final class TypedObject extends AbstractMap<String, Object> {
     private final JsonNode object;
     private final Schema schema;
-    /** The names that rules use, each with the name in the object. A field that is null counts as absent. */
+    /** Maps escaped CEL names to JSON property names. A null field counts as absent. */
     private final Map<String, String> names = new LinkedHashMap<>();
 
     TypedObject(JsonNode object, Schema schema) {
@@ -31,8 +31,8 @@ final class TypedObject extends AbstractMap<String, Object> {
     }
 
     /**
-     * Fields that the schema does not know cannot be named in a rule, but count here. As in Kubernetes 1.32, an object with a
-     * known field that is null equals nothing.
+     * Compares all fields, including those that the schema does not declare. As in Kubernetes 1.32, an object with a
+     * declared field that is null equals nothing.
      */
     boolean sameAs(TypedObject other) {
         return object.size() == other.object.size() && object.propertyStream().allMatch(field -> {
@@ -73,7 +73,7 @@ final class TypedObject extends AbstractMap<String, Object> {
 
     private Object value(String name) {
         Schema field = schema.field(name);
-        // The fields of metadata are not described for rules, and hold what decoding has let in.
+        // Metadata fields have no CRD schema, so convert them untyped. Decoding has already checked them.
         return TypedValues.of(object.path(name), field == null ? schema.values() : field.custom() ? field : null);
     }
 }

@@ -33,7 +33,7 @@ final class TypedValues {
     private TypedValues() {}
 
     /**
-     * A value along its schema.
+     * Converts a JSON value to a CEL value according to its schema.
      *
      * @throws IllegalArgumentException if it does not have the schema's type or format
      */

@@ -10,40 +10,39 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of one version of a custom resource, compiled when the first object comes. For any number of threads. */
+/** The CEL validation rules of one CRD version, compiled on first use. Thread-safe. */
 public final class ValidationRules {
     private final Schema schema;
     private final boolean any;
     private volatile @Nullable Node compiled;
 
     /**
-     * The rules of a value and of what is in it.
+     * The compiled rules of a schema node and its descendants.
      *
-     * @param schema what the value looks like
+     * @param schema the schema node
      * @param rules its own rules
-     * @param fields its fields that have rules, or hold values that do
-     * @param items what its items have, or null
-     * @param values what its values have, or null
+     * @param fields the properties that have rules at or below them
+     * @param items the node for list items, or null
+     * @param values the node for map values, or null
      */
     record Node(Schema schema, List<Rule> rules, Map<String, Node> fields, @Nullable Node items,
             @Nullable Node values) {}
 
-    /** The rules of a schema; nothing is compiled yet. */
     public ValidationRules(Schema schema) {
         this.schema = schema;
         this.any = has(schema);
     }
 
-    /** Whether there are any. */
+    /** Whether the schema has no rules. */
     public boolean isEmpty() {
         return !any;
     }
 
     /**
-     * Reports every rule of a schema that does not compile or costs too much, and every default that breaks a rule.
+     * Reports every rule that does not compile or costs too much, and every default that breaks a rule.
      *
-     * @param schema the compiled schema, which is structural
-     * @param path where it stands in its definition
+     * @param schema the compiled structural schema
+     * @param path its path in the CRD
      */
     public static void check(Schema schema, FieldPath path, Problems problems) {
         if (has(schema)) {
@@ -71,9 +70,9 @@ public final class ValidationRules {
     }
 
     /**
-     * Reports every rule that an object breaks. The object fits its schema.
+     * Reports every rule that an object breaks. The object must already match its schema.
      *
-     * @param old what stands there, or null if the object is new
+     * @param old the stored object, or null for a creation
      */
     public void validate(ObjectNode object, @Nullable ObjectNode old, Problems problems) {
         if (any) {
@@ -91,7 +90,7 @@ public final class ValidationRules {
     private Node root() {
         Node root = compiled;
         if (root == null) {
-            // Definitions with rules that make no sense have been refused.
+            // Errors can be ignored here: CRD validation has already rejected invalid rules.
             root = LargeStack
                     .call(() -> compile(schema, FieldPath.ROOT, null, new RuleCompiler(schema, new Problems())));
             compiled = root;
@@ -109,7 +108,7 @@ public final class ValidationRules {
                 || schema.fields().entrySet().stream().anyMatch(field -> isOwn(schema, field) && has(field.getValue()));
     }
 
-    /** Metadata is the same for all kinds; its schema is no part of the definition. */
+    /** Excludes {@code metadata}, whose schema is built in and does not come from the CRD. */
     private static boolean isOwn(Schema schema, Map.Entry<String, Schema> field) {
         return !(schema.embeddedObject() && field.getKey().equals("metadata"));
     }

@@ -5,7 +5,7 @@ import dev.cel.common.values.NullValue;
 import java.util.HashMap;
 import java.util.Map;
 
-/** JSON as expressions see it where no schema says more. */
+/** Converts JSON to CEL values without a schema. */
 final class Values {
     private Values() {}
 

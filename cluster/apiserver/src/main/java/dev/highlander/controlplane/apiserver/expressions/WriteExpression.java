@@ -4,7 +4,7 @@ import dev.cel.common.values.NullValue;
 import dev.highlander.controlplane.apiserver.expressions.Expression.FailedException;
 import org.jspecify.annotations.Nullable;
 
-/** A compiled expression about a write. For any number of threads. */
+/** A compiled CEL expression of an admission policy or a webhook's match condition. Thread-safe. */
 public final class WriteExpression {
     private static final String OUT_OF_BUDGET = "validation failed due to running out of cost budget, no further validation "
             + "rules will be run";
@@ -22,7 +22,7 @@ public final class WriteExpression {
         return source;
     }
 
-    /** An evaluation that has come to no value; the message is in Kubernetes' words. */
+    /** A CEL evaluation error, with a message in Kubernetes' wording. */
     public static final class NoValueException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -31,12 +31,12 @@ public final class WriteExpression {
         }
     }
 
-    /** Whether the expression is true of a write. */
+    /** Evaluates the expression as a boolean. */
     public boolean holds(WriteFacts facts) throws NoValueException {
         return Boolean.TRUE.equals(value(facts));
     }
 
-    /** The text that the expression comes to, or null if it comes to null. */
+    /** Evaluates the expression as a string, which may be null. */
     public @Nullable String text(WriteFacts facts) throws NoValueException {
         Object value = value(facts);
         return value.equals(NullValue.NULL_VALUE) ? null : value.toString();

@@ -22,9 +22,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles expressions about writes: the conditions of webhooks, and everything in an admission policy. They know {@code object},
- * {@code oldObject}, {@code request}, {@code namespaceObject}, {@code authorizer}, where there are parameters {@code params}, and the
- * {@code variables} that were defined before them. Not for several threads.
+ * Compiles the CEL expressions of admission policies and webhook match conditions. Not thread-safe.
+ *
+ * <p>Expressions can use {@code object}, {@code oldObject}, {@code request}, {@code namespaceObject},
+ * {@code authorizer}, {@code params} if the policy has parameters, and previously defined {@code variables}.
  */
 public final class WriteExpressions {
     static final String OBJECT = "object";
@@ -43,15 +44,11 @@ public final class WriteExpressions {
     private final @Nullable CelTypeProvider more;
     private CelCompiler compiler;
 
-    /** What an expression has to come to. */
+    /** The required result type of an expression. */
     public enum Result {
-        /** True or false. */
         BOOL(SimpleType.BOOL),
-        /** A text. */
         TEXT(SimpleType.STRING),
-        /** A text, or null for none. */
         TEXT_OR_NULL(SimpleType.STRING, SimpleType.NULL_TYPE),
-        /** Anything. */
         ANY();
 
         private final ImmutableList<CelType> types;
@@ -62,19 +59,19 @@ public final class WriteExpressions {
     }
 
     /**
-     * For the expressions of one webhook or policy.
+     * Creates a compiler for one webhook or policy.
      *
-     * @param params whether there are parameters
+     * @param params whether to declare {@code params}
      */
     public WriteExpressions(boolean params) {
         this(params, null);
     }
 
     /**
-     * For checking expressions against objects of a kind that is known.
+     * Creates a compiler that type-checks expressions against a kind's schema.
      *
-     * @param params whether there are parameters
-     * @param schema what objects look like; null for any object
+     * @param params whether to declare {@code params}
+     * @param schema the type of {@code object} and {@code oldObject}; null for dynamic typing
      */
     public WriteExpressions(boolean params, @Nullable Schema schema) {
         DeclaredTypes declared = schema == null ? null : DeclaredTypes.ofWhole(schema);
@@ -96,7 +93,7 @@ public final class WriteExpressions {
     /**
      * Compiles an expression.
      *
-     * @throws MalformedExpressionException if it makes no sense, or comes to something else
+     * @throws MalformedExpressionException if it does not compile or has another result type
      */
     public WriteExpression compile(String source, Result result) {
         return LargeStack.call(() -> {
@@ -112,9 +109,9 @@ public final class WriteExpressions {
     }
 
     /**
-     * Compiles a variable, which the expressions after it may use.
+     * Defines a variable for use in later expressions.
      *
-     * @throws MalformedExpressionException if it makes no sense
+     * @throws MalformedExpressionException if it does not compile
      */
     public void define(String name, String source) {
         LargeStack.call(() -> {
@@ -126,7 +123,7 @@ public final class WriteExpressions {
         });
     }
 
-    /** What was defined so far, by name. */
+    /** The variables defined so far, by name. */
     public Map<String, WriteExpression> variables() {
         return Map.copyOf(variables);
     }
@@ -185,7 +182,7 @@ public final class WriteExpressions {
         return new Types(own, more);
     }
 
-    /** The types of requests, namespaces and variables, and of what objects are made of if that is known. */
+    /** Provides the request, namespace and variable types, and the object's types if there is a schema. */
     private record Types(ImmutableMap<String, CelType> own, @Nullable CelTypeProvider more)
             implements
                 CelTypeProvider {

@@ -17,9 +17,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What {@link WriteExpressions} can ask of one write; each answer is made when it is first asked for. For one thread at a time.
- */
+/** The CEL variable bindings (the activation) of one admission request, computed lazily. Not thread-safe. */
 public final class WriteFacts implements CelVariableResolver {
     private final Map<String, Supplier<Object>> known;
     private final Map<String, Object> made = new HashMap<>();
@@ -30,14 +28,14 @@ public final class WriteFacts implements CelVariableResolver {
     }
 
     /**
-     * The facts of a write.
+     * Creates the bindings for a request.
      *
-     * @param object the new object; gives null for a deletion
-     * @param old the object as it stands; gives null for a creation
-     * @param request the {@code AdmissionRequest}, without the objects
-     * @param namespace the namespace that the object is in; gives null if it is in none
-     * @param authorizer knows what users may do
-     * @param user who writes
+     * @param object supplies the new object, or null for a deletion
+     * @param old supplies the stored object, or null for a creation
+     * @param request supplies the {@code AdmissionRequest}, without the objects
+     * @param namespace supplies the object's Namespace, or null if it is cluster-scoped
+     * @param authorizer backs the variable {@code authorizer}
+     * @param user the requesting user
      */
     public static WriteFacts of(Supplier<? extends @Nullable JsonNode> object,
             Supplier<? extends @Nullable JsonNode> old, Supplier<? extends JsonNode> request,
@@ -54,7 +52,7 @@ public final class WriteFacts implements CelVariableResolver {
     }
 
     /**
-     * The same write for a policy: what is known already is not made again, and the policy has a budget of its own.
+     * Returns bindings for one policy, which share the computed values but have their own cost budget.
      *
      * @param params the policy's parameters, or null
      * @param variables the policy's variables by name
@@ -99,7 +97,7 @@ public final class WriteFacts implements CelVariableResolver {
                 request.path("name").asText());
     }
 
-    /** Variables are worked out when they are first asked for, and once. */
+    /** A policy's {@code variables}, each evaluated lazily and at most once. */
     private static final class Composed extends AbstractMap<String, Object> {
         private final Map<String, WriteExpression> expressions;
         private final WriteFacts facts;

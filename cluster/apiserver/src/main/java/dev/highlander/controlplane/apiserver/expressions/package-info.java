@@ -1,9 +1,9 @@
 /**
- * Validation rules of custom resources ({@code x-kubernetes-validations}), written in CEL.
+ * CEL support for CRD validation rules ({@code x-kubernetes-validations}), admission policies and webhook match
+ * conditions.
  *
- * <p>In: compiled schemas, objects and what stood there before. Out: problems, of definitions whose rules do not compile and of
- * objects that break them. Knows CEL, its types and Kubernetes' additions to its functions; knows nothing of requests. The library
- * behind it is loaded when the first rule is met, and not before.
+ * <p>It includes Kubernetes' function libraries and cost limits. The CEL library is loaded only when the first
+ * expression is compiled.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.expressions;

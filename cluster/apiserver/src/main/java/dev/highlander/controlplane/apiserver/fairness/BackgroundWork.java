@@ -17,9 +17,9 @@ public final class BackgroundWork {
     static final int STEPS_WHEN_IDLE = 64;
     /** The server counts as busy for this long after a request has arrived. */
     static final Duration BUSY_FOR = Duration.ofMillis(20);
-    /** A step then runs regardless, so that steps which hang in a webhook do not stop all others. */
+    /** After this wait a step runs without a permit, so that steps stuck in a webhook do not block all others. */
     private static final Duration LONGEST_WAIT = Duration.ofMillis(250);
-    /** A request then runs at full speed, so that yielding does not take it past its time limit of a minute. */
+    /** After this time a bulk request stops yielding, so that it can finish within the request timeout of a minute. */
     static final Duration LONGEST_YIELD = Duration.ofSeconds(20);
 
     private final TimeSource time;
@@ -42,7 +42,7 @@ public final class BackgroundWork {
         busyUntil = time.nanos() + BUSY_FOR.toNanos();
     }
 
-    /** Runs the steps of one request, each on the calling thread and in its turn. */
+    /** Returns an executor for one bulk request, which throttles each step and runs it on the calling thread. */
     public Executor bulk() {
         long began = time.nanos();
         return step -> {

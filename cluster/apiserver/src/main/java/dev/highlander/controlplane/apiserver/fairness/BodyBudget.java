@@ -28,9 +28,9 @@ public final class BodyBudget {
     private final int mostProcessed;
 
     /**
-     * A budget.
+     * Creates a budget.
      *
-     * @param bytes how many may be held; a sixth of them is processed at once
+     * @param bytes the limit on buffered bytes; a sixth of it may be processed concurrently
      */
     public BodyBudget(int bytes) {
         held = new Semaphore(bytes);
@@ -38,12 +38,12 @@ public final class BodyBudget {
         processed = new Semaphore(mostProcessed, true);
     }
 
-    /** The share of one request, for its own thread; to be closed when it has been answered. */
+    /** Returns the meter for one request, to be used on its thread and closed after the response. */
     public Share share() {
         return new Share();
     }
 
-    /** What one request has taken. */
+    /** One request's reservation in the budget. */
     public final class Share implements Exchange.BodyMeter, AutoCloseable {
         private int heldBytes;
         private int processedBytes;

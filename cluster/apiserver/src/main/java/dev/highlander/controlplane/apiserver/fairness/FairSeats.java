@@ -11,11 +11,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A number of seats, given in turns to the clients that wait: round robin by client, first come first served within one. A client with a
- * thousand waiting requests delays another's one request by one turn. Thread-safe.
+ * A concurrency limit with fair queuing. As in Kubernetes' API Priority and Fairness, a running request occupies a
+ * seat. Seats go to clients round-robin, and within a client in FIFO order, so a client with a thousand queued requests
+ * delays another by only one turn. Thread-safe.
  *
- * <p>As in CoDel (RFC 8289), a burst is told from overload by delay: a client's line may be of any length until its first request has
- * waited for the burst time. Then it is cut to the queue limit, and stays limited until it has emptied.
+ * <p>As in CoDel (RFC 8289), delay distinguishes a burst from overload. A client's queue is unbounded until its oldest
+ * request has waited for the burst time. It is then cut to the queue limit, and stays limited until it is empty.
  */
 final class FairSeats {
     private final int seats;
@@ -25,14 +26,14 @@ final class FairSeats {
     // All guarded by this.
     private int free;
     private int waiting;
-    /** Clients that wait, in the order of their turns; none without a request. */
+    /** The non-empty queues by client, in round-robin order. */
     private final Map<String, Line> lines = new LinkedHashMap<>();
 
-    /** A request that waits. */
+    /** A queued request. */
     private static final class Ticket {
         final CountDownLatch called = new CountDownLatch(1);
         final long arrived;
-        /** Final once the ticket has left its line. */
+        /** Final once the ticket has left its queue. */
         volatile Outcome outcome = Outcome.TIME_OUT;
 
         Ticket(long arrived) {
@@ -52,10 +53,10 @@ final class FairSeats {
     }
 
     /**
-     * Free seats.
+     * Starts with all seats free.
      *
-     * @param queue how many requests of one client may wait
-     * @param burst for how long more than that may wait
+     * @param queue the queue limit per client
+     * @param burst how long a client may exceed that limit
      */
     FairSeats(int seats, int queue, Duration burst, TimeSource time) {
         this.seats = seats;
@@ -67,19 +68,15 @@ final class FairSeats {
 
     /** How a request for a seat ended. */
     enum Outcome {
-        /** It has one, and must {@link #leave} it. */
+        /** The request has a seat, and must release it with {@link #leave}. */
         SEATED,
-        /** The client has too many waiting already. */
+        /** The client's queue is full. */
         QUEUE_FULL,
-        /** Its time was over. */
+        /** No seat became free within the timeout. */
         TIME_OUT
     }
 
-    /**
-     * Waits for a seat.
-     *
-     * @param timeout how long at the most
-     */
+    /** Waits for a seat. */
     Outcome take(String client, Duration timeout) throws InterruptedException {
         Ticket ticket;
         synchronized (this) {
@@ -104,7 +101,7 @@ final class FairSeats {
         }
     }
 
-    /** Adds a ticket to its client's line, and rejects the newest ones that are over the limit. */
+    /** Queues a ticket, and rejects the client's newest tickets beyond the limit. */
     private void join(String client, Ticket ticket) {
         Line line = lines.computeIfAbsent(client, _ -> new Line());
         line.tickets.add(ticket);
@@ -119,7 +116,7 @@ final class FairSeats {
         }
     }
 
-    /** Gives a seat back: to the first request of the client whose turn it is, if any waits. */
+    /** Releases a seat to the next client's oldest request, if there is one. */
     synchronized void leave() {
         Map.@Nullable Entry<String, Line> next = lines.isEmpty() ? null : lines.entrySet().iterator().next();
         if (next == null) {
@@ -127,7 +124,7 @@ final class FairSeats {
             return;
         }
         Ticket ticket = next.getValue().tickets.remove();
-        // To the end of the round.
+        // Move the client to the end of the round-robin order.
         lines.remove(next.getKey());
         if (!next.getValue().tickets.isEmpty()) {
             lines.put(next.getKey(), next.getValue());
@@ -146,7 +143,7 @@ final class FairSeats {
         return seats - free + waiting;
     }
 
-    /** Takes a request out of its line, unless it has been called meanwhile. */
+    /** Removes a request from its queue, unless it has already been admitted or rejected. */
     private synchronized void withdraw(String client, Ticket ticket) {
         Line line = lines.get(client);
         if (line != null && line.tickets.remove(ticket)) {

@@ -18,19 +18,18 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets requests go on: at once, in their turn, or not.
- *
+ * Admits, delays or rejects requests, in the role of Kubernetes' API Priority and Fairness.
  * <ol>
- *   <li>A request takes a token of its client's rate limit. Administrators have no rate limit.
- *   <li>While the CPUs are overloaded it waits in a fair queue rather than in the scheduler's, so that the excess is rejected before it
- *       costs anything, and exempt requests find a short run queue.
- *   <li>It takes a seat. Administrators have seats of their own, which other users cannot fill.
+ * <li>Rate limit: the request takes a token from its client's bucket. Administrators are not rate limited.
+ * <li>Load shedding: while the CPUs are overloaded, the request waits in a fair queue. Excess requests are thus
+ *     rejected cheaply, and exempt ones find a short run queue.
+ * <li>Concurrency limit: the request takes a seat. Administrators have a separate pool.
  * </ol>
  *
- * <p>Exempt from all three is what keeps the cluster alive: health checks, leases, nodes that report their status, and the control plane.
+ * <p>Health checks, Leases, node status updates and the control plane are exempt from all three.
  */
 public final class FlowControl {
-    /** Past this many clients those that have rested are forgotten. */
+    /** Above this many token buckets, those of idle clients are evicted. */
     private static final int REMEMBERED = 4096;
     private static final Set<String> HEALTH = Set.of("/healthz", "/livez", "/readyz");
     /** How long a client may have more requests waiting than {@link FlowLimits#queue}. */
@@ -71,15 +70,15 @@ public final class FlowControl {
                 .register(metrics);
     }
 
-    /** The work that yields to the requests which pass here. */
+    /** The throttle for background work, which yields to the requests admitted here. */
     public BackgroundWork background() {
         return background;
     }
 
     /**
-     * Waits until a request from a remote address may go on.
+     * Waits until a request from a remote address is admitted.
      *
-     * @deprecated use {@link #enter(User, Exchange, RequestInfo)}, which knows local callers and background priority
+     * @deprecated use {@link #enter(User, Exchange, RequestInfo)}, which supports local callers and background priority
      */
     @Deprecated
     public Runnable enter(User user, String address, RequestInfo request) {
@@ -87,10 +86,10 @@ public final class FlowControl {
     }
 
     /**
-     * Waits until a request may go on.
+     * Waits until a request is admitted.
      *
-     * @return to be run when the request has been answered
-     * @throws StatusException 429 with the seconds after which to try again
+     * @return the action that releases its seat, to be run after the response
+     * @throws StatusException 429 with a Retry-After delay
      */
     public Runnable enter(User user, Exchange exchange, RequestInfo request) {
         return enter(user, exchange.peer(), exchange.header("Priority"), request);
@@ -115,7 +114,7 @@ public final class FlowControl {
                 awaitCpu(user, peer);
             }
             if (request.isLongRunning()) {
-                // It would keep its seat for hours; how many it may begin is what its tokens limit.
+                // A long-running request would hold a seat for hours, so only the rate limit applies.
                 return () -> {};
             }
             if (!administrator) {
@@ -129,8 +128,9 @@ public final class FlowControl {
     }
 
     /**
-     * The head of the queue waits for the run queue to be short, and wakes the next request as it leaves. That one needs a free carrier
-     * to go on, so the queue drains as fast as the CPUs allow, and a request that blocks later holds up nobody.
+     * Waits out a CPU overload. The head of the queue waits for a short run queue and then wakes its successor, which
+     * needs a free carrier thread to continue. So the queue drains as fast as the CPUs allow, and a request that blocks
+     * later delays no others.
      */
     private void awaitCpu(User user, Exchange.Peer peer) throws InterruptedException {
         if (!delay.isHigh() && cpuQueue.demand() == 0) {
@@ -152,7 +152,7 @@ public final class FlowControl {
         };
     }
 
-    /** Without the port, so that more connections do not get a client more tokens or turns. */
+    /** The client's key. It omits the port, so that more connections do not get a client more tokens or turns. */
     private static String userAtHost(User user, Exchange.Peer peer) {
         int port = peer.address().lastIndexOf(':');
         return user.name() + " at " + (port < 0 ? peer.address() : peer.address().substring(0, port));

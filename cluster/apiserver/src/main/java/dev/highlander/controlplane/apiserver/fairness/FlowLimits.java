@@ -3,19 +3,18 @@ package dev.highlander.controlplane.apiserver.fairness;
 import java.time.Duration;
 
 /**
- * How much a client may ask, and how much all may ask at once.
+ * The rate and concurrency limits of {@link FlowControl}.
  *
- * @param rate requests a second that each client may go on making for ever, more than 0
- * @param burst how many it may make at once after a rest, at least 1
- * @param seats how many requests are answered at once, watches and streams not counted, at least 1
+ * @param rate the sustained requests per second per client, more than 0
+ * @param burst the token bucket's size, at least 1
+ * @param seats the limit on concurrent requests, excluding watches and streams, at least 1
  * @param queue how many requests of one client may wait for a seat or for the CPUs, at least 0
- * @param patience how long a request may wait before it is refused
+ * @param patience the queue timeout, after which a request is rejected
  */
 public record FlowLimits(double rate, int burst, int seats, int queue, Duration patience) {
-    /** Enough for a busy operator, and as many at once as kube-apiserver answers by default (400 reads and 200 writes). */
+    /** A rate that suits a busy operator, and kube-apiserver's default concurrency (400 reads plus 200 writes). */
     public static final FlowLimits DEFAULT = new FlowLimits(1000, 2000, 600, 100, Duration.ofSeconds(5));
 
-    /** Checks the numbers. */
     public FlowLimits {
         if (!(rate > 0) || rate > 1e9) {
             throw new IllegalArgumentException(

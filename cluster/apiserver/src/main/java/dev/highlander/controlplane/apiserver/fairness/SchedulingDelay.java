@@ -8,11 +8,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects CPU overload by how long a runnable virtual thread waits for a carrier. Thread-safe.
+ * Detects CPU overload by how long a runnable virtual thread waits for a carrier thread. Thread-safe.
  *
- * <p>The number of requests in flight cannot show it: requests that never block run one to a carrier, and the rest wait in the
- * scheduler's run queue, which has no bound, no priorities and no fairness. So a probe is put into that queue, and the delay is high
- * while the probe is overdue. Probes are sent only while somebody asks, so an idle server has no timer.
+ * <p>The number of requests in flight does not show overload: only one non-blocking request runs per carrier, and the
+ * rest wait in the scheduler's run queue, which has no bound, priorities or fairness. So this class submits a probe
+ * task to that queue and reports overload while the probe is overdue. Probes are sent on demand, so an idle server has
+ * no timer.
  */
 final class SchedulingDelay {
     static final Duration PROBE_INTERVAL = Duration.ofMillis(20);
@@ -27,9 +28,9 @@ final class SchedulingDelay {
     private record Probe(long submitted, CountDownLatch ran) {}
 
     /**
-     * A detector.
+     * Creates a detector.
      *
-     * @param scheduler runs a task where requests run
+     * @param scheduler runs a task on the same threads as requests
      */
     SchedulingDelay(TimeSource time, Executor scheduler) {
         this.time = time;
@@ -41,7 +42,7 @@ final class SchedulingDelay {
         return overdue() != null;
     }
 
-    /** Returns once the run queue has been worked off as far as the overdue probe; at once if there is none. */
+    /** Waits until the overdue probe, if any, has run. */
     void awaitLow() throws InterruptedException {
         Probe probe = overdue();
         if (probe != null) {

@@ -1,13 +1,14 @@
 package dev.highlander.controlplane.apiserver.fairness;
 
 /**
- * One client's tokens: {@code burst} of them at the most, filled at a steady rate. Who finds it empty may book the next token.
+ * One client's token bucket, which refills at a steady rate up to {@code burst} tokens. Future tokens can be reserved.
+ * Not thread-safe.
  *
- * <p>Kept as a single time, that at which the bucket would be full again: the generic cell rate algorithm of ITU-T I.371, which gives the
- * same answers as counting tokens and needs no timer. Not thread-safe.
+ * <p>The only state is the time at which the bucket is full again. This is the generic cell rate algorithm of ITU-T
+ * I.371, which is equivalent to counting tokens and needs no timer.
  */
 final class TokenBucket {
-    /** What a request is told that cannot have a token in time. */
+    /** Returned if no token is available within the timeout. */
     static final long REFUSED = -1;
 
     private final long interval;
@@ -26,11 +27,11 @@ final class TokenBucket {
     }
 
     /**
-     * Takes a token, or books the next one that is free.
+     * Takes a token, or reserves the next available one.
      *
-     * @param now a reading of the monotonic clock, in nanoseconds
-     * @param patience how long the request would wait, in nanoseconds
-     * @return in how many nanoseconds the token may be used; {@link #REFUSED} if that is too late, and then none was booked
+     * @param now the monotonic time in nanoseconds
+     * @param patience the maximum wait in nanoseconds
+     * @return the nanoseconds until the token may be used, or {@link #REFUSED} with nothing reserved
      */
     long take(long now, long patience) {
         long wait = untilNext(now);
@@ -41,12 +42,12 @@ final class TokenBucket {
         return wait;
     }
 
-    /** In how many nanoseconds there is a token that nobody has booked; 0 if there is one. */
+    /** The nanoseconds until an unreserved token is available; 0 if one is available now. */
     long untilNext(long now) {
         return Math.max(0, fullAt - tolerance - now);
     }
 
-    /** Whether it is full, so that a new one would be the same. */
+    /** Whether the bucket is full, and can therefore be discarded. */
     boolean isFull(long now) {
         return fullAt - now <= 0;
     }

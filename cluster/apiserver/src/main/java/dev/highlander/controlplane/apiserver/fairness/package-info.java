@@ -1,11 +1,9 @@
 /**
- * Keeps one client's storm from being another's weather.
+ * Rate limiting, fair queuing and load shedding, so that one client cannot starve the others.
  *
- * <p>In comes who asks and what for, out comes permission to go on, sooner or later, or 429. Each client has a bucket of tokens
- * ({@link dev.highlander.controlplane.apiserver.fairness.TokenBucket}); those who have one wait for a seat, taking turns by client
- * ({@link dev.highlander.controlplane.apiserver.fairness.FairSeats}). When the CPUs are overloaded
- * ({@link dev.highlander.controlplane.apiserver.fairness.SchedulingDelay}) requests queue in the same way, and bulk deletion yields to them
- * ({@link dev.highlander.controlplane.apiserver.fairness.BackgroundWork}).
+ * <p>Each client has a token bucket, and admitted requests share a concurrency limit round-robin. Requests also queue
+ * during CPU overload, and bulk deletion yields to them. Rejected requests get a 429. The entry point is {@link
+ * dev.highlander.controlplane.apiserver.fairness.FlowControl}.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.fairness;

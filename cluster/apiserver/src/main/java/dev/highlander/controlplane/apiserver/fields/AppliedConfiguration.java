@@ -8,17 +8,19 @@ import dev.highlander.controlplane.apiserver.status.StatusException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What must be true of an applied configuration so that it can be told who owns what: known fields, and items with keys of their own. */
+/**
+ * Checks that server-side apply can track a configuration: all fields are declared, and list items have unique keys.
+ */
 public final class AppliedConfiguration {
     private AppliedConfiguration() {}
 
     /**
-     * Refuses a configuration whose fields cannot be owned one by one.
+     * Rejects a configuration whose field ownership cannot be tracked.
      *
-     * @param configuration what is applied, decoded along the schema
-     * @param schema what objects of its kind look like
-     * @param unknownFields the paths of fields that decoding did not know, for example {@code spec.nonsense}
-     * @throws StatusException 400 with all that is wrong
+     * @param configuration the decoded configuration
+     * @param schema the kind's schema
+     * @param unknownFields the paths of unknown fields found in decoding, for example {@code spec.nonsense}
+     * @throws StatusException 400 with all errors
      */
     public static void check(ObjectNode configuration, Schema schema, List<String> unknownFields) {
         List<String> faults = new ArrayList<>();
@@ -29,7 +31,7 @@ public final class AppliedConfiguration {
         }
     }
 
-    /** Refuses to apply anything to a custom resource that does not have the types of its schema, which has changed since. */
+    /** Rejects an apply to a stored custom resource that no longer matches the types of its changed schema. */
     static void checkLive(ObjectNode live, Schema schema) {
         List<String> faults = TypeCheck.ofObject(live, schema);
         if (!faults.isEmpty()) {

@@ -12,12 +12,15 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Merges an applied configuration into an object: what is owned as a whole is replaced, the rest is merged part by part. */
+/**
+ * Merges an applied configuration into the live object. Atomic values are replaced, and granular ones are merged
+ * recursively.
+ */
 final class AppliedMerge {
     /** The merged value; neither argument is changed. */
     JsonNode merge(@Nullable JsonNode live, JsonNode applied, @Nullable Schema schema) {
         if (applied.isNull() && live != null && !live.isEmpty() && Ownable.of(schema, live) != Ownable.WHOLE) {
-            // A null names no part, so it changes none.
+            // A null specifies no child fields, so it changes none.
             return live.deepCopy();
         }
         if (live == null || live.isNull() || live.getNodeType() != applied.getNodeType()) {
@@ -40,8 +43,8 @@ final class AppliedMerge {
     }
 
     /**
-     * Items that both have stand in the applied order, others keep their places between their neighbours; the live order wins
-     * where the applied one says nothing.
+     * Merges an associative list. Items in both lists take the applied order. The others stay between their neighbours,
+     * and the live order breaks ties.
      */
     private ArrayNode items(ArrayNode live, ArrayNode applied, Schema schema) {
         Map<String, JsonNode> ours = byElement(live, schema);
@@ -72,7 +75,7 @@ final class AppliedMerge {
         return merged;
     }
 
-    /** A shared item whose turn in the applied order has not come is placed when it has. */
+    /** Whether the live item also appears later in the applied list, and must be placed there. */
     private static boolean isLaterShared(String ofLive, @Nullable String ofApplied, Map<String, JsonNode> theirs,
             Deque<String> shared) {
         return ofApplied != null && theirs.containsKey(ofLive) && !ofLive.equals(ofApplied)

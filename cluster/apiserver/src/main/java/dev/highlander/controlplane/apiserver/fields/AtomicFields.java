@@ -3,14 +3,16 @@ package dev.highlander.controlplane.apiserver.fields;
 import dev.highlander.controlplane.apiserver.schema.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** When a CRD makes a list or map atomic, whoever owned a part of it owns the whole. */
+/**
+ * Adapts managedFields after a CRD makes a list or map atomic: a manager of any part becomes a manager of the whole.
+ */
 final class AtomicFields {
     private AtomicFields() {}
 
     /** The set with each atomic list or map in place of its parts. */
     static FieldSet collapse(FieldSet set, Schema schema) {
         FieldSet collapsed = new FieldSet();
-        // Never the root, whatever the CRD says of it.
+        // The root is never atomic, whatever the CRD says.
         fillChildren(collapsed, set, schema);
         return collapsed;
     }

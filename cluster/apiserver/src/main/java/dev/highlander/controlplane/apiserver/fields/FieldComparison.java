@@ -12,8 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which fields differ between two versions of an object. A field that appears brings the objects and lists above it that appear
- * with it; what is owned as a whole counts as one field; two empty containers are compared as values.
+ * Computes the added, modified and removed fields between two versions of an object.
+ *
+ * <p>Newly added parents count as added fields too. An atomic value counts as one field, and two empty containers are
+ * compared as values.
  */
 final class FieldComparison {
     private final Cursor root = new Cursor(null, "");
@@ -28,7 +30,7 @@ final class FieldComparison {
      * @param removed fields that only the old version has
      */
     record Result(FieldSet added, FieldSet modified, FieldSet removed) {
-        /** The differences but for those at or below these paths. */
+        /** Returns the differences outside the given paths and their descendants. */
         Result without(FieldSet paths) {
             return new Result(added.recursiveDifference(paths), modified.recursiveDifference(paths),
                     removed.recursiveDifference(paths));
@@ -47,10 +49,11 @@ final class FieldComparison {
     }
 
     /**
-    * Notes all that a comparison with an empty object looks at: forms, names, keys of items, and whether a value is the empty one.
-    *
-    * @param empty what an empty object has at this place, which is never a list with items
-    */
+     * Collects everything that a comparison with the zero object depends on: node types, field names, list keys and
+     * whether each value is the zero value.
+     *
+     * @param empty the zero object's value at this path, which is never a non-empty list
+     */
     static void outline(@Nullable JsonNode empty, JsonNode value, @Nullable Schema schema, List<Object> marks) {
         marks.add(value.getNodeType());
         if (!(value instanceof ContainerNode<?>) || Ownable.of(schema, value) == Ownable.WHOLE) {
@@ -80,7 +83,7 @@ final class FieldComparison {
         REMOVED
     }
 
-    /** A place in three sets at once, entered in each only when something is found there. */
+    /** A path in the three result sets. Its node in each set is created only when a difference is found. */
     private static final class Cursor {
         private final @Nullable Cursor parent;
         private final String element;
@@ -121,7 +124,7 @@ final class FieldComparison {
         Ownable ownable = Ownable.of(schema, after != null && !after.isNull() ? after : before);
         if (mixed(before, after)) {
             at.found(Change.MODIFIED);
-            // The fields of an object come or go with it.
+            // If either side is an object, its fields are added or removed too.
             fields(Ownable.of(schema, before) == Ownable.FIELDS ? before : null,
                     Ownable.of(schema, after) == Ownable.FIELDS ? after : null, schema, at);
             return;
@@ -146,7 +149,7 @@ final class FieldComparison {
         return value == null || value.isNull() || (value.isContainerNode() && value.isEmpty());
     }
 
-    /** Values of different forms have nothing to be compared part by part. */
+    /** Whether the values have different JSON types, and so cannot be compared recursively. */
     private static boolean mixed(@Nullable JsonNode before, @Nullable JsonNode after) {
         return before != null && after != null && !before.isNull() && !after.isNull()
                 && before.getNodeType() != after.getNodeType();
@@ -183,7 +186,7 @@ final class FieldComparison {
         }
     }
 
-    /** Comparing containers before walking them would compare their parts once for each level. */
+    /** Containers skip the equality shortcut, which would compare their contents again at every level. */
     private static boolean isOpen(JsonNode value) {
         return value.isContainerNode();
     }

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The fields that others own and an apply would change. */
+/** The conflicts of a server-side apply: the fields that it would change and that other managers own. */
 final class FieldConflicts {
     private final Map<Owner, List<String>> byOwner = new LinkedHashMap<>();
     private FieldConflicts() {}

@@ -11,14 +11,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps {@code metadata.managedFields} in step with what is written.
+ * The field manager: maintains {@code metadata.managedFields} and implements server-side apply.
  *
- * <p>An update owns what it changes and takes it from everybody else; what it removes nobody owns any more. An apply claims what
- * it names: what others own with another value is a conflict unless forced, what it named before and no longer names goes away
- * unless others own it.
+ * <p>An update takes sole ownership of the fields that it changes, and removed fields lose their managers. An apply
+ * owns the fields that it specifies. Changing another manager's field is a conflict unless forced. A field dropped from
+ * the configuration is removed unless another manager owns it.
  */
 public final class FieldOwnership {
-    /** What belongs to the system and is owned by nobody. */
+    /** The fields that never appear in managedFields. */
     private static final FieldSet SYSTEM_FIELDS = FieldSet.ofFields(List.of(List.of("apiVersion"), List.of("kind"),
             List.of("metadata"), List.of("metadata", "name"), List.of("metadata", "namespace"),
             List.of("metadata", "creationTimestamp"), List.of("metadata", "selfLink"), List.of("metadata", "uid"),
@@ -33,34 +33,33 @@ public final class FieldOwnership {
     private final FieldSet reset;
 
     /**
-     * For objects of one kind, through one door.
+     * Creates a field manager for one kind and subresource.
      *
-     * @param schema what they look like
-     * @param reset what writes through this door never set: {@code status} through the main resource, {@code spec} through
-     *        status; given as members, everything below them is meant
+     * @param schema the kind's schema
+     * @param reset the subtrees that this endpoint ignores: {@code status} for the main resource, {@code spec} for the
+     *     status subresource
      */
     public FieldOwnership(Schema schema, FieldSet reset) {
         this.schema = schema;
         this.reset = reset;
     }
 
-    /** What writes to the main resource never set, where the kind keeps status apart. */
+    /** The reset fields of a main resource that has a status subresource. */
     public static final FieldSet STATUS = FieldSet.ofFields(List.of(List.of("status")));
 
     /** Metadata and spec together. */
     public static final FieldSet METADATA_AND_SPEC = FieldSet.ofFields(List.of(List.of("metadata"), List.of("spec")));
 
-    /** What writes to status never set. */
+    /** The reset fields of the status subresource. */
     public static final FieldSet SPEC = FieldSet.ofFields(List.of(List.of("spec")));
 
     /**
-     * Records a create, an update or a patch, in place.
+     * Updates managedFields in place for a create, update or patch.
      *
-     * @param live the object as it stands, or null if it is being created
-     * @param updated the object as it shall be; its {@code managedFields} are those that the client sent, if any, and become
-     *        the right ones
-     * @param owner who writes; the operation is {@link Owner.Operation#UPDATE}
-     * @param time now, in seconds as Kubernetes writes times
+     * @param live the stored object, or null for a creation
+     * @param updated the new object, with any managedFields that the client sent
+     * @param owner the manager, with the operation {@link Owner.Operation#UPDATE}
+     * @param time the current time in RFC 3339, in whole seconds
      */
     public void update(@Nullable ObjectNode live, ObjectNode updated, Owner owner, String time) {
         ObjectNode metadata = updated.withObject("/" + METADATA);
@@ -81,7 +80,7 @@ public final class FieldOwnership {
         }
         ManagedFields managed = current(choose(start, known));
         if (live != null && managed.entries().isEmpty()) {
-            // Nobody tracked this object so far, and one update is not the whole story.
+            // An update does not start tracking an untracked object: the result would be incomplete.
             return;
         }
         record(managed, changes, owner, time);
@@ -89,12 +88,12 @@ public final class FieldOwnership {
         write(metadata, managed);
     }
 
-    /** As in Kubernetes, a custom resource that does not have the types of its schema loses its owners. */
+    /** As in Kubernetes, a custom resource that does not match its schema's types loses its managedFields. */
     boolean canTrack(ObjectNode object) {
         return TypeCheck.ofObject(object, schema).isEmpty();
     }
 
-    /** All that the owned fields of a new object depend on: objects with equal outlines have the same. */
+    /** Returns a new object's shape as a cache key. Objects with equal outlines have the same managed fields. */
     List<Object> outline(ObjectNode created) {
         List<Object> marks = new ArrayList<>(USUAL_OUTLINE);
         marks.add(schema);
@@ -118,13 +117,15 @@ public final class FieldOwnership {
     }
 
     /**
-     * Records a change of the number of replicas through the scale subresource, in place. As Kubernetes does it: the writer of a
-     * new number owns it alone and without a time, if it had an owner; a zero has none, because a scale does not show it.
+     * Updates managedFields in place for an update of the scale subresource.
      *
-     * @param live the object as it stands
-     * @param updated the object as it shall be
-     * @param replicas where the number stands, by the names of the fields
-     * @param writer who writes; the subresource is {@code scale}
+     * <p>As in Kubernetes, if the replica count had a manager and changes, the writer becomes its only manager, without
+     * a timestamp. A count of zero has no manager, because a Scale omits it.
+     *
+     * @param live the stored object
+     * @param updated the new object
+     * @param replicas the field path of the replica count
+     * @param writer the manager, with the subresource {@code scale}
      */
     public static void scale(ObjectNode live, ObjectNode updated, List<String> replicas, Owner writer) {
         JsonNode known = live.path(METADATA).get(MANAGED_FIELDS);
@@ -148,15 +149,15 @@ public final class FieldOwnership {
     }
 
     /**
-     * Records a number of replicas that was applied through the scale subresource, in place.
+     * Updates managedFields in place for an apply to the scale subresource.
      *
-     * @param live the object as it stands
-     * @param updated the object as it shall be
-     * @param replicas where the number stands, by the names of the fields
-     * @param owner who applies; the subresource is {@code scale}
-     * @param force whether to take the number from others
-     * @param time now, in seconds as Kubernetes writes times
-     * @throws StatusException 409 if others own the number with another value
+     * @param live the stored object
+     * @param updated the new object
+     * @param replicas the field path of the replica count
+     * @param owner the manager, with the subresource {@code scale}
+     * @param force whether to override conflicts
+     * @param time the current time in RFC 3339, in whole seconds
+     * @throws StatusException 409 if the count changes and another manager owns it
      */
     public static void applyScale(ObjectNode live, ObjectNode updated, List<String> replicas, Owner owner,
             boolean force, String time) {
@@ -174,7 +175,7 @@ public final class FieldOwnership {
         write(updated.withObject("/" + METADATA), managed);
     }
 
-    /** Whether two objects are alike but for the times at which their fields were set: writing that would tell nobody anything. */
+    /** Whether two objects differ at most in their managedFields timestamps, which makes a write a no-op. */
     public static boolean differOnlyInTimes(ObjectNode one, ObjectNode other) {
         return withoutTimes(one).equals(withoutTimes(other));
     }
@@ -196,15 +197,15 @@ public final class FieldOwnership {
     }
 
     /**
-     * Applies a configuration.
+     * Performs a server-side apply.
      *
-     * @param live the object as it stands, or null if it is being created
-     * @param configuration what the client applies, decoded along the schema but neither defaulted nor filled up
-     * @param owner who applies; the operation is {@link Owner.Operation#APPLY}
-     * @param force whether to take what others own
-     * @param time now, in seconds as Kubernetes writes times
-     * @return the merged object with its owners, still to be decoded along the schema and defaulted
-     * @throws StatusException 409 with a cause for each field that others own with another value
+     * @param live the stored object, or null for a creation
+     * @param configuration the applied configuration, decoded without defaults or zero values
+     * @param owner the manager, with the operation {@link Owner.Operation#APPLY}
+     * @param force whether to override conflicts
+     * @param time the current time in RFC 3339, in whole seconds
+     * @return the merged object with its managedFields, which still needs decoding and defaulting
+     * @throws StatusException 409 with a cause for each conflicting field
      */
     public ObjectNode apply(@Nullable ObjectNode live, ObjectNode configuration, Owner owner, boolean force,
             String time) {
@@ -226,7 +227,7 @@ public final class FieldOwnership {
         ObjectNode merged = (ObjectNode) new AppliedMerge().merge(before, wanted, schema);
         ObjectNode pruned = merged;
         if (last != null) {
-            // The system's fields count here: else metadata would go with the last label that was applied.
+            // Include the system fields here. Otherwise pruning the last applied label would remove all of metadata.
             managed.put(new ManagedFields.Entry(owner, last.time(), wantedFields));
             pruned = new Pruning(schema).prune(merged, managed, last.fields());
         }
@@ -257,7 +258,7 @@ public final class FieldOwnership {
         managed.changeOthers(owner, fields -> fields.difference(lost));
     }
 
-    /** Adapts owners to a CRD that may have changed since they were recorded. */
+    /** Adapts managedFields to a CRD schema that may have changed since they were recorded. */
     private ManagedFields current(ManagedFields managed) {
         if (schema.custom()) {
             managed.changeOthers(null, fields -> AtomicFields.collapse(fields, schema));
@@ -282,12 +283,12 @@ public final class FieldOwnership {
         return shallow;
     }
 
-    /** One empty entry is how clients ask to forget all owners. */
+    /** Whether the client sent {@code [{}]}, which clears managedFields. */
     private static boolean isReset(@Nullable JsonNode sent) {
         return sent != null && sent.size() == 1 && sent.get(0).isObject() && sent.get(0).isEmpty();
     }
 
-    /** What a client sends malformed is ignored in favour of what stands there. */
+    /** Parses the client's managedFields, and falls back to the stored ones if they are malformed. */
     private static ManagedFields choose(@Nullable JsonNode preferred, @Nullable JsonNode known) {
         ManagedFields fields = preferred == null ? null : parse(preferred, preferred.equals(known));
         if (fields == null && known != null) {

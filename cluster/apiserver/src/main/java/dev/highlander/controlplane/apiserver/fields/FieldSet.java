@@ -48,7 +48,7 @@ public final class FieldSet {
     }
 
     /**
-     * Reads {@code fieldsV1} that came from outside.
+     * Parses {@code fieldsV1} from a client.
      *
      * @throws IllegalArgumentException if it is malformed
      */
@@ -56,7 +56,7 @@ public final class FieldSet {
         return parse(fieldsV1, false);
     }
 
-    /** Reads {@code fieldsV1}; what we have written ourselves is known to be spelled as we spell it. */
+    /** Parses {@code fieldsV1}. If this server wrote it ({@code ours}), its elements are already canonical. */
     static FieldSet parse(JsonNode fieldsV1, boolean ours) {
         FieldSet set = new FieldSet();
         for (Map.Entry<String, JsonNode> entry : fieldsV1.properties()) {
@@ -74,7 +74,7 @@ public final class FieldSet {
         return set;
     }
 
-    /** As {@code fieldsV1}, elements in order. */
+    /** Serializes the set as {@code fieldsV1}, with sorted elements. */
     public ObjectNode toJson() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         if (member && !children.isEmpty()) {
@@ -91,7 +91,7 @@ public final class FieldSet {
         return json;
     }
 
-    // Building, within this package.
+    // Mutators, used only while a set is being built.
 
     void makeMember() {
         member = true;
@@ -104,7 +104,7 @@ public final class FieldSet {
         children.put(element, child);
     }
 
-    /** The set below an element; made if it is not there. */
+    /** Returns the child set for an element, creating it if necessary. */
     FieldSet descend(String element) {
         FieldSet child = children.get(element);
         if (child == null) {
@@ -114,14 +114,13 @@ public final class FieldSet {
         return child;
     }
 
-    /** Forgets the children that hold no member, which would be written as if they were members. */
+    /** Removes empty children, which would otherwise be serialized like members. */
     void dropEmptyChildren() {
         if (!children.isEmpty()) {
             children.values().removeIf(FieldSet::isEmpty);
         }
     }
 
-    // Reading.
 
     /** Whether the path that led here is in the set. */
     boolean isMember() {
@@ -132,7 +131,7 @@ public final class FieldSet {
         return children;
     }
 
-    /** What is below an element, or null. */
+    /** The child set for an element, or null. */
     @Nullable
     FieldSet below(String element) {
         return children.get(element);
@@ -170,7 +169,6 @@ public final class FieldSet {
         return at.member;
     }
 
-    // Algebra.
 
     /** The paths that are in this set or the other. */
     public FieldSet union(FieldSet other) {

@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * The annotation in which {@code kubectl apply} remembers what it applied from the client's side. It lets the same user go over to
- * server-side apply without conflicts with herself, and back again. Only the manager {@code kubectl} is treated so.
+ * Handles the {@code last-applied-configuration} annotation, so that users can switch between client-side and
+ * server-side apply without conflicts. Applies only to the field manager {@code kubectl}.
  */
 final class LastApplied {
     private static final String MANAGER = "kubectl";
@@ -30,7 +30,7 @@ final class LastApplied {
         this.schema = schema;
     }
 
-    /** The fields that an object still has as they were applied from the client's side: taking them over is no conflict. */
+    /** Returns the fields that still match the last client-side apply. Taking them over is not a conflict. */
     FieldSet unchanged(ObjectNode live) {
         String text = text(live);
         if (text.isEmpty()) {
@@ -47,12 +47,12 @@ final class LastApplied {
                     .difference(changes.added())
                     .difference(changes.removed());
         } catch (DocumentException e) {
-            // The annotation is anybody's to write; what makes no sense allows nothing.
+            // Any client can write the annotation. If it is malformed, it exempts no fields.
             return FieldSet.EMPTY;
         }
     }
 
-    /** Brings the annotation of an object, if it has one, up to what has been applied now. */
+    /** Updates the annotation, if present, to the newly applied configuration. */
     void refresh(ObjectNode object, ObjectNode configuration) {
         if (text(object).isEmpty()
                 || !(object.path("metadata").path("annotations") instanceof ObjectNode annotations)) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The owners of an object's fields, as {@code metadata.managedFields} lists them. Not for several threads. */
+/** A parsed, mutable {@code metadata.managedFields}. Not thread-safe. */
 final class ManagedFields {
     private static final int MAX_UPDATERS = 10;
     private static final String ANCIENT = "ancient-changes";
@@ -20,11 +20,11 @@ final class ManagedFields {
     private final List<Entry> entries;
 
     /**
-     * An entry.
+     * One managedFields entry.
      *
-     * @param owner who
-     * @param time when, as written; empty if unknown
-     * @param fields what
+     * @param owner the manager
+     * @param time its timestamp, or empty
+     * @param fields the fields that it owns
      */
     record Entry(Owner owner, String time, FieldSet fields) {
         Entry with(FieldSet other) {
@@ -74,7 +74,7 @@ final class ManagedFields {
         return null;
     }
 
-    /** Adds an entry, in place of the one that the owner has. */
+    /** Adds an entry, replacing that manager's existing one. */
     void put(Entry entry) {
         entries.removeIf(other -> other.owner().isSameAs(entry.owner()));
         if (!entry.fields().isEmpty()) {
@@ -82,7 +82,7 @@ final class ManagedFields {
         }
     }
 
-    /** Changes the fields of every entry but one owner's; entries that are left with nothing go. */
+    /** Transforms the fields of every manager except {@code spared}, and drops entries that become empty. */
     void changeOthers(@Nullable Owner spared, UnaryOperator<FieldSet> change) {
         entries.replaceAll(entry -> spared != null && entry.owner().isSameAs(spared)
                 ? entry
@@ -90,7 +90,7 @@ final class ManagedFields {
         entries.removeIf(entry -> entry.fields().isEmpty());
     }
 
-    /** Folds the oldest updaters together until there are no more than ten. */
+    /** Merges the oldest Update entries into {@code ancient-changes} until at most ten remain. */
     void capUpdaters() {
         if (entries.size() <= MAX_UPDATERS) {
             return;
@@ -122,7 +122,7 @@ final class ManagedFields {
         }
     }
 
-    /** As {@code managedFields}: appliers first, then by time and name. */
+    /** Serializes the entries: Apply first, then by time and manager. */
     ArrayNode toJson() {
         List<Entry> sorted = new ArrayList<>(entries);
         sorted.sort(Comparator.comparing((Entry entry) -> entry.owner().operation())
@@ -135,7 +135,7 @@ final class ManagedFields {
         return list;
     }
 
-    /** One entry as it is written. */
+    /** Serializes one entry. */
     static ObjectNode json(Owner owner, String time, ObjectNode fields) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("manager", owner.name());

@@ -8,21 +8,28 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records who owns the fields of new objects. These come in series, such as the pods of a set, which differ in values and not in their outline:
- * what {@link FieldOwnership} has worked out for an outline that comes again is kept. Thread-safe.
+ * Caches the managedFields of new objects by their shape (the outline). Objects are often created in series that differ
+ * only in values, such as the pods of a ReplicaSet. Thread-safe.
  */
 public final class ManagedFieldsCache {
-    /** A power of two. An outline takes the place of another with the same last bits of its hash. */
+    /** The number of slots in the direct-mapped cache; a power of two. */
     private static final int KEPT = 64;
-    /** Marks of an outline, about three for a field: larger objects are rare, and not worth their memory. */
+    /**
+     * The longest outline to cache, at about three elements per field. Larger objects are rare and not worth the
+     * memory.
+     */
     private static final int LARGEST = 1_500;
 
     private final AtomicReferenceArray<Known> kept = new AtomicReferenceArray<>(KEPT);
 
-    /** With fields from the second sight on: what never comes again is not frozen. */
+    /**
+     * A cache slot. Its fields are set only when the outline occurs a second time, so unique shapes are never frozen.
+     */
     private record Known(List<Object> outline, @Nullable FrozenObject fields) {}
 
-    /** Does to a new object what {@link FieldOwnership#update} does; its {@code fieldsV1} may then be shared with others. */
+    /**
+     * Equivalent to {@link FieldOwnership#update} for a new object, but the resulting {@code fieldsV1} may be shared.
+     */
     public void record(FieldOwnership ownership, ObjectNode object, Owner owner, String time) {
         ObjectNode metadata = object.withObjectProperty("metadata");
         List<Object> outline = ownership.outline(object);

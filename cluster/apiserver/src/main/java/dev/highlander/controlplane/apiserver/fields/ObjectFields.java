@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The fields that a document sets: what an apply claims. */
+/** Computes the set of fields that a document specifies, which its applier then owns. */
 final class ObjectFields {
     private ObjectFields() {}
 
@@ -29,7 +29,7 @@ final class ObjectFields {
         }
     }
 
-    /** Names that the schema does not know are data, and are owned themselves. */
+    /** Undeclared names are map keys, which are members of the set themselves. */
     private static void fields(JsonNode object, @Nullable Schema schema, FieldSet at) {
         for (Map.Entry<String, JsonNode> entry : object.properties()) {
             FieldSet below = at.descend(PathElements.field(entry.getKey()));

@@ -4,19 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.controlplane.apiserver.schema.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** How a value is owned: as a whole, field by field, or item by item. */
+/** The granularity at which server-side apply tracks a value. */
 enum Ownable {
-    /** As a whole. */
+    /** A scalar, or an atomic list or map. */
     WHOLE,
-    /** Field by field. */
+    /** An object or a granular map. */
     FIELDS,
-    /** Item by item. */
+    /** A list of type {@code set} or {@code map}. */
     ITEMS;
 
     /**
-     * How a value of a schema is owned.
+     * Returns a value's granularity.
      *
-     * @param schema what is known of the value; null if nothing is, then objects are owned by field and lists as a whole
+     * @param schema its schema; if null, objects are granular and lists are atomic
      * @param value the value, or null if it is missing
      */
     static Ownable of(@Nullable Schema schema, @Nullable JsonNode value) {
@@ -26,13 +26,13 @@ enum Ownable {
         return switch (schema.type()) {
             case OBJECT, MAP -> schema.atomicMap() ? WHOLE : FIELDS;
             case ARRAY -> schema.listType() == Schema.ListType.ATOMIC ? WHOLE : ITEMS;
-            // What a built-in type holds without knowing it is a whole; in custom resources it is looked into.
+            // Untyped content is atomic in built-in kinds, but granular in custom resources.
             case ANY -> schema.custom() && value != null && value.isObject() ? FIELDS : WHOLE;
             case STRING, INTEGER, NUMBER, BOOLEAN, INT_OR_STRING, QUANTITY -> WHOLE;
         };
     }
 
-    /** What is known of a field. */
+    /** Returns the schema of a property or map value, or null. */
     static @Nullable Schema field(@Nullable Schema schema, String name) {
         if (schema == null) {
             return null;

@@ -3,21 +3,21 @@ package dev.highlander.controlplane.apiserver.fields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who owns fields: an entry of {@code managedFields} without its fields and time.
+ * Identifies a field manager's entry in {@code managedFields}. Not related to owner references.
  *
  * @param name the manager
  * @param operation how the fields were set
  * @param apiVersion the version in which they were set
- * @param subresource the subresource through which they were set; empty if none
+ * @param subresource the subresource through which they were set, or empty
  */
 public record Owner(String name, Operation operation, String apiVersion, String subresource) {
     private static final int MAX_NAME = 128;
 
     /** How fields are set. */
     public enum Operation {
-        /** By an apply, which claims what it names. */
+        /** Server-side apply, which owns the fields that it specifies. */
         APPLY("Apply"),
-        /** By any other write, which owns what it changes. */
+        /** Any other write, which owns the fields that it changes. */
         UPDATE("Update");
 
         private final String word;
@@ -26,14 +26,14 @@ public record Owner(String name, Operation operation, String apiVersion, String 
             this.word = word;
         }
 
-        /** Kubernetes' word. */
+        /** The value in managedFields. */
         public String word() {
             return word;
         }
     }
 
     /**
-     * The name under which a client's writes are recorded: what it asks for, or else the beginning of its user agent.
+     * Returns the manager name for a request: its {@code fieldManager}, or else the prefix of its User-Agent.
      *
      * @param fieldManager the request's parameter, or null
      * @param userAgent the request's header, or null
@@ -52,7 +52,7 @@ public record Owner(String name, Operation operation, String apiVersion, String 
         return name.isEmpty() ? "unknown" : name.toString();
     }
 
-    /** Whether two entries are one: an applier keeps its entry when it changes its version. */
+    /** Whether both identify the same entry. The apiVersion is ignored for Apply entries. */
     boolean isSameAs(Owner other) {
         return name.equals(other.name) && operation == other.operation && subresource.equals(other.subresource)
                 && (operation == Operation.APPLY || apiVersion.equals(other.apiVersion));

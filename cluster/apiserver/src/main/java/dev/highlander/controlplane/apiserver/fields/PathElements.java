@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elements of field paths, in the text form that {@code fieldsV1} gives them: {@code f:NAME} a field, {@code k:KEYS} an item
- * of a list that is a map, {@code v:VALUE} a value in a list that is a set, {@code i:INDEX} a place in a list. Keys and values
- * are JSON, keys sorted by name.
+ * The path elements of {@code fieldsV1}: {@code f:NAME} for a field, {@code k:KEYS} for an item of a {@code map} list,
+ * {@code v:VALUE} for an item of a {@code set} list, and {@code i:INDEX} for a list index. Keys and values are JSON,
+ * with keys sorted by name.
  */
 final class PathElements {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -29,7 +29,7 @@ final class PathElements {
         return "v:".concat(json(value));
     }
 
-    /** A scalar as JSON; texts without anything to escape, which are almost all, need no JSON writer. */
+    /** Serializes a scalar, with a fast path for strings that need no escaping. */
     private static String json(JsonNode value) {
         if (value.isIntegralNumber() || value.isBoolean()) {
             return value.asText();
@@ -59,7 +59,7 @@ final class PathElements {
         return element.substring(2);
     }
 
-    /** The element of an item of a list that is a set or a map; where an item misses a key without default, its place. */
+    /** Returns a list item's path element. Falls back to its index if its keys are missing and have no defaults. */
     static String item(Schema list, JsonNode item, int position) {
         return switch (list.listType()) {
             case ATOMIC -> index(position);
@@ -90,7 +90,7 @@ final class PathElements {
         return text.append('}').toString();
     }
 
-    /** The first key of a list that is a map which an item neither has nor gets by default; null if it has all. */
+    /** Returns the first list-map key that the item lacks and that has no default, or null. */
     static @Nullable String missingKey(Schema list, JsonNode item) {
         if (list.listType() == Schema.ListType.MAP) {
             for (String name : list.listKeys()) {
@@ -113,9 +113,9 @@ final class PathElements {
     }
 
     /**
-     * An element that came from outside, spelled as we spell it.
+     * Canonicalizes a path element from a client.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if it is malformed
      */
     static String canonical(String element) {
         if (element.length() < 2 || element.charAt(1) != ':') {
@@ -149,7 +149,7 @@ final class PathElements {
         return sorted;
     }
 
-    /** As people read it in conflicts: {@code .name}, {@code [id="a"]}, {@code [="x"]}, {@code [0]}. */
+    /** Formats an element for conflict messages: {@code .name}, {@code [id="a"]}, {@code [="x"]} or {@code [0]}. */
     static String readable(String element) {
         return switch (element.charAt(0)) {
             case 'f' -> "." + element.substring(2);

@@ -8,7 +8,7 @@ import dev.highlander.controlplane.apiserver.schema.Schema;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Takes away what an applier named before and names no longer, unless somebody else owns it. */
+/** Removes the fields that a manager has dropped from its applied configuration, unless another manager owns them. */
 final class Pruning {
     private final Schema schema;
 
@@ -17,11 +17,11 @@ final class Pruning {
     }
 
     /**
-     * The pruned object.
+     * Returns the pruned object.
      *
      * @param merged the object with the new configuration merged in
-     * @param managed all owners, the applier with its new claims
-     * @param last what the applier claimed before
+     * @param managed all managers, including the applier's new fields
+     * @param last the applier's previous fields
      */
     ObjectNode prune(ObjectNode merged, ManagedFields managed, FieldSet last) {
         FieldSet lastNamed = named(last, schema);
@@ -37,7 +37,7 @@ final class Pruning {
         return remove(merged, all.difference(remaining).intersection(lastNamed));
     }
 
-    /** The set with every known field on the way to a member made a member itself. */
+    /** Extends the set with every declared field that is an ancestor of a member. */
     private static FieldSet named(FieldSet set, @Nullable Schema at) {
         FieldSet result = new FieldSet();
         fill(result, set, at);
@@ -74,7 +74,10 @@ final class Pruning {
         };
     }
 
-    /** In Kubernetes, what has lost all its parts becomes null. Only a custom resource can tell that from an empty value. */
+    /**
+     * As in Kubernetes, a container that loses all its children becomes null. Only custom resources distinguish that
+     * from empty.
+     */
     private JsonNode rest(JsonNode value, FieldSet doomed, @Nullable Schema at) {
         JsonNode rest = remove(value, doomed, at);
         return schema.custom() && rest.isContainerNode() && rest.isEmpty() ? NullNode.instance : rest;

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what keeps the fields of an object from being owned one by one: undeclared fields, values of the wrong type, and items
- * without an identity. Decoding has excluded the first two for built-in kinds, but not for custom resources.
+ * Finds errors that prevent field tracking: undeclared fields, type mismatches and list items without a key. Decoding
+ * rules out the first two for built-in kinds, but not for custom resources.
  */
 final class TypeCheck {
     private final List<String> faults = new ArrayList<>();
@@ -22,25 +22,24 @@ final class TypeCheck {
         this.allowsDuplicates = allowsDuplicates;
     }
 
-    /** The faults of an applied configuration. */
+    /** Returns the errors in an applied configuration. */
     static List<String> ofConfiguration(ObjectNode configuration, Schema schema) {
         TypeCheck check = new TypeCheck(false);
         check.value(configuration, schema, "", false);
         return check.faults;
     }
 
-    /** The faults of a whole custom resource, whose lists may hold a key twice. */
+    /** Returns the errors in a complete custom resource, in which duplicate list keys are allowed. */
     static List<String> ofObject(ObjectNode object, Schema schema) {
         TypeCheck check = new TypeCheck(true);
         if (schema.custom()) {
-            // Its own metadata has been decoded, and may be large.
+            // Skip metadata: decoding has checked it, and it may be large.
             ObjectNode content = object.objectNode().setAll(object);
             check.value(content.without("metadata"), schema, "", false);
         }
         return check.faults;
     }
 
-    /** The faults as one message. */
     static String message(List<String> faults) {
         return faults.size() == 1 ? faults.getFirst() : "errors:\n  " + String.join("\n  ", faults);
     }
@@ -101,12 +100,12 @@ final class TypeCheck {
             }
             int before = faults.size();
             value(item, schema.items(), "", open);
-            // Spelling a key takes a parser, so that is left until there is a fault.
+            // Formatting a key requires parsing it, so do that only for errors.
             faults.subList(before, faults.size()).replaceAll(inner -> path + PathElements.readable(element) + inner);
         }
     }
 
-    /** Why an item has no identity; empty if it has one, or needs none. */
+    /** Returns why an item of an associative list has no valid key, or empty if it has one or needs none. */
     private static String identityFault(Schema list, JsonNode item) {
         return switch (list.listType()) {
             case ATOMIC -> "";

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The objects of the kind {@code ComponentStatus}: whether the scheduler, the controllers and the store work.
+ * Computes the {@code ComponentStatus} objects for the scheduler, the controller manager and the store.
  *
- * <p>A part that runs beside the API server is known to {@link HealthChecks}; of any other its Lease tells whether it is alive.
+ * <p>A component in the API server's process is registered with {@link HealthChecks}. Any other is healthy while it
+ * holds its Lease.
  */
 public final class ComponentStatuses implements ComputedObjects {
     private static final String STORE = "etcd-0";
@@ -25,7 +26,6 @@ public final class ComponentStatuses implements ComputedObjects {
     private final ClusterReader cluster;
     private final InstantSource clock;
 
-    /** Leases are read from {@code cluster} and judged by {@code clock}. */
     public ComponentStatuses(HealthChecks health, ClusterReader cluster, InstantSource clock) {
         this.health = health;
         this.cluster = cluster;
@@ -65,7 +65,7 @@ public final class ComponentStatuses implements ComputedObjects {
         return report == null || report.healthy() ? "" : report.text().strip();
     }
 
-    /** What is wrong with a part of the control plane; empty if it works. */
+    /** Returns why a control plane component is unhealthy, or empty if it is healthy. */
     private String part(String name) {
         if (health.isPart(name)) {
             return "";

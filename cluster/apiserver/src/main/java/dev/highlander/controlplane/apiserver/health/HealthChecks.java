@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The checks behind liveness and readiness. For any number of threads. */
+/** The checks behind {@code /healthz}, {@code /livez} and {@code /readyz}. Thread-safe. */
 public final class HealthChecks {
     private final List<Check> live = new CopyOnWriteArrayList<>();
     private final List<Check> ready = new CopyOnWriteArrayList<>();
@@ -23,40 +23,40 @@ public final class HealthChecks {
     private record Check(String name, Supplier<@Nullable String> problem) {}
 
     /**
-     * The outcome of some checks.
+     * The result of running checks.
      *
      * @param healthy whether all passed
-     * @param text what to answer
+     * @param text the response body
      */
     public record Report(boolean healthy, String text) {}
 
-    /** Adds a check without which the server is neither alive nor ready. */
+    /** Adds a check for both liveness and readiness. */
     public void addLive(String name, Supplier<@Nullable String> problem) {
         live.add(new Check(name, problem));
         ready.add(new Check(name, problem));
     }
 
-    /** Adds a check without which the server is not ready. */
+    /** Adds a readiness check. */
     public void addReady(String name, Supplier<@Nullable String> problem) {
         ready.add(new Check(name, problem));
     }
 
-    /** Notes that a part of the control plane, {@code kube-scheduler} for example, lives and dies with this server. */
+    /** Registers a control plane component, such as {@code kube-scheduler}, that runs in this process. */
     public void addPart(String name) {
         parts.add(name);
     }
 
-    /** Whether a part of the control plane lives and dies with this server. */
+    /** Whether a control plane component runs in this process. */
     boolean isPart(String name) {
         return parts.contains(name);
     }
 
     /**
-     * Runs the checks behind a path.
+     * Runs the checks for a path.
      *
-     * @param path {@code /healthz}, {@code /livez} or {@code /readyz}, or one check of it
-     * @param verbose whether every check is told
-     * @param excluded checks to leave out
+     * @param path {@code /healthz}, {@code /livez} or {@code /readyz}, optionally followed by a check's name
+     * @param verbose whether to list every check
+     * @param excluded the checks to skip
      * @return the report, or null if there is no such path
      */
     public @Nullable Report report(String path, boolean verbose, Set<String> excluded) {

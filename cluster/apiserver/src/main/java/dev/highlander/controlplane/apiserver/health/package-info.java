@@ -1,8 +1,4 @@
-/**
- * Whether the server is alive and ready, told truthfully.
- *
- * <p>In: named checks. Out: the texts at {@code /healthz}, {@code /livez} and {@code /readyz}, as Kubernetes words them.
- */
+/** Liveness and readiness checks, with Kubernetes' output format, and the ComponentStatus API. */
 @NullMarked
 package dev.highlander.controlplane.apiserver.health;
 

@@ -14,15 +14,15 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges client certificates after the handshake instead of within it: a client with a stranger's certificate can then still be served
- * as anonymous, or by its token. That the client has the certificate's key is proven by the handshake in any case.
+ * Verifies client certificates after the TLS handshake instead of during it, so that a client with an untrusted
+ * certificate can still use a token or get an HTTP error. The handshake still proves possession of the private key.
  */
 final class ClientCertificates {
     /**
-     * What became of a certificate.
+     * The result of verifying a certificate.
      *
-     * @param certificate the client's certificate if it is believed, else null
-     * @param problem why it is not, else null
+     * @param certificate the client's certificate if it is trusted, else null
+     * @param problem why it is not trusted, else null
      */
     record Verdict(@Nullable X509Certificate certificate, @Nullable String problem) {
         static final Verdict NONE = new Verdict(null, null);
@@ -51,12 +51,12 @@ final class ClientCertificates {
         return (X509TrustManager) factory.getTrustManagers()[0];
     }
 
-    /** Whether there is anybody to believe. */
+    /** Whether any client CA is configured. */
     boolean wanted() {
         return !authorities.isEmpty();
     }
 
-    /** Judges the chain that a client showed, the client's own certificate first; null or empty if it showed none. */
+    /** Verifies a client's chain, leaf first. The chain is null or empty if the client presented none. */
     Verdict verdict(X509Certificate @Nullable [] chain) {
         if (chain == null || chain.length == 0 || authorities.isEmpty()) {
             return Verdict.NONE;
@@ -69,7 +69,7 @@ final class ClientCertificates {
         }
     }
 
-    /** A trust manager that names the authorities to the client and lets everyone through the handshake. */
+    /** Returns a trust manager that advertises the client CAs but accepts any certificate in the handshake. */
     X509ExtendedTrustManager lenient() {
         return new X509ExtendedTrustManager() {
             @Override

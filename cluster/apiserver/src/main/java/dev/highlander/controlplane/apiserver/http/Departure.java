@@ -5,7 +5,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Remembers what to do when the client goes, and does it once; for those who bring exchanges. Safe for several threads. */
+/**
+ * A one-time signal that the client has disconnected, with callbacks. For implementations of {@link Exchange}.
+ * Thread-safe.
+ */
 public final class Departure {
     private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
 
@@ -13,15 +16,14 @@ public final class Departure {
     private List<Runnable> actions = List.of();
     private boolean gone;
 
-    /** The client is still there. */
     public Departure() {}
 
-    /** Whether the client has gone. */
+    /** Whether the client has disconnected. */
     public synchronized boolean happened() {
         return gone;
     }
 
-    /** Runs the action when the client goes; at once if it has gone. */
+    /** Runs the action when the client disconnects, or immediately if it already has. */
     public void then(Runnable action) {
         synchronized (this) {
             if (!gone) {
@@ -35,7 +37,7 @@ public final class Departure {
         run(action);
     }
 
-    /** The client has gone. Idempotent. */
+    /** Signals the disconnect and runs the callbacks. Idempotent. */
     public void happen() {
         List<Runnable> due;
         synchronized (this) {
@@ -53,7 +55,7 @@ public final class Departure {
         try {
             action.run();
         } catch (RuntimeException e) {
-            // One failing action must not keep the others from their resources.
+            // A failing callback must not prevent the others from releasing their resources.
             LOG.warn("event=close-action-failed", e);
         }
     }

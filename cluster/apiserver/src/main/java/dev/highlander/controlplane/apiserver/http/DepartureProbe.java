@@ -9,12 +9,11 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.io.QuietException;
 
 /**
- * Notices that an HTTP/1.1 client hangs up while its request is being answered.
+ * Detects that an HTTP/1.1 client disconnects while its request is being handled.
  *
- * <p>Jetty reads the connection only between requests, so a handler that waits would learn of the loss at its next write. While the
- * request's body has been read to its end nobody else reads, so the probe asks to be told when there is something to read: the end of
- * the stream means that the client has gone (as Go's server sees it, too); bytes are an early next request, which is kept and handed
- * back, and ends the probing.
+ * <p>Jetty reads a connection only between requests, so a waiting handler would notice only at its next write. Once the
+ * request body has been consumed, this probe registers for read events. As in Go's server, EOF means a disconnect. Data
+ * means a pipelined request, which ends the probing and is later handed back to Jetty.
  */
 final class DepartureProbe implements Callback {
     private static final int EARLY_BYTES = 1024;
@@ -30,17 +29,18 @@ final class DepartureProbe implements Callback {
         this.departure = departure;
     }
 
-    /** Begins to look. */
     void start() {
         endPoint.tryFillInterested(this);
     }
 
-    /** Stops looking and gives back to the connection what was read too much; called before the exchange completes. */
+    /**
+     * Stops probing and returns any pipelined bytes to the connection. Must be called before the exchange completes.
+     */
     void stop() {
         synchronized (this) {
             stopped = true;
         }
-        // Nobody else is interested in reading now, so this withdraws the probe's own interest, or nothing.
+        // The probe is the only reader now, so this can cancel only its own read interest.
         endPoint.getFillInterest().onFail(new QuietException.Exception("probe stopped"));
         synchronized (this) {
             if (early.hasRemaining() && endPoint.getConnection() instanceof Connection.UpgradeTo connection) {
@@ -62,7 +62,7 @@ final class DepartureProbe implements Callback {
         departure.happen();
     }
 
-    /** Reads once; a negative result means that the client has gone. */
+    /** Reads once. A negative result means that the client has disconnected. */
     private int read() {
         if (early.capacity() == 0) {
             early = BufferUtil.allocate(EARLY_BYTES);

@@ -4,17 +4,17 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * Bytes in both directions, as over a connection; one thread may read while another writes. Closing the output says that nothing more
- * will come, where the transport can say that; closing the input does nothing that {@link #close} would not do.
+ * A bidirectional byte stream. One thread may read while another writes. Closing the output half-closes the stream if
+ * the transport supports that. Use {@link #close} to release it.
  */
 public interface Duplex extends AutoCloseable {
-    /** What the other side sends; ends when it has ended or gone. */
+    /** The bytes from the peer, until it half-closes or disconnects. */
     InputStream input();
 
-    /** What is sent to the other side; a write blocks while the other side is slow. */
+    /** The bytes to the peer. Writes block under backpressure. */
     OutputStream output();
 
-    /** Ends both directions at once; whoever reads or writes at that moment is let go. Idempotent. */
+    /** Closes both directions and unblocks any reader or writer. Idempotent. */
     @Override
     void close();
 }

@@ -8,11 +8,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and the answer to fill, whatever transport it came by. Exactly one of {@link #respond}, {@link #stream}, {@link #live},
- * {@link #upgrade} and {@link #change} is called.
+ * An HTTP request and its response, independent of the transport. The handler calls exactly one of {@link #respond},
+ * {@link #stream}, {@link #live}, {@link #upgrade} and {@link #change}.
  */
 public interface Exchange {
-    /** The method in capitals. */
+    /** The HTTP method, in uppercase. */
     String method();
 
     /** The path as sent, still percent-encoded, without the query. */
@@ -21,17 +21,17 @@ public interface Exchange {
     /** The query as sent, without the question mark; empty if there is none. */
     String rawQuery();
 
-    /** The first header of that name (in any case), or null. */
+    /** The first value of a header, or null. The name is case-insensitive. */
     @Nullable
     String header(String name);
 
-    /** All headers of that name (in any case), in order. */
+    /** All values of a header, in order. The name is case-insensitive. */
     List<String> headers(String name);
 
     /** All header names, in lower case. */
     List<String> headerNames();
 
-    /** Whether there is a header whose name begins so, in any case. */
+    /** Whether any header name starts with the prefix, ignoring case. */
     default boolean hasHeaders(String beginning) {
         return headerNames().stream().anyMatch(name -> name.regionMatches(true, 0, beginning, 0, beginning.length()));
     }
@@ -39,47 +39,50 @@ public interface Exchange {
     /**
      * Reads the whole body.
      *
-     * @param limit how many bytes to take at most
-     * @throws BodyTooLargeException if there are more
-     * @throws IOException if the client went away or was too slow
+     * @param limit the maximum size in bytes
+     * @throws BodyTooLargeException if the body is larger
+     * @throws IOException if the client disconnected or was too slow
      */
     byte[] body(int limit) throws IOException;
 
-    /** Has the reading of the body reported; without effect where the body is in this process already. */
+    /** Reports the body's memory use to a meter. Has no effect on in-process requests. */
     default void meterBody(BodyMeter meter) {}
 
-    /** Is told of the memory that a body takes, on the reading thread. May block; what it throws comes out of {@link #body}. */
+    /**
+     * Accounts for a request body's memory. It runs on the reading thread and may block, and its exceptions propagate
+     * from {@link #body}.
+     */
     interface BodyMeter {
-        /** Room for so many bytes in all is about to be taken. */
+        /** Called before the buffer grows to this total size. */
         void growing(int bytes);
 
-        /** The whole body is there. */
+        /** Called when the whole body has been read. */
         void complete(int bytes);
     }
 
-    /** Who the transport says is asking. */
+    /** The client's identity at the transport level. */
     Peer peer();
 
-    /** Why the certificate that the client showed was not believed; null if it showed none, or a good one. */
+    /** Why the client's certificate was rejected, or null if it is valid or there is none. */
     default @Nullable String certificateProblem() {
         return null;
     }
 
     /**
-     * Answers at once.
+     * Sends a complete response.
      *
      * @param status the HTTP status
-     * @param headers the headers, besides {@code Content-Length} and {@code Date}
-     * @param body the whole body; nobody changes it afterwards
+     * @param headers the headers, except for {@code Content-Length} and {@code Date}
+     * @param body the body, which must not be modified afterwards
      */
     void respond(int status, Map<String, String> headers, byte[] body) throws IOException;
 
-    /** Begins an answer of unknown length; the head is on its way to the client when this returns. */
+    /** Starts a response of unknown length, and sends its headers. */
     Stream stream(int status, Map<String, String> headers) throws IOException;
 
     /**
-     * Begins an answer like {@link #stream}, whose pieces each have to arrive at once, however long the next one takes: a watch, or a log that
-     * is followed.
+     * Like {@link #stream}, but each flush reaches the client without waiting for the next, as watches and followed
+     * logs require.
      */
     default Stream live(int status, Map<String, String> headers) throws IOException {
         return stream(status, headers);
@@ -95,67 +98,70 @@ public interface Exchange {
      */
     WebSocket upgrade(@Nullable String protocol) throws IOException;
 
-    /** Whether the client asks to speak that protocol on this connection, instead of HTTP; never within the JVM. */
+    /** Whether the client requests an HTTP upgrade to the protocol. Always false for in-process requests. */
     default boolean wants(String protocol) {
         return false;
     }
 
     /**
-     * Agrees to speak another protocol from now on.
+     * Upgrades the connection to another protocol.
      *
      * @param protocol the protocol that the client {@link #wants}
-     * @param headers what else to say in the last words of HTTP
-     * @return the connection's bytes
+     * @param headers additional headers of the 101 response
+     * @return the raw connection
      */
     default Duplex change(String protocol, Map<String, String> headers) throws IOException {
         throw new IOException("there is no connection that could speak " + protocol);
     }
 
-    /** Runs the action once when the client has gone or the server closes; at once if that has happened. */
+    /**
+     * Runs the action once when the client disconnects or the server shuts down, or immediately if that has happened.
+     */
     void onClose(Runnable action);
 
     /**
-     * Who is asking.
+     * The client's identity at the transport level.
      *
-     * @param address the client's address and port, or a word for a caller within the JVM
-     * @param certificate the client's verified certificate, or null
-     * @param user for callers within the JVM: who they are, already known; else null
+     * @param address its address and port, or a placeholder for an in-process caller
+     * @param certificate its verified certificate, or null
+     * @param user the identity of an in-process caller, else null
      */
     record Peer(String address, @Nullable X509Certificate certificate, @Nullable TrustedUser user) {}
 
     /**
-     * A caller within the JVM who needs no proof.
+     * The identity of an in-process caller, which needs no authentication.
      *
      * @param name the user
      * @param groups the user's groups
      */
     record TrustedUser(String name, List<String> groups) {
-        /** Copies the groups. */
         public TrustedUser {
             groups = List.copyOf(groups);
         }
     }
 
-    /** An answer that goes on; for one writer at a time. */
+    /** A streamed response body, for one writer at a time. */
     interface Stream extends AutoCloseable {
-        /** Appends bytes, which nobody changes afterwards; may be held back until {@link #flush}. Blocks while the client is slow. */
+        /**
+         * Appends bytes, which must not be modified afterwards and may be buffered until {@link #flush}. Blocks while
+         * the client is slow.
+         */
         void write(byte[] bytes) throws IOException;
 
         /**
-         * Sends what was held back, and then the beginning of an array that the caller fills anew afterwards. Blocks until the bytes are
-         * taken.
+         * Flushes, and then sends the start of an array. Blocks until the caller may reuse the array.
          *
-         * @param length how many bytes of it
+         * @param length the number of bytes to send
          */
         default void send(byte[] bytes, int length) throws IOException {
             write(Arrays.copyOf(bytes, length));
             flush();
         }
 
-        /** Sends what was held back. */
+        /** Sends any buffered bytes. */
         void flush() throws IOException;
 
-        /** Ends the answer properly. Idempotent. */
+        /** Completes the response. Idempotent. */
         @Override
         void close() throws IOException;
     }
@@ -175,7 +181,7 @@ public interface Exchange {
          */
         byte @Nullable [] receive() throws IOException, InterruptedException;
 
-        /** Shows a client that hears nothing, and whose own messages are not read at the moment, that this side lives. */
+        /** Sends a keep-alive, for use while there is no output and the client's pings are not being read. */
         default void showLife() throws IOException {}
 
         /** Closes with a code, for example 1000, and a reason. Idempotent. */

@@ -16,11 +16,11 @@ import org.eclipse.jetty.websocket.core.FrameHandler;
 import org.eclipse.jetty.websocket.core.OpCode;
 import org.jspecify.annotations.Nullable;
 
-/** A WebSocket over Jetty's frames: puts messages together, and reads ahead only a little. */
+/** A blocking WebSocket on Jetty's frame API. It reassembles messages, with bounded read-ahead. */
 final class FramedWebSocket implements FrameHandler, Exchange.WebSocket {
     /** Messages read ahead of {@link #receive}; after that the client must wait. */
     private static final int AHEAD = 8;
-    /** How long the client may take to agree to a close. */
+    /** The timeout of the close handshake. */
     private static final Duration FAREWELL = Duration.ofSeconds(3);
 
     private final HttpLimits limits;
@@ -86,7 +86,7 @@ final class FramedWebSocket implements FrameHandler, Exchange.WebSocket {
                 case OpCode.CLOSE -> end(null);
                 case OpCode.PING -> from.sendFrame(new Frame(OpCode.PONG, true, copy(frame)), Callback.NOOP, false);
                 default -> {
-                    // A pong answers nothing that we asked.
+                    // Ignore pongs: this side sends no pings.
                 }
             }
         } catch (IOException e) {
@@ -158,7 +158,10 @@ final class FramedWebSocket implements FrameHandler, Exchange.WebSocket {
         send(OpCode.BINARY, message);
     }
 
-    /** A pong that answers no ping, which RFC 6455 (section 5.5.3) allows: pings are not seen while messages wait to be read. */
+    /**
+     * Sends an unsolicited pong (RFC 6455, section 5.5.3), because the client's pings may be stuck behind unread
+     * messages.
+     */
     @Override
     public void showLife() throws IOException {
         send(OpCode.PONG, new byte[0]);
@@ -206,13 +209,13 @@ final class FramedWebSocket implements FrameHandler, Exchange.WebSocket {
             }
             closing = true;
         }
-        // From now on silence means that the client does not care for a farewell.
+        // Bound the wait for the client's close frame.
         open.setIdleTimeout(FAREWELL);
         open.close(code, reason, Callback.NOOP);
         demandUntilClosed(open);
     }
 
-    /** What was read ahead and never fetched must not stand between us and the client's farewell. */
+    /** Discards unread messages, so that the client's close frame can be read. */
     private void demandUntilClosed(CoreSession from) {
         synchronized (lock) {
             messages.clear();
@@ -220,7 +223,7 @@ final class FramedWebSocket implements FrameHandler, Exchange.WebSocket {
         demandIfRoom(from);
     }
 
-    /** Cuts the connection without a farewell. */
+    /** Drops the connection without a close handshake. */
     void abort() {
         departure.happen();
         CoreSession open = session;

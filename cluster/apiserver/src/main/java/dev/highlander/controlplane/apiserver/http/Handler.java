@@ -2,13 +2,13 @@ package dev.highlander.controlplane.apiserver.http;
 
 import java.io.IOException;
 
-/** Answers exchanges; called on a virtual thread of its own for each, so it may block. */
+/** Handles HTTP requests. Each runs on its own virtual thread, so the handler may block. */
 @FunctionalInterface
 public interface Handler {
     /**
-     * Answers one exchange completely before it returns.
+     * Handles one request, and returns when the response is complete.
      *
-     * @throws IOException if the client has gone
+     * @throws IOException if the client has disconnected
      */
     void handle(Exchange exchange) throws IOException;
 }

@@ -5,18 +5,20 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gathers small pieces of an answer into one write. */
+/** A response stream that coalesces small writes. */
 final class HeldBackStream implements Exchange.Stream {
-    /** So many bytes are sent at once: three TLS records, which leaves room for the last piece in the 64 KiB that Jetty pools. */
+    /**
+     * The flush threshold: three TLS records, which leaves room for the last write in Jetty's pooled 64 KiB buffers.
+     */
     private static final int HELD_BYTES = 48 << 10;
 
-    /** Sends bytes and waits until they are taken. */
+    /** A blocking destination for response bytes. */
     @FunctionalInterface
     interface Sink {
-        /** Sends the pieces as one, and returns once nobody needs them; {@code last}: and ends the answer. */
+        /** Sends the buffers in one write, and returns when they may be reused. {@code last} completes the response. */
         void write(boolean last, List<ByteBuffer> pieces) throws IOException;
 
-        /** How many bytes they have together. */
+        /** The total number of remaining bytes. */
         static int size(List<ByteBuffer> pieces) {
             int size = 0;
             for (ByteBuffer piece : pieces) {
@@ -31,7 +33,6 @@ final class HeldBackStream implements Exchange.Stream {
     private int heldBytes;
     private boolean closed;
 
-    /** Sends what is flushed there. */
     HeldBackStream(Sink sink) {
         this.sink = sink;
     }

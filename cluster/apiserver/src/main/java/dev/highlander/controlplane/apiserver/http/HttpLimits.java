@@ -3,22 +3,21 @@ package dev.highlander.controlplane.apiserver.http;
 import java.time.Duration;
 
 /**
- * How much, and for how long, one client may ask of the server. Each figure is greater than zero.
+ * The HTTP server's size limits and timeouts. All must be positive.
  *
- * @param headBytes a request's line and headers at most, in bytes
- * @param messageBytes one incoming WebSocket message at most, in bytes
- * @param connections connections open at once; more wait to be accepted
- * @param streamsPerConnection HTTP/2 requests in progress on one connection
- * @param headTime from the first byte of a request (or of the connection) to the end of its headers
- * @param bodyTime for a whole request body
- * @param writeTime for one write to be taken by the client's side; a client that takes longer is cut off
- * @param idleTime a connection without a request in progress is closed after this
+ * @param headBytes the maximum size of the request line and headers
+ * @param messageBytes the maximum size of an incoming WebSocket message
+ * @param connections the maximum number of open connections; more wait to be accepted
+ * @param streamsPerConnection the maximum number of concurrent HTTP/2 streams per connection
+ * @param headTime the timeout from the first byte of a request or connection to the end of the headers
+ * @param bodyTime the timeout for reading a whole request body
+ * @param writeTime the timeout for one write, after which the client is disconnected
+ * @param idleTime the timeout for a connection with no request in progress
  * @param closeTime how long {@link HttpServer#close} waits for requests in progress
  */
 public record HttpLimits(int headBytes, int messageBytes, int connections, int streamsPerConnection, Duration headTime,
         Duration bodyTime, Duration writeTime, Duration idleTime, Duration closeTime) {
 
-    /** Checks that each figure is greater than zero. */
     public HttpLimits {
         positive("headBytes", headBytes);
         positive("messageBytes", messageBytes);
@@ -37,43 +36,43 @@ public record HttpLimits(int headBytes, int messageBytes, int connections, int s
                 Duration.ofSeconds(30), Duration.ofMinutes(2), Duration.ofSeconds(5));
     }
 
-    /** The same but for {@link #headBytes}. */
+    /** Returns a copy with another {@link #headBytes}. */
     public HttpLimits withHeadBytes(int bytes) {
         return new HttpLimits(bytes, messageBytes, connections, streamsPerConnection, headTime, bodyTime, writeTime,
                 idleTime, closeTime);
     }
 
-    /** The same but for {@link #messageBytes}. */
+    /** Returns a copy with another {@link #messageBytes}. */
     public HttpLimits withMessageBytes(int bytes) {
         return new HttpLimits(headBytes, bytes, connections, streamsPerConnection, headTime, bodyTime, writeTime,
                 idleTime, closeTime);
     }
 
-    /** The same but for {@link #headTime}. */
+    /** Returns a copy with another {@link #headTime}. */
     public HttpLimits withHeadTime(Duration time) {
         return new HttpLimits(headBytes, messageBytes, connections, streamsPerConnection, time, bodyTime, writeTime,
                 idleTime, closeTime);
     }
 
-    /** The same but for {@link #bodyTime}. */
+    /** Returns a copy with another {@link #bodyTime}. */
     public HttpLimits withBodyTime(Duration time) {
         return new HttpLimits(headBytes, messageBytes, connections, streamsPerConnection, headTime, time, writeTime,
                 idleTime, closeTime);
     }
 
-    /** The same but for {@link #writeTime}. */
+    /** Returns a copy with another {@link #writeTime}. */
     public HttpLimits withWriteTime(Duration time) {
         return new HttpLimits(headBytes, messageBytes, connections, streamsPerConnection, headTime, bodyTime, time,
                 idleTime, closeTime);
     }
 
-    /** The same but for {@link #idleTime}. */
+    /** Returns a copy with another {@link #idleTime}. */
     public HttpLimits withIdleTime(Duration time) {
         return new HttpLimits(headBytes, messageBytes, connections, streamsPerConnection, headTime, bodyTime,
                 writeTime, time, closeTime);
     }
 
-    /** The same but for {@link #closeTime}. */
+    /** Returns a copy with another {@link #closeTime}. */
     public HttpLimits withCloseTime(Duration time) {
         return new HttpLimits(headBytes, messageBytes, connections, streamsPerConnection, headTime, bodyTime,
                 writeTime, idleTime, time);

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves a {@link Handler} over HTTP/1.1, HTTP/2 and WebSocket, on one port, with or without TLS.
  *
- * <p>Each exchange has a virtual thread of its own and there is no limit on how many are in progress: watches live long. What a single
- * client may take is bounded by {@link HttpLimits}.
+ * <p>Each request runs on its own virtual thread. Their total is not limited, because watches are long-lived.
+ * {@link HttpLimits} bounds the resources of each connection.
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -47,14 +47,14 @@ public final class HttpServer implements AutoCloseable {
     private volatile int port;
 
     /**
-     * Starts to serve.
+     * Starts a server.
      *
-     * @param address where to listen; port 0 takes a free one, which {@link #port} tells
-     * @param tls the server's identity, or null for plain HTTP/1.1
-     * @param limits what a client may take
-     * @param handler who answers
-     * @throws BindException if the address is taken or not ours; the message names it
-     * @throws IOException if the certificates can't be used or the server can't start for another reason
+     * @param address the listen address; port 0 picks a free one, see {@link #port}
+     * @param tls the TLS configuration, or null for plain HTTP/1.1
+     * @param limits the size limits and timeouts
+     * @param handler handles the requests
+     * @throws BindException if the address is in use or not local; the message names it
+     * @throws IOException if the certificates are unusable or startup fails for another reason
      */
     public static HttpServer start(InetSocketAddress address, @Nullable Tls tls, HttpLimits limits, Handler handler)
             throws IOException {
@@ -100,7 +100,7 @@ public final class HttpServer implements AutoCloseable {
         listener.setHost(host);
         listener.setPort(address.getPort());
         try {
-            // Bound before anything runs, so that a taken port leaves nothing behind.
+            // Bind before starting any threads, so that a port conflict leaks nothing.
             listener.open();
             server.start();
         } catch (Exception e) {
@@ -128,10 +128,9 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Proves another identity to those who connect from now on; connections that stand keep what they have seen. Whose client certificates
-     * are believed does not change.
+     * Rotates the server certificate for new connections. Existing connections and the client CAs are unaffected.
      *
-     * @throws IOException if the certificate can't be used; the old one stays
+     * @throws IOException if the certificate is unusable; the old one stays in use
      */
     public void renew(Tls tls) throws IOException {
         try {
@@ -152,7 +151,10 @@ public final class HttpServer implements AutoCloseable {
         return inProgress.size();
     }
 
-    /** Accepts nothing new, tells the exchanges in progress to end, waits for them for a bounded time, and closes. Idempotent. */
+    /**
+     * Shuts down gracefully: stops accepting, signals the requests in progress, and waits for them up to the close
+     * timeout. Idempotent.
+     */
     @Override
     public void close() {
         if (!closing.compareAndSet(false, true)) {
@@ -161,7 +163,7 @@ public final class HttpServer implements AutoCloseable {
         listener.close();
         inProgress.forEach(JettyExchange::serverCloses);
         long end = System.nanoTime() + limits.closeTime().toNanos();
-        // A close happens once and takes milliseconds as a rule: looking again is simpler than being told.
+        // Polling is good enough: shutdown happens once and usually takes milliseconds.
         while (!inProgress.isEmpty() && System.nanoTime() < end && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
         }
@@ -187,7 +189,7 @@ public final class HttpServer implements AutoCloseable {
             try {
                 answer(exchange);
             } finally {
-                // Before the exchange completes: then the connection may be on its next one already.
+                // Do this before completing the exchange, after which the connection may start its next request.
                 visitor.leave(connection.getBytesIn());
             }
             exchange.finish();
@@ -211,15 +213,15 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    /** Where Jetty hands over. */
+    /** The Jetty handler, which wraps each request in an {@link Exchange}. */
     private final class Door extends org.eclipse.jetty.server.Handler.Abstract {
         @Override
         public boolean handle(Request request, Response response, Callback callback) {
             ConnectionMetaData connection = request.getConnectionMetaData();
             Visitor visitor = visitor(connection);
             JettyExchange exchange = new JettyExchange(request, response, callback, visitor, limits, webSockets);
-            // Jetty changes the protocol after its own thread has returned from here, and it reads the first request of a connection on a
-            // platform thread, of which there are few.
+            // Use a new thread in two cases: Jetty performs an upgrade only after this method returns, and it runs a
+            // connection's first request on one of the few platform threads.
             if (exchange.wantsChange() || !Thread.currentThread().isVirtual()) {
                 Thread.ofVirtual().name("http-detached-", detached.incrementAndGet())
                         .start(() -> exchange(exchange, visitor, connection.getConnection()));

@@ -19,7 +19,7 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.websocket.core.CloseStatus;
 import org.jspecify.annotations.Nullable;
 
-/** An exchange over a real connection, HTTP/1.1 or HTTP/2; used by its own thread. */
+/** An {@link Exchange} for a Jetty request over HTTP/1.1 or HTTP/2. Used by the request's thread. */
 final class JettyExchange implements Exchange {
     private static final byte[] NOTHING = new byte[0];
 
@@ -72,7 +72,7 @@ final class JettyExchange implements Exchange {
     public @Nullable String header(String name) {
         String value = request.getHeaders().get(name);
         if (value == null && "host".equalsIgnoreCase(name)) {
-            // HTTP/2 says it in a pseudo header.
+            // HTTP/2 uses the :authority pseudo-header instead.
             return request.getHttpURI().getAuthority();
         }
         return value;
@@ -109,7 +109,7 @@ final class JettyExchange implements Exchange {
         try {
             return body.read(limit, limits.bodyTime());
         } catch (BodyTooLargeException | TooSlowException e) {
-            // Such a client can still be told.
+            // The connection is still usable for an error response.
             throw e;
         } catch (IOException e) {
             throw broken(e);
@@ -149,7 +149,7 @@ final class JettyExchange implements Exchange {
     }
 
     private Stream goOn(HeldBackStream.Sink sink) throws IOException {
-        // An answer that goes on may be silent for long.
+        // Ignore the idle timeout: a streamed response may be silent for a long time.
         request.addIdleTimeoutListener(_ -> false);
         write(false, ByteBuffer.wrap(NOTHING));
         Stream begun = new HeldBackStream(sink);
@@ -177,7 +177,8 @@ final class JettyExchange implements Exchange {
         ByteBuffer together = pooled.getByteBuffer().clear();
         pieces.forEach(together::put);
         write(last, together.flip());
-        // Not after a failure: a write that took too long may still read it, and would send this client what is another's.
+        // Not in a finally block: a timed-out write may still read the buffer, and would leak another client's data if
+        // it were reused.
         pooled.release();
     }
 
@@ -210,7 +211,7 @@ final class JettyExchange implements Exchange {
         return wantsChange() && request.getHeaders().contains(HttpHeader.UPGRADE, protocol);
     }
 
-    /** Whether the client asks to speak something else than HTTP. */
+    /** Whether the client requests a protocol upgrade. */
     boolean wantsChange() {
         return request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1
                 && request.getHeaders().contains(HttpHeader.UPGRADE)
@@ -238,7 +239,7 @@ final class JettyExchange implements Exchange {
                 request.getConnectionMetaData().getConnection().getEndPoint(),
                 request.getComponents().getExecutor(), limits, departure);
         switched = changed;
-        // Jetty hands the connection over once this last answer has gone out.
+        // Jetty hands over the connection after sending the 101 response.
         request.setAttribute(HttpStream.UPGRADE_CONNECTION_ATTRIBUTE, changed);
         response.write(true, null, completion);
         changed.awaitOpen();
@@ -254,7 +255,7 @@ final class JettyExchange implements Exchange {
         }
     }
 
-    /** Only exchanges that ask for it pay for noticing at once that the client has gone. */
+    /** Starts disconnect detection, which has a cost and is therefore enabled only on demand. */
     private void lookAfterClient() {
         request.addIdleTimeoutListener(_ -> false);
         request.addFailureListener(_ -> departure.happen());
@@ -267,7 +268,7 @@ final class JettyExchange implements Exchange {
                 begun.start();
             }
         } catch (IOException e) {
-            // Gone before the listener was in place.
+            // The client disconnected before the listener was registered.
             broken(e);
         }
     }
@@ -279,7 +280,7 @@ final class JettyExchange implements Exchange {
         }
     }
 
-    /** The server closes: watches end. */
+    /** Ends a watch or stream because the server is shutting down. */
     void serverCloses() {
         departure.happen();
         WebSocket open = webSocket;
@@ -289,7 +290,7 @@ final class JettyExchange implements Exchange {
         closeSwitched();
     }
 
-    /** The handler has returned: completes what it left open. */
+    /** Completes the response after the handler has returned. */
     void finish() throws IOException {
         WebSocket open = webSocket;
         if (open != null) {
@@ -318,7 +319,7 @@ final class JettyExchange implements Exchange {
         completion.succeeded();
     }
 
-    /** Closes the connection if it speaks something else by now. */
+    /** Closes the connection if it was upgraded, and returns whether it was. */
     private boolean closeSwitched() {
         SwitchedConnection changed = switched;
         if (changed != null) {
@@ -327,7 +328,7 @@ final class JettyExchange implements Exchange {
         return changed != null;
     }
 
-    /** Breaks the exchange off: the connection closes (HTTP/1.1) or the stream is reset (HTTP/2). */
+    /** Aborts the exchange by closing the connection (HTTP/1.1) or resetting the stream (HTTP/2). */
     void abandon(Throwable cause) {
         if (webSocket instanceof FramedWebSocket framed) {
             framed.abort();
@@ -340,7 +341,7 @@ final class JettyExchange implements Exchange {
         completion.failed(new Request.Handler.AbortException(cause));
     }
 
-    /** The handler has failed: says so if nothing has been said yet, else breaks off. */
+    /** Reports a handler failure with a 500, or aborts the response if it has already started. */
     void fail(Throwable cause) {
         if (answered) {
             abandon(cause);

@@ -24,11 +24,14 @@ import org.eclipse.jetty.util.Jetty;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The listening socket: which protocols it speaks and how its connections are set up. */
+/** The Jetty connector, with its TLS, ALPN, HTTP/2 and TCP keep-alive settings. */
 final class Listener extends ServerConnector {
-    /** HTTP/2 frames that cost more than they bring (resets, pings, settings), per second and connection; an informer cancels hundreds of watches at once. */
+    /**
+     * The per-connection rate limit for HTTP/2 resets, pings and settings. It is high because a client's informers may
+     * cancel hundreds of watches at once.
+     */
     private static final int ODD_FRAMES_PER_SECOND = 4_000;
-    /** Probes of a silent connection start after this, in seconds: a peer whose machine has vanished is noticed after about a minute. */
+    /** The TCP keep-alive idle time in seconds. With the next two values, a dead peer is detected in about a minute. */
     private static final int KEEP_ALIVE_IDLE = 30;
     private static final int KEEP_ALIVE_INTERVAL = 10;
     private static final int KEEP_ALIVE_COUNT = 3;
@@ -62,14 +65,14 @@ final class Listener extends ServerConnector {
         if (SINCE_JETTY_12_1) {
             SinceJetty121.limitRate(http2);
         }
-        // WebSockets come by HTTP/1.1, as Kubernetes' own do.
+        // As in Kubernetes, WebSockets use HTTP/1.1 only.
         http2.setConnectProtocolEnabled(false);
-        // Of all that is below, by the names that clients offer; a factory's own name for HTTP/1.1 is not the one that they use.
+        // Let Jetty derive the ALPN names: the HTTP/1.1 factory's protocol name is not the one that clients offer.
         ALPNServerConnectionFactory negotiation = new ALPNServerConnectionFactory();
         negotiation.setDefaultProtocol(http1.getProtocol());
         SslConnectionFactory secure = new SslConnectionFactory(sslContextFactory(context(tls, clients), clients),
                 negotiation.getProtocol());
-        // It would refuse a request whose Host differs from the name in the handshake; clients reach us by many names.
+        // The customizer would reject a Host header that differs from the SNI name, and clients use many names.
         secure.setEnsureSecureRequestCustomizer(false);
         return new ConnectionFactory[]{secure, negotiation, http2, http1};
     }
@@ -79,7 +82,7 @@ final class Listener extends ServerConnector {
         configuration.setSendServerVersion(false);
         configuration.setSendXPoweredBy(false);
         configuration.setRequestHeaderSize(limits.headBytes());
-        // Paths are handed on as they were sent: the API server judges them itself, and never touches files with them.
+        // Pass paths through unchanged: the API server validates them itself and never maps them to files.
         configuration.setUriCompliance(UriCompliance.UNSAFE);
         if (SINCE_JETTY_12_1) {
             SinceJetty121.tune(configuration);
@@ -99,7 +102,7 @@ final class Listener extends ServerConnector {
         }
     }
 
-    /** Proves another identity in the handshakes from now on. */
+    /** Uses a new certificate for future handshakes. */
     void renew(Tls tls) throws GeneralSecurityException {
         SslConnectionFactory secure = getConnectionFactory(SslConnectionFactory.class);
         if (secure == null) {

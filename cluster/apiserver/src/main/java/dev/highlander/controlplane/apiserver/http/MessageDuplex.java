@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A WebSocket as a connection: where its messages begin and end means nothing. Where both sides agree on it an empty message says that nothing
- * more will come in that direction; a WebSocket by itself can only end as a whole.
+ * Adapts a WebSocket to a byte stream, ignoring message boundaries. WebSocket has no half-close, so an empty message
+ * signals one if both sides support that.
  */
 public final class MessageDuplex implements Duplex {
     private final Exchange.WebSocket socket;
@@ -19,9 +19,9 @@ public final class MessageDuplex implements Duplex {
     private final OutputStream output = new Output();
 
     /**
-     * Uses the socket alone from now on.
+     * Takes ownership of the socket.
      *
-     * @param halves whether the other side, too, knows that an empty message ends a direction
+     * @param halves whether the peer treats an empty message as a half-close
      */
     public MessageDuplex(Exchange.WebSocket socket, boolean halves) {
         this.socket = socket;

@@ -10,7 +10,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 
-/** Answers what is no request at all: the status and its name, nothing of our insides. */
+/** Jetty's error handler for malformed requests. It sends only the status code and reason, and no server details. */
 final class PlainErrors implements Request.Handler {
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
@@ -19,7 +19,7 @@ final class PlainErrors implements Request.Handler {
                 : response.getStatus();
         response.setStatus(status);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain; charset=utf-8");
-        // What is no proper request has no known method either: were it HEAD, this body would be taken for the next answer.
+        // The malformed request might be a HEAD, whose client would mistake this body for the next response.
         response.getHeaders().put(HttpHeader.CONNECTION, "close");
         response.write(true, ByteBuffer.wrap(text(status)), callback);
         return true;

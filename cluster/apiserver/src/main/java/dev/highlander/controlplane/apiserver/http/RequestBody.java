@@ -9,11 +9,11 @@ import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what the client sends after the head; used by the exchange's own thread. */
+/** Reads a request body with size and time limits. Used by the request's thread. */
 final class RequestBody {
-    /** Room taken before anything has come: a client that only announces three megabytes shall not make us hold them. */
+    /** The initial buffer size. It is small, so that a large Content-Length alone does not allocate memory. */
     private static final int FIRST_ROOM = 16 << 10;
-    /** How much of a body that nobody wants is still read, so that the client gets to read its answer. */
+    /** The maximum number of unread body bytes to discard, see {@link #drain}. */
     private static final int DRAINED_BYTES = 16 << 20;
     private static final Duration DRAIN_TIME = Duration.ofSeconds(2);
 
@@ -29,13 +29,13 @@ final class RequestBody {
     }
 
     /**
-     * Looks, without waiting, whether the body has been read to its end.
+     * Checks without blocking whether the body has been read to its end.
      *
-     * @throws IOException if the client has gone
+     * @throws IOException if the client has disconnected
      */
     boolean ended() throws IOException {
         if (ahead == null) {
-            // After the end this reads the end again, or the failure that came since.
+            // After EOF, this returns EOF again or a later failure.
             ahead = take();
         }
         return ended;
@@ -89,8 +89,8 @@ final class RequestBody {
     }
 
     /**
-     * Reads on for a moment what nobody has asked for: a connection that closes over unread bytes, or a stream that is reset because of
-     * them, may take the answer with it.
+     * Discards the unread body, within limits. Closing a connection or resetting a stream with unread bytes can make
+     * the client lose the response.
      */
     void drain() throws IOException {
         boolean expected = refused || request.getLength() > 0 || !"GET".equals(request.getMethod());
@@ -106,7 +106,7 @@ final class RequestBody {
                 chunk.release();
             }
         } catch (TooSlowException e) {
-            // The answer has gone out already; the transport ends what is left.
+            // The response has been sent, and the transport discards the rest.
         }
     }
 
@@ -126,7 +126,7 @@ final class RequestBody {
             try {
                 more.await("sending the body", Duration.ofNanos(left));
             } catch (TooSlowException e) {
-                // Told at the next turn, with the whole limit instead of what was left of it.
+                // The next iteration throws, with the full timeout in its message.
                 gaveUp = true;
             }
         }

@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes connections whose client sends its handshake or a request's head drop by drop: each drop counts as life for Jetty's idle time,
- * so such a client could hold a connection for ever.
+ * Closes connections that exceed the timeout for the TLS handshake or the request headers (Slowloris protection). Every
+ * byte resets Jetty's idle timeout, so a trickling client could otherwise hold a connection forever.
  */
 final class SlowHeads implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(SlowHeads.class);
 
     private final AbstractConnector connector;
     private final Duration limit;
-    // Used by the timer's thread alone: since when, in nanoseconds, a connection has been in the middle of a head.
+    // When each connection was first seen with incomplete headers, in nanoseconds. Used only by the timer thread.
     private IdentityHashMap<EndPoint, Long> began = new IdentityHashMap<>();
 
     SlowHeads(AbstractConnector connector, Duration limit) {
@@ -31,7 +31,7 @@ final class SlowHeads implements Runnable {
         this.limit = limit;
     }
 
-    /** Looks again after a quarter of the limit. */
+    /** Schedules the next sweep after a quarter of the timeout. */
     void schedule() {
         connector.getScheduler().schedule(this, Math.max(1, limit.toMillis() / 4), TimeUnit.MILLISECONDS);
     }
@@ -76,7 +76,7 @@ final class SlowHeads implements Runnable {
             return true;
         }
         if (connection instanceof ConnectionMetaData http && http.getHttpVersion() != HttpVersion.HTTP_2) {
-            // Without a visitor there has been no request yet.
+            // The attribute is missing until the connection's first request.
             return !(http.getAttribute(Visitor.KEY) instanceof Visitor visitor)
                     || visitor.sendsHead(connection.getBytesIn());
         }

@@ -8,7 +8,7 @@ import java.net.Socket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A socket as a connection whose directions end apart. */
+/** Adapts a socket to {@link Duplex}, with half-close. */
 public final class SocketDuplex implements Duplex {
     private static final Logger LOG = LoggerFactory.getLogger(SocketDuplex.class);
 
@@ -16,12 +16,12 @@ public final class SocketDuplex implements Duplex {
     private final InputStream input;
     private final OutputStream output;
 
-    /** Takes over a socket that is connected. */
+    /** Takes ownership of a connected socket. */
     public SocketDuplex(Socket socket) throws IOException {
         this(socket, socket.getInputStream());
     }
 
-    /** Takes over a socket of which something has been read already, into {@code input}. */
+    /** Takes ownership of a socket, and reads through {@code input}, which may already hold buffered bytes. */
     public SocketDuplex(Socket socket, InputStream input) throws IOException {
         this.socket = socket;
         this.input = input;

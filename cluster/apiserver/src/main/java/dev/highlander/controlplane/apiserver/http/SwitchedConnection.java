@@ -13,10 +13,10 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.util.BufferUtil;
 import org.jspecify.annotations.Nullable;
 
-/** A connection that no longer speaks HTTP: its bytes, read and written by threads that wait. */
+/** A Jetty connection after an HTTP upgrade, exposed as blocking streams. */
 final class SwitchedConnection extends AbstractConnection implements Connection.UpgradeTo, Duplex {
     private static final int BUFFER = 32 << 10;
-    /** The other side may be silent for as long as it likes; a dead one is noticed by TCP keep-alive. */
+    /** Reads have no effective timeout. TCP keep-alive detects a dead peer. */
     private static final Duration NO_LIMIT = Duration.ofDays(10_000);
 
     private final HttpLimits limits;
@@ -37,7 +37,7 @@ final class SwitchedConnection extends AbstractConnection implements Connection.
         open.await("changing the protocol", limits.writeTime());
     }
 
-    /** What the client sent right behind its request. */
+    /** Receives the bytes that the client sent directly after its upgrade request. */
     @Override
     public void onUpgradeTo(ByteBuffer buffer) {
         ahead = buffer;
@@ -52,7 +52,7 @@ final class SwitchedConnection extends AbstractConnection implements Connection.
 
     @Override
     public void onFillable() {
-        // Nobody asks in this way: readers wait by callbacks of their own.
+        // Never called: readers register their own callbacks.
     }
 
     @Override

@@ -2,11 +2,10 @@ package dev.highlander.controlplane.apiserver.http;
 
 import java.io.IOException;
 
-/** The client took too long to send its request or to take its answer. */
+/** The client exceeded the timeout for sending its request or reading the response. */
 public final class TooSlowException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** Says what took longer than which limit. */
     public TooSlowException(String message) {
         super(message);
     }

@@ -2,9 +2,9 @@ package dev.highlander.controlplane.apiserver.http;
 
 import org.jspecify.annotations.Nullable;
 
-/** What is known of a connection's other end; kept with the connection, so worked out once. */
+/** Per-connection state: the client's identity, verified once, and whether a request is in progress. */
 final class Visitor {
-    /** Under which name a connection keeps its visitor. */
+    /** The name of the connection attribute that holds this state. */
     static final String KEY = Visitor.class.getName();
 
     private final Exchange.Peer peer;
@@ -26,18 +26,18 @@ final class Visitor {
         return certificateProblem;
     }
 
-    /** An exchange begins. */
+    /** Records the start of a request. */
     void enter() {
         busy = true;
     }
 
-    /** The exchange has ended, after so many bytes from the client since the connection began. */
+    /** Records the end of a request, and the connection's total received bytes at that point. */
     void leave(long bytes) {
         bytesTaken = bytes;
         busy = false;
     }
 
-    /** Whether the client, of whom so many bytes have come, is in the middle of sending a request's head. */
+    /** Whether the client is partway through a request's headers, given the connection's total received bytes. */
     boolean sendsHead(long bytes) {
         return !busy && bytes > bytesTaken;
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
-/** One asynchronous step of the connection, waited for by the thread that began it, for a bounded time. */
+/** A Jetty callback that its creating thread can block on, with a timeout. */
 final class Waiting implements Callback {
     private static final Object DONE = new Object();
 
@@ -27,7 +27,7 @@ final class Waiting implements Callback {
 
     @Override
     public InvocationType getInvocationType() {
-        // Waking a thread never blocks, so whichever thread has the news may deliver it.
+        // Unparking never blocks, so any Jetty thread may invoke this callback.
         return InvocationType.NON_BLOCKING;
     }
 
@@ -39,14 +39,14 @@ final class Waiting implements Callback {
     }
 
     /**
-     * Waits until the step is done.
+     * Waits for the operation to complete.
      *
-     * @param what the step, for the message
-     * @throws TooSlowException if it took longer than the limit
-     * @throws IOException if it failed, most often because the client has gone
+     * @param what the operation's name in error messages
+     * @throws TooSlowException on timeout
+     * @throws IOException if it failed, usually because the client disconnected
      */
     void await(String what, Duration limit) throws IOException {
-        // The usual case: the socket took all at once, so no timer is needed.
+        // Usually the write has completed synchronously, and no timer is needed.
         if (outcome == null) {
             long end = System.nanoTime() + limit.toNanos();
             while (outcome == null) {

@@ -14,7 +14,7 @@ import org.eclipse.jetty.websocket.core.server.WebSocketNegotiator;
 import org.eclipse.jetty.websocket.core.server.WebSocketServerComponents;
 import org.jspecify.annotations.Nullable;
 
-/** Turns requests into WebSockets. */
+/** Performs WebSocket upgrades. */
 final class WebSockets {
     private final WebSocketMappings mappings;
     private final HttpLimits limits;
@@ -24,7 +24,7 @@ final class WebSockets {
         this.limits = limits;
     }
 
-    /** Accepts, and waits until the connection speaks WebSocket; the completion is used up. */
+    /** Accepts the upgrade and waits until the WebSocket is open. Completes {@code completion}. */
     Exchange.WebSocket accept(Request request, Response response, Callback completion, @Nullable String protocol,
             Departure departure) throws IOException {
         FramedWebSocket socket = new FramedWebSocket(limits, departure);

@@ -12,10 +12,10 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpHeaderValue;
 
 /**
- * Sends each piece of an HTTP/1.1 answer as a whole chunk (RFC 9112, section 7.1), the line end behind it included.
+ * Implements HTTP/1.1 chunked encoding (RFC 9112, section 7.1), sending each chunk together with its trailing CRLF.
  *
- * <p>Jetty sends that line end in front of the next chunk. Clients that wait for it, Python's among them, would see an event of a watch or a
- * line of a log only when the next one comes.
+ * <p>Jetty sends that CRLF with the next chunk instead. Clients that wait for it, such as Python's, would see each
+ * watch event or log line only when the next one arrives.
  */
 final class WholeChunks implements HeldBackStream.Sink {
     private static final byte[] LINE_END = "\r\n".getBytes(US_ASCII);
@@ -23,14 +23,13 @@ final class WholeChunks implements HeldBackStream.Sink {
 
     private final HeldBackStream.Sink connection;
 
-    /** Chunks go there as they are. */
     WholeChunks(HeldBackStream.Sink connection) {
         this.connection = connection;
     }
 
     /**
-     * Says so in the head. For Jetty this is an answer that ends with its connection, whose bytes it leaves alone; it would see to the chunks
-     * itself if the header bore the name that it knows.
+     * Sets the headers for chunked encoding in a way that Jetty does not recognize. Jetty then treats the body as
+     * delimited by connection close, and adds no chunking of its own.
      */
     static void announce(HttpFields.Mutable headers) {
         headers.put(HttpHeader.CONNECTION, HttpHeaderValue.CLOSE.asString());

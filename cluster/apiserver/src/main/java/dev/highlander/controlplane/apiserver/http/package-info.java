@@ -1,8 +1,9 @@
 /**
- * The door: connections become {@link dev.highlander.controlplane.apiserver.http.Exchange exchanges}, and answers go back.
+ * The HTTP transport, built on Jetty: TLS, HTTP/1.1, HTTP/2 and WebSocket.
  *
- * <p>In: bytes over TLS with HTTP/1.1, HTTP/2 or WebSocket, or calls within the JVM. Out: an exchange handed to one
- * {@link dev.highlander.controlplane.apiserver.http.Handler}, on a virtual thread. It knows nothing of Kubernetes.
+ * <p>Each request becomes an {@link dev.highlander.controlplane.apiserver.http.Exchange}, which a {@link
+ * dev.highlander.controlplane.apiserver.http.Handler} serves on a virtual thread. Nothing here is specific to
+ * Kubernetes.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.http;

@@ -18,30 +18,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells who is asking: a caller within the JVM by its word, a client certificate by its subject (CN is the user, each O a group),
- * a bearer token by {@link Tokens}; nothing at all is anonymous, and a token that nobody knows is refused.
+ * Authenticates requests. In order, it uses an in-process caller's identity, a bearer token, or a client certificate
+ * (CN is the user, and each O a group). A request without credentials is anonymous, and invalid credentials are
+ * rejected.
  */
 public final class Authenticator {
     private static final Logger log = LoggerFactory.getLogger(Authenticator.class);
 
     private static final String BEARER = "bearer ";
 
-    /** Clients with certificates are few and come back; past this many it is begun anew. */
+    /** The certificate cache is cleared at this size. Certificate clients are few and long-lived. */
     private static final int REMEMBERED = 1024;
 
     private final Tokens tokens;
-    /** A certificate says the same about its owner each time; whether it is valid, TLS has asked before. */
+    /** Caches the user of each certificate. The transport has already verified it. */
     private final Map<X509Certificate, User> subjects = new ConcurrentHashMap<>();
 
-    /** Knows bearer tokens through {@code tokens}. */
     public Authenticator(Tokens tokens) {
         this.tokens = tokens;
     }
 
-    /** Who stands behind a bearer token. */
+    /** Authenticates bearer tokens. */
     @FunctionalInterface
     public interface Tokens {
-        /** Knows no token. */
+        /** Rejects every token. */
         Tokens NONE = _ -> null;
 
         /** The user, or null if the token is not valid. */
@@ -50,9 +50,9 @@ public final class Authenticator {
     }
 
     /**
-     * Tells who is asking.
+     * Returns the request's user.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 401 if a token or certificate is given that is not valid
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 401 for an invalid token or certificate
      */
     public User authenticate(Exchange exchange) {
         Exchange.Peer peer = exchange.peer();

@@ -27,14 +27,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tokens of service accounts: signed claims (RFC 7519, ES256) bound to the account, and if wanted to a pod or secret. A token dies
- * with its time, its account, or what it is bound to.
+ * Issues and verifies service account tokens, which are JWTs (RFC 7519) signed with ES256. A token becomes invalid when
+ * it expires, or when its ServiceAccount or bound object is deleted.
  */
 public final class ServiceAccountTokens {
-    /** Who issues them, and for whom they are unless told. */
+    /** The issuer, which is also the default audience. */
     public static final String ISSUER = "https://kubernetes.default.svc";
 
-    /** How tokens are signed, in the words of RFC 7518. */
+    /** The JWS algorithm (RFC 7518). */
     public static final String SIGNED_BY = "ES256";
 
     private static final int COORDINATE_BYTES = 32;
@@ -47,14 +47,14 @@ public final class ServiceAccountTokens {
     private final String keyId;
     private final InstantSource clock;
     private final ClusterReader cluster;
-    /** The claims of tokens whose signature is good, by their SHA-256. Verifying one costs more than most requests. */
+    /** Caches verified claims by the token's SHA-256. Verifying a signature costs more than most requests. */
     private final Map<String, JsonNode> verified = new ConcurrentHashMap<>();
 
     /**
-     * Signs and checks.
+     * Uses the given signing key.
      *
      * @param key an EC key on P-256
-     * @param cluster where accounts, pods and secrets are looked up
+     * @param cluster used to look up ServiceAccounts and bound objects
      */
     public ServiceAccountTokens(KeyPair key, InstantSource clock, ClusterReader cluster) {
         this.key = key;
@@ -64,19 +64,19 @@ public final class ServiceAccountTokens {
     }
 
     /**
-     * What a token is bound to besides its account.
+     * A token's {@code boundObjectRef}.
      *
      * @param kind {@code Pod}, {@code Secret} or {@code Node}
      * @param name its name
-     * @param uid its uid
+     * @param uid its UID
      */
     public record Bound(String kind, String name, String uid) {}
 
     /**
-     * A token.
+     * An issued token.
      *
-     * @param text the token, a secret
-     * @param expires when it ends
+     * @param text the JWT, which is secret
+     * @param expires its expiry time
      */
     public record Issued(String text, Instant expires) {
         @Override
@@ -85,7 +85,7 @@ public final class ServiceAccountTokens {
         }
     }
 
-    /** Makes a token for an account. */
+    /** Issues a token for a ServiceAccount. */
     public Issued issue(String namespace, String account, String accountUid, List<String> audiences, Duration life,
             @Nullable Bound bound) {
         Instant now = clock.instant();
@@ -112,7 +112,7 @@ public final class ServiceAccountTokens {
         return new Issued(content + "." + encode(sign(content)), expires);
     }
 
-    /** Tells where the pod runs. The token does not depend on that node. */
+    /** Adds the pod's node as an informational claim, which does not affect validity. */
     private void addNodeOf(@Nullable ObjectNode pod, ObjectNode claims) {
         String name = pod == null ? "" : pod.path("spec").path("nodeName").asText();
         if (!name.isEmpty()) {
@@ -124,7 +124,7 @@ public final class ServiceAccountTokens {
         }
     }
 
-    /** The public key by which anybody can check tokens, as a set of keys by RFC 7517. */
+    /** Returns the public key as a JWKS (RFC 7517). */
     public ObjectNode publicKeys() {
         ECPoint point = ((ECPublicKey) key.getPublic()).getW();
         ObjectNode keys = Json.object();
@@ -157,9 +157,9 @@ public final class ServiceAccountTokens {
     }
 
     /**
-     * Who stands behind a token, or null if it is not valid now.
+     * Returns the token's user, or null if the token is invalid.
      *
-     * @param audiences of which the token must name one
+     * @param audiences the accepted audiences, of which the token must have one
      */
     public @Nullable User user(String token, List<String> audiences) {
         JsonNode claims = claims(token);
@@ -202,7 +202,7 @@ public final class ServiceAccountTokens {
         return extra;
     }
 
-    /** Whether the very object that the token was bound to still exists. */
+    /** Whether the referenced object still exists with the same UID. */
     private boolean isThere(String collection, String namespace, JsonNode reference) {
         ObjectNode found = cluster.get(collection, namespace, reference.path("name").asText());
         return found != null && found.path("metadata").path("uid").equals(reference.path("uid"));
@@ -229,7 +229,7 @@ public final class ServiceAccountTokens {
             }
             return Json.mapper().readTree(Base64.getUrlDecoder().decode(parts.get(1)));
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-            // Whatever cannot be read or checked is not a token of ours; the caller answers 401 for all of them alike.
+            // A malformed token gets the same 401 as any other invalid one.
             return null;
         }
     }

@@ -4,32 +4,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who is asking.
+ * The user of a request, like Kubernetes' {@code UserInfo}.
  *
- * @param name the user
- * @param uid an identity that is never used twice; may be empty
+ * @param name the user name
+ * @param uid a unique id; may be empty
  * @param groups the groups
- * @param extra anything else that is known, by key
+ * @param extra additional attributes from the authenticator
  */
 public record User(String name, String uid, List<String> groups, Map<String, List<String>> extra) {
-    /** The group of everybody who has proved who they are. */
+    /** The group of all authenticated users. */
     public static final String AUTHENTICATED = "system:authenticated";
-    /** The group of those who have not. */
+    /** The group of anonymous requests. */
     public static final String UNAUTHENTICATED = "system:unauthenticated";
-    /** The group that may do anything. */
+    /** The superuser group. */
     public static final String MASTERS = "system:masters";
-    /** The key of extra under which it is told by which credential a user is known. */
+    /** The key in {@code extra} that identifies the credential used. */
     public static final String CREDENTIAL_ID = "authentication.kubernetes.io/credential-id";
-    /** Somebody who has not proved anything. */
+    /** The user of requests without credentials. */
     public static final User ANONYMOUS = new User("system:anonymous", "", List.of(UNAUTHENTICATED), Map.of());
 
-    /** Copies groups and extra. */
     public User {
         groups = List.copyOf(groups);
         extra = Map.copyOf(extra);
     }
 
-    /** Whether the user is in a group. */
     public boolean isIn(String group) {
         return groups.contains(group);
     }

@@ -1,8 +1,6 @@
 /**
- * Who is asking.
- *
- * <p>In: what the transport knows of the client, and its headers. Out: a
- * {@link dev.highlander.controlplane.apiserver.identity.User}, or 401. It knows nothing of what is asked.
+ * Authentication by client certificate, service account token or in-process identity. The result is a {@link
+ * dev.highlander.controlplane.apiserver.identity.User} or a 401.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.identity;

@@ -9,17 +9,20 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A part that many documents share: it refuses changes, and is encoded once. A {@link #deepCopy} is an ordinary tree again. */
+/**
+ * An immutable, pre-encoded JSON object that many documents can share. {@link #deepCopy} returns an ordinary mutable
+ * tree.
+ */
 // Jackson's own deepCopy narrows a type without a check, and nobody serializes trees as Java objects.
 @SuppressWarnings({"unchecked", "serial"})
 public final class FrozenObject extends ObjectNode {
     private final SerializedString encoded;
 
-    /** A copy of a tree that holds objects and plain values, and no list. */
+    /** Copies a tree of objects and scalars. It must not contain arrays. */
     public FrozenObject(ObjectNode tree) {
         super(JsonNodeFactory.instance, fixed(tree));
         this.encoded = new SerializedString(new String(Json.bytes(tree), StandardCharsets.UTF_8));
-        encoded.asUnquotedUTF8(); // made now, so that all threads see them whole
+        encoded.asUnquotedUTF8(); // encode eagerly, for safe publication
     }
 
     SerializedString encoded() {

@@ -20,12 +20,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 
-/** The one configuration of Jackson, and the short ways in and out of it. */
+/** The server's shared Jackson configuration, with shortcuts for reading and writing trees. */
 public final class Json {
     /** How deep a document may be nested; Kubernetes' own decoder stops at 10,000, far more than any object needs. */
     public static final int MAX_DEPTH = 1000;
 
-    /** Jackson's own way of keeping buffers goes by the thread, and a virtual thread serves one request. */
+    /**
+     * A shared buffer pool. Jackson's default is thread-local, which is useless with one virtual thread per request.
+     */
     public static final RecyclerPool<BufferRecycler> BUFFERS = JsonRecyclerPools.newBoundedPool(16);
 
     private static final JsonFactory FACTORY = new JsonFactoryBuilder()
@@ -37,7 +39,7 @@ public final class Json {
                     .build())
             .disable(JsonWriteFeature.ESCAPE_NON_ASCII)
             .build();
-    // Fractions become doubles, as in the trees of requests: else an unchanged object would look changed.
+    // Parses decimals as doubles, as request decoding does. Otherwise an unchanged object would compare as changed.
     private static final ObjectMapper MAPPER = new ObjectMapper(FACTORY)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -54,9 +56,9 @@ public final class Json {
     }
 
     /**
-     * Reads what this server wrote itself.
+     * Parses an object that this server wrote.
      *
-     * @throws UncheckedIOException if it is not an object: then something is broken in here
+     * @throws UncheckedIOException if it is malformed, which indicates an internal error
      */
     public static ObjectNode readObject(byte[] bytes) {
         try {

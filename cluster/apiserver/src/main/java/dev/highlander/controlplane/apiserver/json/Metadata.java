@@ -8,15 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code metadata} of an object in a tree; writes go through to the tree.
+ * A mutable view of an object's {@code metadata}. Changes write through to the tree.
  *
- * @param node the metadata object
+ * @param node the metadata node
  */
 public record Metadata(ObjectNode node) {
     private static final List<String> SYSTEM_FIELDS = List.of("uid", "creationTimestamp", "deletionTimestamp",
             "deletionGracePeriodSeconds", "generation");
 
-    /** The metadata of an object, made if there is none. */
+    /** Returns an object's metadata, adding the node if it is missing. */
     public static Metadata of(ObjectNode object) {
         JsonNode metadata = object.get("metadata");
         return new Metadata(metadata instanceof ObjectNode present ? present : object.putObject("metadata"));
@@ -37,7 +37,7 @@ public record Metadata(ObjectNode node) {
         return text("uid");
     }
 
-    /** The revision; empty if there is none. */
+    /** The resourceVersion; empty if there is none. */
     public String resourceVersion() {
         return text("resourceVersion");
     }
@@ -47,17 +47,16 @@ public record Metadata(ObjectNode node) {
         return node.path("generation").asLong(0);
     }
 
-    /** Sets the generation. */
     public void setGeneration(long generation) {
         node.put("generation", generation);
     }
 
-    /** Whether deletion has begun. */
+    /** Whether the object has a deletionTimestamp. */
     public boolean isDeleting() {
         return node.hasNonNull("deletionTimestamp");
     }
 
-    /** How long the deletion may take in seconds, or null if that is not said. */
+    /** The deletionGracePeriodSeconds, or null if unset. */
     public @Nullable Long deletionGraceSeconds() {
         JsonNode grace = node.get("deletionGracePeriodSeconds");
         return grace == null || grace.isNull() ? null : (Long) grace.asLong();
@@ -86,7 +85,7 @@ public record Metadata(ObjectNode node) {
         return value == null || !value.isTextual() ? "" : value.textValue();
     }
 
-    /** Takes over from {@code old} what only the server may say: identity, times and generation. */
+    /** Copies the server-managed fields from {@code old}: UID, timestamps, grace period and generation. */
     public void keepSystemFieldsOf(Metadata old) {
         for (String field : SYSTEM_FIELDS) {
             keepField(field, old);
@@ -94,7 +93,7 @@ public record Metadata(ObjectNode node) {
         node.remove("selfLink");
     }
 
-    /** Takes over one field from {@code old}, its absence included. */
+    /** Copies one field from {@code old}, or removes it if {@code old} lacks it. */
     public void keepField(String field, Metadata old) {
         JsonNode value = old.node.get(field);
         if (value == null) {

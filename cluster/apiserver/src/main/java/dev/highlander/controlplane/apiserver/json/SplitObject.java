@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A Kubernetes object encoded in two pieces around the digits of its {@code resourceVersion}, which are known only once the
- * store has given them.
+ * An object's JSON, split where the digits of its {@code resourceVersion} go, because the store assigns them only at
+ * commit.
  *
- * <p>Kind and apiVersion come first, then metadata in Kubernetes' order, then the rest as it stands in the tree: so the head of
- * every object of a kind begins with the same bytes.
+ * <p>The field order is kind, apiVersion, metadata (in Kubernetes' order) and then the rest, so all objects of a kind
+ * start with the same bytes.
  *
- * @param head the bytes up to and with the quote before the digits
- * @param tail the bytes from the quote after them
+ * @param head the bytes up to and including the opening quote
+ * @param tail the bytes from the closing quote on
  */
 // Arrays on purpose: the pieces go to the store, to disk and to sockets as they are.
 @SuppressWarnings("ArrayRecordComponent")
@@ -64,7 +64,10 @@ public record SplitObject(byte[] head, byte[] tail) {
         return new SplitObject(head, out.take());
     }
 
-    /** A generator has a buffer of its own, so most pieces come in one write: then they are copied once, into an array of their size. */
+    /**
+     * An output buffer that starts empty. The generator usually flushes each part in one write, which is then copied
+     * once into an array of the exact size.
+     */
     private static final class Buffer extends ByteArrayOutputStream {
 
         private static final byte[] NOTHING = {};
@@ -73,7 +76,7 @@ public record SplitObject(byte[] head, byte[] tail) {
             super(0);
         }
 
-        /** What was written since the last time. */
+        /** Returns the bytes written and resets the buffer. */
         byte[] take() {
             byte[] piece = count == buf.length ? buf : Arrays.copyOf(buf, count);
             buf = NOTHING;
@@ -91,11 +94,11 @@ public record SplitObject(byte[] head, byte[] tail) {
     }
 
     /**
-     * The object's {@code PartialObjectMetadata}: the bytes of its metadata as they stand in the two pieces, which are not parsed.
+     * Builds the object's {@code PartialObjectMetadata} by copying byte ranges, without parsing.
      *
-     * @param head the piece before the revision
-     * @param revision what stands between the pieces
-     * @param tail the piece after it
+     * @param head the bytes before the revision
+     * @param revision the resourceVersion
+     * @param tail the bytes after it
      */
     public static byte[] metadataOnly(byte[] head, String revision, byte[] tail) {
         int begin = metadataBegin(head);
@@ -125,7 +128,7 @@ public record SplitObject(byte[] head, byte[] tail) {
         throw new IllegalArgumentException("no object of ours: it does not begin with kind, apiVersion and metadata");
     }
 
-    /** Just after the brace that closes the metadata; the tail begins in a text within it. */
+    /** Returns the offset after metadata's closing brace. The tail starts inside the resourceVersion string. */
     private static int metadataEnd(byte[] tail) {
         boolean text = true;
         int depth = 1;

@@ -1,7 +1,6 @@
 /**
- * JSON as this server reads and writes it: trees where a patch or a rule needs them, bytes everywhere else.
- *
- * <p>In: bytes and trees. Out: trees and bytes. It knows nothing of Kubernetes' types.
+ * JSON reading and writing. Objects stay encoded wherever possible, and become Jackson trees only for steps such as
+ * patching and validation.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.json;

@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.apiserver.kinds;
 
 /**
- * A group of the API at one version.
+ * An API group and version.
  *
  * @param group the group; empty for the core group
  * @param version the version, for example {@code v1}
@@ -15,7 +15,7 @@ public record GroupVersion(String group, String version) {
                 : new GroupVersion(apiVersion.substring(0, slash), apiVersion.substring(slash + 1));
     }
 
-    /** As it stands in {@code apiVersion}. */
+    /** Formats this as an {@code apiVersion}. */
     public String apiVersion() {
         return group.isEmpty() ? version : group + "/" + version;
     }

@@ -7,21 +7,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of the registry: everything the API server knows of one kind at one version.
+ * Describes one served resource in one API version.
  *
- * @param groupVersion where it is served
- * @param names what it is called
- * @param scope where its objects live
- * @param verbs what can be asked of it; empty for kinds that are only subresources
- * @param subresources by name
- * @param schema what its objects look like
- * @param strategy what data cannot say
- * @param printer its table
- * @param selectableFields the paths that field selectors may name, besides {@code metadata.name} and {@code metadata.namespace}
- * @param scale where the scale subresource finds its numbers, or null if there is none
- * @param nameRule the rule for its names
- * @param storage how its objects are kept
- * @param custom whether it comes from a custom resource definition
+ * @param groupVersion its API group and version
+ * @param names its kind and resource names
+ * @param scope namespaced or cluster-scoped
+ * @param verbs the supported verbs; empty for kinds that are only bodies of subresources
+ * @param subresources its subresources by name
+ * @param schema its schema
+ * @param strategy its create, update and delete behaviour
+ * @param printer its Table conversion
+ * @param selectableFields the paths for field selectors, in addition to {@code metadata.name} and
+ *     {@code metadata.namespace}
+ * @param scale the paths for the scale subresource, or null if there is none
+ * @param nameRule the format of object names
+ * @param storage its collection and storage version
+ * @param custom whether a CRD defines it
  */
 public record Kind(GroupVersion groupVersion, Names names, Scope scope, Set<Verb> verbs,
         Map<String, Subresource> subresources, Schema schema, Strategy strategy, Printer printer,
@@ -31,22 +32,20 @@ public record Kind(GroupVersion groupVersion, Names names, Scope scope, Set<Verb
         return groupVersion.group();
     }
 
-    /** The version. */
     public String version() {
         return groupVersion.version();
     }
 
-    /** The resource as it stands in paths. */
+    /** The resource name in URLs. */
     public String plural() {
         return names.plural();
     }
 
-    /** Whether its objects live in namespaces. */
     public boolean namespaced() {
         return scope == Scope.NAMESPACED;
     }
 
-    /** Whether status is kept apart from the rest. */
+    /** Whether the kind has a status subresource. */
     public boolean hasStatus() {
         return subresources.containsKey(Subresource.STATUS);
     }

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.apiserver.kinds;
 
-/** What names of a kind's objects may look like. */
+/** The required format of {@code metadata.name}. */
 public enum NameRule {
     /** RFC 1123 subdomain, 253 characters: most kinds. */
     DNS_SUBDOMAIN,
@@ -8,6 +8,6 @@ public enum NameRule {
     DNS_LABEL,
     /** RFC 1035 label, 63 characters: services. */
     DNS_1035_LABEL,
-    /** Anything that can stand in a path: roles and bindings. */
+    /** Any valid URL path segment: roles and bindings. */
     PATH_SEGMENT
 }

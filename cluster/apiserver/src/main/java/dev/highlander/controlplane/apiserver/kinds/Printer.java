@@ -5,16 +5,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.List;
 
-/** The table of a kind: its columns, and the cells of one object. */
+/** Converts a kind's objects to the Table rows that {@code kubectl get} prints. */
 public interface Printer {
     /** The columns in order. */
     List<Column> columns();
 
     /**
-     * The cells of an object, one for each column.
+     * Returns an object's cells, one per column.
      *
      * @param object the object
-     * @param now the time against which ages are told
+     * @param now the reference time for ages
      */
     List<JsonNode> cells(ObjectNode object, Instant now);
 }

@@ -3,9 +3,9 @@ package dev.highlander.controlplane.apiserver.kinds;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Every kind that is served at the moment. */
+/** The built-in and custom kinds that the server currently serves. */
 public interface Registry {
-    /** What is served now; a request takes one and keeps to it. Never blocks. */
+    /** Returns the current kinds without blocking. A request uses one snapshot throughout. */
     Snapshot snapshot();
 
     /** The kinds as they were served at one moment; immutable. */
@@ -13,11 +13,11 @@ public interface Registry {
         /** Grows with every change; caches of what is derived from a snapshot are keyed by it. */
         long version();
 
-        /** The kind behind a path, or null. */
+        /** Finds a kind by group, version and resource, or returns null. */
         @Nullable
         Kind find(String group, String version, String plural);
 
-        /** The kind by its name, or null. */
+        /** Finds a kind by group, version and kind, or returns null. */
         @Nullable
         Kind findByKind(GroupVersion groupVersion, String kind);
 
@@ -38,7 +38,6 @@ public interface Registry {
      * @param versions its versions, the preferred one first
      */
     record Group(String name, List<String> versions) {
-        /** Copies the versions. */
         public Group {
             versions = List.copyOf(versions);
         }

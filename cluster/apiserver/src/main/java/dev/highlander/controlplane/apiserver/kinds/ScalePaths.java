@@ -3,10 +3,10 @@ package dev.highlander.controlplane.apiserver.kinds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the scale subresource finds its numbers; each path is a JSON pointer.
+ * JSON pointers to the fields that the scale subresource exposes.
  *
- * @param specReplicas the wanted number
- * @param statusReplicas the observed number
- * @param selector a label selector, as text or as a structured selector, or null if there is none
+ * @param specReplicas the desired replica count
+ * @param statusReplicas the observed replica count
+ * @param selector the label selector, as a string or a structured selector; null if there is none
  */
 public record ScalePaths(String specReplicas, String statusReplicas, @Nullable String selector) {}

@@ -1,9 +1,7 @@
 package dev.highlander.controlplane.apiserver.kinds;
 
-/** Where objects of a kind live. */
+/** Whether a resource is namespaced or cluster-scoped. */
 public enum Scope {
-    /** In a namespace. */
     NAMESPACED,
-    /** In the cluster as a whole. */
     CLUSTER
 }

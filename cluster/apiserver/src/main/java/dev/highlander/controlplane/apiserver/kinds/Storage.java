@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * How a kind's objects are kept. Several kinds may share a collection: the versions of a custom resource, or both groups of
- * events.
+ * How a kind's objects are stored. Several kinds may share a collection, such as the versions of a CRD or the two Event
+ * APIs.
  *
  * @param collection the collection in the store, for example {@code deployments.apps}
- * @param groupVersion the version in which they are kept
- * @param toStorage turns an object of this kind into its kept form; the identity if they are the same
- * @param fromStorage turns the kept form into this kind; the identity if they are the same
+ * @param groupVersion the storage version
+ * @param toStorage converts from this kind's version to the storage version
+ * @param fromStorage converts from the storage version to this kind's version
  */
 public record Storage(String collection, GroupVersion groupVersion, UnaryOperator<ObjectNode> toStorage,
         UnaryOperator<ObjectNode> fromStorage) {
-    /** Converts many objects for little more than one costs: somebody else is asked. */
+    /** A converter that supports batches, so that a list needs only one call to a conversion webhook. */
     public interface Together extends UnaryOperator<ObjectNode> {
-        /** The objects converted, in their order. */
+        /** Converts the objects, preserving their order. */
         List<ObjectNode> all(List<ObjectNode> objects);
     }
 
@@ -28,12 +28,12 @@ public record Storage(String collection, GroupVersion groupVersion, UnaryOperato
         }
     }
 
-    /** Keeps objects as they are served. */
+    /** Stores objects in the served version, without conversion. */
     public static Storage same(String collection, GroupVersion groupVersion) {
         return new Storage(collection, groupVersion, new AsItIs(), new AsItIs());
     }
 
-    /** Whether what is kept can be sent as it is. */
+    /** Whether stored bytes can be served without conversion. */
     public boolean isAsServed() {
         return fromStorage instanceof AsItIs;
     }

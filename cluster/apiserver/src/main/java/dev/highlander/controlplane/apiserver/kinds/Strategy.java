@@ -6,48 +6,49 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The small remainder of a kind that data cannot say: pure functions over documents, one class a kind, only where needed.
+ * A kind's create, update and delete behaviour beyond its schema, like a REST strategy in Kubernetes. The methods
+ * depend only on their arguments.
  *
- * <p>The order within a write: decode → plain defaults and {@code TypeBehavior} → admission → {@code prepareFor…} → schema rules
- * and {@code TypeBehavior} → {@code validate…} → warnings. What {@code prepare…} does for every kind (system fields of metadata,
- * status kept apart from the rest, generation) is done by the caller.
+ * <p>A write runs decoding, defaulting, admission, {@code prepareFor…}, schema and {@code TypeBehavior} validation,
+ * {@code validate…} and warnings, in that order. The caller handles what all kinds share: system metadata, the
+ * separation of spec and status, and the generation.
  */
 public interface Strategy {
-    /** A kind of which data says everything. */
+    /** A strategy with no kind-specific behaviour. */
     Strategy PLAIN = new Strategy() {};
 
-    /** Shapes a new object; the status has been dropped already where the kind has a status subresource. */
+    /** Adjusts a new object. If the kind has a status subresource, the status has already been dropped. */
     default void prepareForCreate(ObjectNode created) {}
 
-    /** Shapes the replacement of an object; status has been carried over already. */
+    /** Adjusts an updated object. The old status has already been copied to it. */
     default void prepareForUpdate(ObjectNode updated, ObjectNode old) {}
 
-    /** Shapes a change of status; everything but status and metadata has been carried over already. */
+    /** Adjusts a status update. Everything except status and metadata has already been copied from the old object. */
     default void prepareForStatusUpdate(ObjectNode updated, ObjectNode old) {}
 
-    /** Reports what is wrong with an object as a whole, new or changed. */
+    /** Validates a created or updated object. */
     default void validate(ObjectNode object, Problems problems) {}
 
-    /** Reports what may not change, besides {@link #validate}. */
+    /** Validates an update in addition to {@link #validate}, for example for immutable fields. */
     default void validateUpdate(ObjectNode updated, ObjectNode old, Problems problems) {}
 
-    /** Reports what is wrong with a changed status. */
+    /** Validates a status update. */
     default void validateStatusUpdate(ObjectNode updated, ObjectNode old, Problems problems) {}
 
     /**
-     * Reports what is wrong with a change of the part that a subresource is for, besides {@link #validate}; all else is as it was.
+     * Validates an update through a subresource, in addition to {@link #validate}. Fields outside that subresource are
+     * unchanged.
      *
      * @param subresource one of {@link Subresource#PARTS}
      */
     default void validatePartUpdate(String subresource, ObjectNode updated, ObjectNode old, Problems problems) {}
 
     /**
-     * Reports which rules of the kind's definition an object breaks. Comes last, and does nothing for objects that do not even fit
-     * their schema.
+     * Evaluates the CRD's CEL validation rules. This runs last, and is skipped if the object does not match its schema.
      *
-     * @param object the object, new or changed
-     * @param old what stands there, or null if the object is new
-     * @param problems what is wrong with the object so far
+     * @param object the created or updated object
+     * @param old the stored object, or null for a creation
+     * @param problems the errors found so far
      */
     default void validateByRules(ObjectNode object, @Nullable ObjectNode old, Problems problems) {}
 
@@ -56,24 +57,22 @@ public interface Strategy {
         validateByRules(object, old, problems);
     }
 
-    /** What the user should hear about an accepted object. */
+    /** Returns the client warnings for a valid object. */
     default List<String> warnings(ObjectNode object) {
         return List.of();
     }
 
-    /** What every request for this kind should hear because its version is deprecated, or null. */
+    /** The warning for every request to a deprecated version, or null. */
     default @Nullable String deprecation() {
         return null;
     }
 
-    /**
-     * Whether a new object keeps the status that its maker gave it: nodes do, which register with all that they know of themselves.
-     */
+    /** Whether a creation keeps the client's status. Nodes register with theirs. */
     default boolean keepsStatusOnCreate() {
         return false;
     }
 
-    /** Whether a PUT without resourceVersion replaces whatever stands there. */
+    /** Whether a PUT may omit the resourceVersion. */
     default boolean allowsUnconditionalUpdate() {
         return true;
     }
@@ -84,8 +83,8 @@ public interface Strategy {
     }
 
     /**
-     * Whether a change of anything outside metadata and status raises {@code metadata.generation}; kinds without generation (config
-     * maps, secrets, leases…) say no.
+     * Whether a change outside metadata and status increments {@code metadata.generation}. False for kinds such as
+     * ConfigMap, Secret and Lease.
      */
     default boolean hasGeneration() {
         return false;
@@ -97,49 +96,49 @@ public interface Strategy {
     }
 
     /**
-     * How long a deleted object is left to finish, in seconds: 0 removes it at once, less than 0 says that objects of this kind
-     * know no grace at all.
+     * Returns the deletion grace period in seconds: 0 for immediate deletion, or negative if the kind has no graceful
+     * deletion.
      *
      * @param object the object
-     * @param requested what the client asked for in seconds, or -1 if it did not
+     * @param requested the client's gracePeriodSeconds, or -1 if unset
      */
     default long graceSeconds(ObjectNode object, long requested) {
         return -1;
     }
 
     /**
-     * Whether an object whose deletion begins must stay for reasons of its own, besides grace and finalizers of its metadata; a
-     * namespace stays until its content is gone. May shape the object to show that.
+     * Called when deletion starts. Returns whether the object must remain regardless of grace period and finalizers, as
+     * a Namespace does until it is empty. May mark the object as terminating.
      */
     default boolean staysWhenDeleted(ObjectNode object) {
         return false;
     }
 
     /**
-     * Whether an object whose deletion has begun, and which nothing else keeps any more, has reasons of its own to stay; a
-     * namespace has, until {@code spec.finalizers} is empty.
+     * Whether a terminating object must remain although it has no metadata finalizers, as a Namespace does while it has
+     * {@code spec.finalizers}.
      */
     default boolean isHeld(ObjectNode object) {
         return false;
     }
 
-    /** Whether the answer to a deletion is the deleted object rather than a mere success. */
+    /** Whether a delete request returns the deleted object instead of a Status. */
     default boolean answersWithDeleted() {
         return false;
     }
 
-    /** What a deletion without {@code propagationPolicy} does with dependents. */
+    /** The default {@code propagationPolicy} for deletions. */
     default Propagation defaultPropagation() {
         return Propagation.BACKGROUND;
     }
 
     /** What happens to the dependents of a deleted object. */
     enum Propagation {
-        /** They are deleted afterwards. */
+        /** The garbage collector deletes them after their owner. */
         BACKGROUND,
-        /** They are deleted first. */
+        /** They are deleted before their owner. */
         FOREGROUND,
-        /** They stay. */
+        /** They are kept. */
         ORPHAN
     }
 }

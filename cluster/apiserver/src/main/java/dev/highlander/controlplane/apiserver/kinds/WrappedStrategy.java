@@ -5,12 +5,11 @@ import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Rules around other rules: what is not said here is as the others say. */
+/** A base class for decorating a {@link Strategy}. Its methods delegate to the wrapped strategy. */
 public abstract class WrappedStrategy implements Strategy {
-    /** The others. */
+    /** The wrapped strategy. */
     protected final Strategy inner;
 
-    /** Around {@code inner}. */
     protected WrappedStrategy(Strategy inner) {
         this.inner = inner;
     }

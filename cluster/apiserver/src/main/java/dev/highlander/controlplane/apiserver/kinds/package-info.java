@@ -1,8 +1,8 @@
 /**
- * The registry: every kind that is served, as a row of data.
+ * The descriptions of served resources: names, verbs, schema, strategy, printer and storage.
  *
- * <p>In: data files for built-in kinds, custom resource definitions as they come and go. Out: an atomic
- * {@link dev.highlander.controlplane.apiserver.kinds.Registry.Snapshot} for each request. It knows nothing of requests.
+ * <p>Built-in kinds come from data files, and custom kinds from CRDs. Each request sees one immutable {@link
+ * dev.highlander.controlplane.apiserver.kinds.Registry.Snapshot} of them.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.kinds;

@@ -8,7 +8,10 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Locale;
 
-/** Requests by verb, resource and answer; the names and buckets are kube-apiserver's, so that its dashboards work. */
+/**
+ * Request metrics by verb, resource and status code. They use kube-apiserver's names and buckets, so that its
+ * dashboards work.
+ */
 public final class RequestMetrics {
     private static final double[] BUCKETS = {0.001, 0.0025, 0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5,
         2,
@@ -52,7 +55,7 @@ public final class RequestMetrics {
         return new Timer(time.nanos());
     }
 
-    /** One request under way; for one thread. */
+    /** Measures one request. Not thread-safe. */
     public final class Timer {
         private final long began;
         private String[] labels = {"", "", "", "", "", ""};
@@ -63,7 +66,7 @@ public final class RequestMetrics {
             this.began = began;
         }
 
-        /** Says what the request asks for, once that is known. */
+        /** Sets the labels once the request has been parsed, and counts it as in flight. */
         public void request(RequestInfo request) {
             labels = switch (request) {
                 case RequestInfo.Resource resource -> new String[]{resource.verb().toUpperCase(Locale.ROOT),
@@ -84,9 +87,9 @@ public final class RequestMetrics {
         }
 
         /**
-         * Ends the request.
+         * Records the end of the request.
          *
-         * @param status the status of the answer; 0 if the client went away before there was one
+         * @param status the response's status code; 0 if the client disconnected first
          */
         public void end(int status) {
             if (!isKnown) {

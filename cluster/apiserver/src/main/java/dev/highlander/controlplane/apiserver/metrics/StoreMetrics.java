@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What the store counts, as metrics: {@link #register} for what it tells when asked, and as its observer how long batches and snapshots
- * take. Names without an equal in Kubernetes begin with {@code highlander_store_}. Thread-safe.
+ * Exports the store's metrics: counters and gauges through {@link #register}, and histograms as a
+ * {@link StoreObserver}. Metrics without a Kubernetes equivalent have the prefix {@code highlander_store_}.
+ * Thread-safe.
  */
 public final class StoreMetrics implements StoreObserver {
     private static final String PREFIX = "highlander_store_";
@@ -49,9 +50,9 @@ public final class StoreMetrics implements StoreObserver {
     }
 
     /**
-     * Registers what is read from a store at each scrape.
+     * Registers the metrics that are read from the store on each scrape.
      *
-     * @param kinds the kinds by which its objects are counted
+     * @param kinds the kinds for which objects are counted
      */
     public static void register(PrometheusRegistry registry, Store store, Registry kinds) {
         GaugeWithCallback.builder().name("apiserver_storage_objects").help("Stored objects by resource.")
@@ -78,7 +79,7 @@ public final class StoreMetrics implements StoreObserver {
         counter(registry, store, "journal_bytes", "Bytes of journal written.", s -> s.writes().bytes());
     }
 
-    /** How many objects there are, by the name of their collection, which is the resource with its group as in kube-apiserver. */
+    /** Counts objects by {@code resource.group}, as kube-apiserver does. */
     private static Map<String, Long> objects(View view, Registry kinds) {
         Map<String, Long> counts = new TreeMap<>();
         for (Kind kind : kinds.snapshot().kinds()) {

@@ -1,8 +1,4 @@
-/**
- * What the API server counts, under Kubernetes' own metric names where there are any.
- *
- * <p>In: requests as they begin and end, and the store's statistics. Out: metrics in a Prometheus registry.
- */
+/** Prometheus metrics for requests and the store, under kube-apiserver's names where they exist. */
 @NullMarked
 package dev.highlander.controlplane.apiserver.metrics;
 

@@ -9,7 +9,7 @@ import dev.highlander.controlplane.apiserver.schema.DocumentException;
 import dev.highlander.controlplane.apiserver.schema.FieldValidation;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 
-/** Applies configurations: an object becomes what its managers together want of it; one that is not there comes into being. */
+/** Implements the server-side apply verb, which creates the object if it does not exist. */
 final class Applying {
     private final Updating updating;
     private final ObjectRules rules;
@@ -20,11 +20,11 @@ final class Applying {
     }
 
     /**
-     * Applies a configuration to an object, or to its status if the request says so.
+     * Applies a configuration to an object or its status.
      *
-     * @param configuration what the manager wants, decoded but neither defaulted nor filled up; not changed
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 409 with a cause for each field that another owns with
-     *     another value, unless forced; else as an update
+     * @param configuration the applied configuration, decoded without defaults or zero values; not modified
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 409 with a cause for each field conflict,
+     *     unless forced; otherwise as for an update
      */
     Result apply(WriteRequest request, ObjectNode configuration) {
         Kind kind = request.kind();

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has something looked after whenever an object of a collection has changed, and when it is time again. While nothing changes, a thread waits
- * and nothing else is done.
+ * A minimal controller loop. It runs a task whenever an object in a collection changes, and after the resync delay that
+ * the task returns.
  */
 public final class ChangeLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeLoop.class);
@@ -24,10 +24,10 @@ public final class ChangeLoop implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
 
-    /** What is to be done. */
+    /** The loop's reconcile function. */
     @FunctionalInterface
     public interface Task {
-        /** Looks at the whole collection, and returns when to do so again even if nothing changes. */
+        /** Reconciles the whole collection, and returns the delay until the next run if nothing changes. */
         Duration run();
     }
 
@@ -39,9 +39,9 @@ public final class ChangeLoop implements AutoCloseable {
     }
 
     /**
-     * Begins, with a first look at once.
+     * Starts the loop, whose first run is immediate.
      *
-     * @param name the thread's
+     * @param name the thread's name
      */
     public static ChangeLoop start(String name, Store store, String collection, Task task) {
         ChangeLoop loop = new ChangeLoop(name, store, collection, task);
@@ -60,7 +60,7 @@ public final class ChangeLoop implements AutoCloseable {
             } catch (CompactedException e) {
                 LOG.debug("event=collection-read-anew collection={}", range.collection());
             } catch (StoreException e) {
-                // It is closed, and with it all that this is about.
+                // The store is closed.
                 return;
             }
         }
@@ -79,7 +79,7 @@ public final class ChangeLoop implements AutoCloseable {
         }
     }
 
-    /** Ends, without waiting for what is being done. Idempotent. */
+    /** Stops the loop without waiting for the current run. Idempotent. */
     @Override
     public void close() {
         closed = true;

@@ -12,10 +12,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes the objects of a list: few in their order, many side by side, so that they share the disk's time instead of waiting for it one by one. */
+/**
+ * Deletes the objects of a deletecollection request. Small sets are deleted in order, and large ones in parallel to
+ * benefit from group commit.
+ */
 final class CollectionDeletion {
 
-    /** Objects for which one more worker is begun. */
     private static final int OBJECTS_PER_WORKER = 32;
 
     private static final int MOST_WORKERS = 16;
@@ -34,10 +36,11 @@ final class CollectionDeletion {
     }
 
     /**
-     * Returns when none is under way any more. What has gone by itself is no fault; after any other failure no deletion begins.
+     * Deletes the entries and waits for all workers. Already deleted objects are ignored; after any other failure, no
+     * new deletion starts.
      *
      * @param delete deletes the object that its request names
-     * @throws StatusException the first refusal
+     * @throws StatusException the first failure
      */
     static void run(WriteRequest request, List<Entry> entries, Consumer<WriteRequest> delete) {
         CollectionDeletion all = new CollectionDeletion(request, entries, delete);

@@ -15,9 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Hands changes to the store and waits for what becomes of them. */
+/**
+ * Commits changes to the store, enforces the size limit and the storage quota, and translates store failures into API
+ * errors.
+ */
 final class Commits {
-    /** etcd's default limit for a request, which users know as the limit for an object. */
+    /** etcd's default request limit, which is the familiar size limit of Kubernetes objects. */
     static final int MAX_OBJECT_BYTES = 1_572_864;
 
     private final Store store;
@@ -32,7 +35,7 @@ final class Commits {
 
     /** Creates an object within the storage quota; otherwise as {@link #commit}. */
     Outcome create(WriteRequest request, Key key, Document document) {
-        // A name that is taken is a conflict, also in a full store.
+        // Report an existing name as a conflict even if the store is full.
         if (document.size() <= MAX_OBJECT_BYTES && store.view().get(key) == null) {
             quota.check(request, null, document, false);
         }
@@ -59,10 +62,10 @@ final class Commits {
     }
 
     /**
-     * Applies a change and waits until it is durable or has been refused.
+     * Commits a change and waits until it is durable or has conflicted.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 413 for objects that are too large, 503 if the store has
-     *     failed, 504 if it does not answer or the waiting thread is interrupted; then the change may or may not come to be
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 413 if the object is too large, 503 if the
+     *     store has failed, or 504 with an unknown outcome if it does not respond or the thread is interrupted
      */
     Outcome commit(Change change) {
         checkSize(change);
@@ -85,7 +88,7 @@ final class Commits {
         } catch (ExecutionException e) {
             if (e.getCause() instanceof StoreException failure) {
                 if (failure.isUndecided()) {
-                    // Without a word on when to try again: clients would repeat it by themselves, and might do it twice.
+                    // No Retry-After: clients would retry automatically, and might apply the write twice.
                     throw ApiStatus.timeout("the store has not responded: " + failure.getMessage(), 0);
                 }
                 throw ApiStatus.serviceUnavailable("the store cannot take writes: " + failure.getMessage(), 1);

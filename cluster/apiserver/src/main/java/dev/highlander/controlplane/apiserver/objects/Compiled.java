@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The objects of a collection as something that can be used, made anew for those that have changed. They count from the very next request
- * on, in the order of their names.
+ * Caches a parsed form of each object in a collection, ordered by name. Changed objects are recompiled on access, so
+ * changes apply from the next request on.
  *
- * @param <T> what an object is made into
+ * @param <T> the compiled form
  */
 public final class Compiled<T> {
     private final Store store;
@@ -28,10 +28,10 @@ public final class Compiled<T> {
     private record Known<T>(List<Entry> entries, List<T> values) {}
 
     /**
-     * Of a collection without namespaces.
+     * Creates a cache for a cluster-scoped collection.
      *
      * @param collection for example {@code validatingadmissionpolicies.admissionregistration.k8s.io}
-     * @param compiler makes the value of an object; never throws
+     * @param compiler compiles one object; must not throw
      */
     public Compiled(Store store, String collection, Function<ObjectNode, T> compiler) {
         this.store = store;
@@ -39,7 +39,7 @@ public final class Compiled<T> {
         this.compiler = compiler;
     }
 
-    /** The values of all objects as they stand now. */
+    /** Returns the compiled form of all current objects. */
     public List<T> now() {
         Iterator<Entry> present = store.view().range(range).iterator();
         if (!present.hasNext()) {
@@ -55,7 +55,7 @@ public final class Compiled<T> {
         return last.values;
     }
 
-    // An entry is one state of one object: a newer state is another entry.
+    // Entries are immutable, so the same instance means the same revision.
     @SuppressWarnings("ReferenceEquality")
     private static boolean same(List<Entry> one, List<Entry> other) {
         if (one.size() != other.size()) {

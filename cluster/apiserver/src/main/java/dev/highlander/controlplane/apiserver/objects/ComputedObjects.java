@@ -10,9 +10,9 @@ import dev.highlander.controlplane.store.Revision;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Objects that are kept nowhere, but made when somebody asks for them. They can be read, and nothing else. */
+/** A read-only virtual resource, whose objects are computed on request instead of being stored. */
 public interface ComputedObjects {
-    /** Whether a request is for these. */
+    /** Whether the request is for this resource. */
     boolean answers(RequestInfo.Resource request);
 
     /**
@@ -22,7 +22,7 @@ public interface ComputedObjects {
      */
     List<ObjectNode> find(RequestInfo.Resource request);
 
-    /** The same as a list that can be presented like any other. */
+    /** Wraps the result of {@link #find} as a list response. */
     default Listing list(RequestInfo.Resource request, Registry.Snapshot registry) {
         List<Entry> entries = new ArrayList<>();
         for (ObjectNode object : find(request)) {

@@ -9,10 +9,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Lets a request begin only when everything can be seen here that any API server had acknowledged before it came. So reads are
- * linearizable, and admission, fences and preconditions judge by the newest state, whichever server a client speaks to.
+ * A read barrier: delays a request until this server has every write that any API server acknowledged before the
+ * request arrived. This makes reads linearizable, and lets admission, fences and preconditions see the newest state on
+ * every server.
  *
- * <p>Who reads at resource version 0 says that any state will do. With a store that has one server there is nothing to wait for.
+ * <p>Reads with {@code resourceVersion=0} skip the barrier. With a single server, it never waits.
  */
 public final class Consistency {
     private static final Set<String> READS = Set.of("get", "list", "watch");
@@ -20,21 +21,21 @@ public final class Consistency {
     private final Store store;
     private final Consumer<RequestInfo> definitions;
 
-    /** Asks {@code store}. */
     public Consistency(Store store) {
         this(store, _ -> {});
     }
 
-    /** Also lets {@code definitions} wait until the registry has caught up with the store, as far as a request needs it. */
+    /** Also calls {@code definitions}, which waits until the registry reflects the CRDs that a request needs. */
     public Consistency(Store store, Consumer<RequestInfo> definitions) {
         this.store = store;
         this.definitions = definitions;
     }
 
     /**
-     * Waits, unless the request does not need it.
+     * Waits for the barrier if the request needs it.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if the store cannot tell what is newest
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if the store cannot confirm its newest
+     *     revision
      */
     public void await(RequestInfo request) {
         boolean any = READS.contains(request.verb()) && request.query().get("resourceVersion").equals("0");
@@ -50,7 +51,7 @@ public final class Consistency {
         return store.view().revision();
     }
 
-    /** Waits for the store, whatever the request is; fails as {@link #await} does. */
+    /** Waits for the store unconditionally. Fails as {@link #await} does. */
     public void catchUp() {
         try {
             store.latest();

@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.util.Base64;
 
 /**
- * Where a list goes on.
+ * The {@code continue} token of a paginated list.
  *
- * @param revision the revision of the first page, or -1 to go on at the newest one, inconsistently
+ * @param revision the revision of the first page, or -1 to continue inconsistently at the newest one
  * @param namespace the namespace of the last item returned; may be empty
  * @param name the name of the last item returned
- * @param returned how many items were returned so far, for telling how many remain
+ * @param returned the number of items returned so far, for {@code remainingItemCount}
  * @param began when the revision was first read, in seconds since the epoch
  */
 record ContinueToken(long revision, String namespace, String name, long returned, long began) {

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Brings objects into being. */
+/** Implements the create verb, including {@code generateName}. */
 final class Creation {
     private static final String SUFFIX_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
     private static final int SUFFIX_LENGTH = 5;
@@ -33,8 +33,8 @@ final class Creation {
     /**
      * Creates a decoded object.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 409 if the name is taken, 422 if the object breaks its
-     *     rules, or what admission says
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 409 if the name is taken, 422 if the object
+     *     is invalid, or an admission error
      */
     Result create(WriteRequest request, ObjectNode object) {
         Metadata metadata = prepare(request, object);

@@ -17,14 +17,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes objects: at once, or – where finalizers, a grace period or the kind itself demand it – by marking them and leaving the
- * end to whoever takes the last obstacle away.
+ * Implements the delete verb. An object is removed immediately unless finalizers, a grace period or its strategy
+ * prevent that. In that case it gets a deletionTimestamp, and a later update or delete removes it.
  */
 final class Deletion {
     private static final String FOREGROUND = "foregroundDeletion";
     private static final String ORPHAN = "orphan";
     private static final int TRIES = 100;
-    /** 68 years: what is asked beyond would end after the times that text can tell. */
+    /** 68 years. A much longer grace period would put the deletionTimestamp beyond what RFC 3339 can express. */
     private static final int LONGEST_GRACE = Integer.MAX_VALUE;
 
     private final Commits commits;
@@ -38,8 +38,8 @@ final class Deletion {
     /**
      * Deletes an object.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 404 if there is none, 409 if a precondition does not
-     *     hold, or what admission says
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 404 if it does not exist, 409 if a
+     *     precondition fails, or an admission error
      */
     Result delete(WriteRequest request, DeleteOptions options) {
         Kind kind = request.kind();
@@ -57,7 +57,7 @@ final class Deletion {
         throw ApiStatus.conflict(kind.group(), kind.plural(), request.name(), Updating.MODIFIED);
     }
 
-    /** The result, or null if another change has come between. */
+    /** Returns the result, or null after a concurrent change. */
     private @Nullable Result attempt(WriteRequest request, DeleteOptions options, Entry current) {
         Kind kind = request.kind();
         ObjectNode object = ObjectCodec.decode(current, kind);
@@ -69,10 +69,10 @@ final class Deletion {
         metadata.setFinalizers(finalizers(metadata.finalizers(), options.propagation(), kind));
         long grace = grace(kind, object, options);
         mark(metadata, grace);
-        // The kind is asked in any case, because it may have something to show on the object.
+        // Always call the strategy, because it may mark the object as terminating.
         boolean stays = kind.strategy().staysWhenDeleted(marked);
         if (stays) {
-            // What goes in phases of its own (a namespace, a definition) knows neither grace nor another generation.
+            // Namespaces and CRDs terminate without a grace period or a new generation.
             metadata.keepField("deletionGracePeriodSeconds", Metadata.of(object));
             metadata.keepField("generation", Metadata.of(object));
         }
@@ -115,7 +115,7 @@ final class Deletion {
         return new Result.Shown(object, false);
     }
 
-    /** How long the object may take: what was asked, but never longer than a deletion under way already allows. */
+    /** Returns the grace period, which can only shrink once deletion has started. */
     private static long grace(Kind kind, ObjectNode object, DeleteOptions options) {
         long grace = Math.clamp(kind.strategy().graceSeconds(object, options.graceSeconds()), 0, LONGEST_GRACE);
         Metadata metadata = Metadata.of(object);
@@ -140,7 +140,7 @@ final class Deletion {
         }
     }
 
-    /** What keeps the object until its dependents have been dealt with, as the garbage collector understands it. */
+    /** Adds or removes the garbage collector's finalizers according to the propagation policy. */
     private static List<String> finalizers(List<String> present, @Nullable Propagation propagation, Kind kind) {
         boolean foreground = switch (propagation) {
             case FOREGROUND -> true;

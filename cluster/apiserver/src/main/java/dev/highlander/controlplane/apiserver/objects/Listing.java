@@ -11,9 +11,9 @@ import java.util.List;
  * @param kind the kind of the items
  * @param revision the revision at which the list was read
  * @param items the items in key order
- * @param continueToken where to go on; empty if this was the last page
- * @param remaining how many items remain at this revision, or -1 if that is not known
- * @param shard the shard selector by which the items were chosen, as the client wrote it; empty if by none
+ * @param continueToken the token for the next page; empty on the last page
+ * @param remaining the {@code remainingItemCount}, or -1 if unknown
+ * @param shard the client's shard selector, or empty
  */
 public record Listing(Kind kind, Revision revision, List<Entry> items, String continueToken, long remaining,
         String shard) {}

@@ -20,15 +20,15 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/** Trees to stored documents and back. */
+/** Converts between JSON trees in a served version and stored documents in the storage version. */
 public final class ObjectCodec {
     private ObjectCodec() {}
 
     /**
-     * Encodes an object for the store, with what selectors may ask of it.
+     * Encodes an object in its storage version, with its index for selectors.
      *
-     * @param kind the kind that the object is of; it is kept in the form that the kind's storage names
-     * @param registry where the kept form's kind is found
+     * @param kind the object's kind
+     * @param registry used to look up the storage version's kind
      */
     public static Document encode(ObjectNode object, Kind kind, Registry.Snapshot registry) {
         ObjectNode kept = kind.storage().toStorage().apply(object);
@@ -37,22 +37,22 @@ public final class ObjectCodec {
         return new Document(split.head(), split.tail(), index(kept, keptKind));
     }
 
-    /** The tree of an entry as an object of a kind, with its revision. */
+    /** Decodes an entry into the kind's version, with its resourceVersion. */
     public static ObjectNode decode(Entry entry, Kind kind) {
         return decodeAt(entry, kind, entry.modified());
     }
 
-    /** The tree of an entry as an object of a kind, shown at a revision. */
+    /** Like {@link #decode}, with the given revision as the resourceVersion. */
     public static ObjectNode decodeAt(Entry entry, Kind kind, Revision revision) {
         return kind.storage().fromStorage().apply(Json.readObject(entry.bytesAt(revision)));
     }
 
-    /** The trees of many entries as objects of a kind, made as they are asked for. */
+    /** Decodes entries lazily. */
     public static Iterable<ObjectNode> decodeAll(List<Entry> entries, Kind kind) {
         return () -> new Decoding(entries, kind);
     }
 
-    /** One by one, or, where somebody has to be asked to convert them, many at a time. */
+    /** Decodes one entry at a time, or in batches if the converter may call a webhook. */
     private static final class Decoding implements Iterator<ObjectNode> {
         private static final int TOGETHER = 500;
 
@@ -88,12 +88,12 @@ public final class ObjectCodec {
         }
     }
 
-    /** Whether entries of a kind are kept as they are served, so that their bytes can be sent as they are. */
+    /** Whether a kind's stored bytes can be sent without conversion. */
     public static boolean isKeptAsServed(Kind kind) {
         return kind.storage().isAsServed();
     }
 
-    /** The kind in whose form objects are kept. */
+    /** The kind in its storage version. */
     private static Kind keptKind(Kind kind, Registry.Snapshot registry) {
         if (kind.storage().groupVersion().equals(kind.groupVersion())) {
             return kind;

@@ -31,11 +31,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules that every new or changed object passes, in Kubernetes' order: defaults → admission may change → the kind's strategy
- * shapes it → every rule is checked and all problems are told at once → admission may refuse → managed fields.
+ * The pipeline for every created or updated object, in Kubernetes' order: defaulting, managedFields, mutating
+ * admission, the strategy's preparation, validation (which reports all errors at once) and validating admission.
  */
 final class ObjectRules {
-    /** Kubernetes notes nobody as the owner of what these set. */
+    /** The subresources for which Kubernetes records no field manager. */
     private static final Set<String> OWNERLESS = Set.of("binding", "ephemeralcontainers");
     private static final Set<String> OWN_CHANGES = Set.of("binding", "finalize", "approval");
 
@@ -59,12 +59,12 @@ final class ObjectRules {
         this.clock = clock;
     }
 
-    /** Seconds are what Kubernetes keeps of a time. */
+    /** The current time, truncated to seconds like Kubernetes' timestamps. */
     Instant now() {
         return clock.instant().truncatedTo(ChronoUnit.SECONDS);
     }
 
-    /** Now as it is written, which is the same for thousands of writes. */
+    /** The current time as a string, cached because thousands of writes share each second. */
     private String stamp() {
         Instant now = now();
         Stamp stamp = lastStamp;
@@ -75,7 +75,7 @@ final class ObjectRules {
         return stamp.text;
     }
 
-    /** Makes a decoded object one that may come into being. */
+    /** Defaults, admits and validates a new object in place. */
     void create(WriteRequest request, ObjectNode object) {
         Kind kind = request.kind();
         Metadata metadata = Metadata.of(object);
@@ -91,7 +91,7 @@ final class ObjectRules {
         }
         dropRepeatedOwners(request, object);
         Defaulter.fill(kind.schema(), object);
-        // What admission and the strategy add from here on is nobody's: that is how Kubernetes accounts for it.
+        // As in Kubernetes, fields that admission or the strategy add later have no manager.
         recordOwners(request, object, null);
         AdmissionRequest admitted = admission(request, Operation.CREATE, object, null);
         admission.mutate(admitted);
@@ -99,7 +99,7 @@ final class ObjectRules {
             metadata.setGeneration(1);
         }
         if (dropsStatus && kind.custom()) {
-            // With its defaults, which are not validated and come back below.
+            // This drops its defaults too. They are not validated, and accept() restores them.
             object.remove("status");
         }
         kind.strategy().prepareForCreate(object);
@@ -114,14 +114,13 @@ final class ObjectRules {
     }
 
     /**
-     * Makes a decoded object one that may take the place of {@code old}; {@code old} is not touched.
-     *
-     * <p>Which part of the object may change depends on whether the object itself or its status is written to.
+     * Defaults, admits and validates an updated object in place, without modifying {@code old}. The request's
+     * subresource determines which fields can change.
      */
     void update(WriteRequest request, ObjectNode object, ObjectNode old) {
         Kind kind = request.kind();
         boolean status = request.subresource().equals(Subresource.STATUS);
-        // The server's own changes (binding, finalizing) may touch what users may not.
+        // Subresources such as binding and finalize may change fields that are otherwise immutable.
         boolean part = Subresource.PARTS.contains(request.subresource());
         boolean own = part || OWN_CHANGES.contains(request.subresource());
         Metadata metadata = Metadata.of(object);
@@ -135,7 +134,7 @@ final class ObjectRules {
         Defaulter.fill(kind.schema(), object);
         recordOwners(request, object, old);
         if (kind.custom()) {
-            // Its owners are worked out from all that was sent.
+            // Only now, because a custom resource's managedFields are computed from the whole request body.
             keepOtherParts(object, old, kind, status, own);
         }
         AdmissionRequest admitted = admission(request, Operation.UPDATE, object, old);
@@ -172,7 +171,7 @@ final class ObjectRules {
         accept(request, admitted, object);
     }
 
-    /** Lets admission refuse a valid object, which then takes the form in which it is read. */
+    /** Runs validating admission and collects warnings. A custom resource is then pruned and defaulted as on a read. */
     private void accept(WriteRequest request, AdmissionRequest admitted, ObjectNode object) {
         Kind kind = request.kind();
         admission.validate(admitted);
@@ -182,14 +181,14 @@ final class ObjectRules {
         }
     }
 
-    /** Lets admission refuse a deletion. */
+    /** Runs admission for a deletion. */
     void delete(WriteRequest request, ObjectNode old, DeleteOptions options) {
         admit(new AdmissionRequest(Operation.DELETE, request.kind(), request.namespace(), request.name(),
                 request.subresource(), null, old, request.user(), options.dryRun(),
                 request.options().requestedFieldManager(), request.registry(), options::document, request.warnings()));
     }
 
-    /** Lets admission refuse what is asked of an object, which does not change by that itself. */
+    /** Runs admission for a subresource request that does not itself write the object, such as exec or eviction. */
     void admit(WriteRequest request, boolean creation, ObjectNode asked) {
         admit(new AdmissionRequest(creation ? Operation.CREATE : Operation.CONNECT, request.kind(),
                 request.namespace(), request.name(), request.subresource(), asked, null, request.user(),
@@ -202,9 +201,7 @@ final class ObjectRules {
         admission.validate(admitted);
     }
 
-    /**
-     * Notes in the object's metadata who set which of its fields; an apply has done so when it merged.
-     */
+    /** Updates managedFields. Server-side apply has already done so while merging. */
     private void recordOwners(WriteRequest request, ObjectNode object, @Nullable ObjectNode old) {
         Kind kind = request.kind();
         Owner owner = owner(request);
@@ -225,14 +222,14 @@ final class ObjectRules {
         }
     }
 
-    /** Who owns what a request writes. */
+    /** The request's field manager. */
     static Owner owner(WriteRequest request) {
         return new Owner(request.options().fieldManager(),
                 request.options().apply() ? Owner.Operation.APPLY : Owner.Operation.UPDATE,
                 request.kind().groupVersion().apiVersion(), request.subresource());
     }
 
-    /** How the owners of a request's object are worked out. */
+    /** The field tracker for the request's kind and subresource. */
     static FieldOwnership ownership(WriteRequest request) {
         Kind kind = request.kind();
         FieldSet untouched = switch (request.subresource()) {
@@ -253,8 +250,8 @@ final class ObjectRules {
     }
 
     /**
-     * Takes out the problems that the stored object has as well, so that an object which was accepted under laxer rules can still be
-     * changed elsewhere, and can lose its finalizers.
+     * Ratchets validation: drops the errors that the stored object has too. An object accepted under laxer rules can
+     * thus still be updated and lose its finalizers.
      */
     private static List<FieldProblem> introduced(Kind kind, Problems problems, ObjectNode old) {
         if (problems.isEmpty()) {
@@ -272,7 +269,7 @@ final class ObjectRules {
         known.removeIf(problem -> problem.kind() == FieldProblem.Kind.TOO_LONG
                 || problem.kind() == FieldProblem.Kind.TOO_MANY);
         List<FieldProblem> introduced = problems.all().stream().filter(problem -> !known.contains(problem)).toList();
-        // A custom resource that does not fit its schema has not been shown to its CEL rules.
+        // Do not ratchet errors that prevented the CEL rules from running.
         return introduced.isEmpty() && kind.custom() && Validator.blocksRules(problems) ? problems.all() : introduced;
     }
 
@@ -282,7 +279,7 @@ final class ObjectRules {
         }
     }
 
-    /** Takes from the old object what this write cannot change. */
+    /** Copies the parts that this write cannot change from the old object. */
     private static void keepOtherParts(ObjectNode object, ObjectNode old, Kind kind, boolean status, boolean own) {
         if (status) {
             keepAllButStatus(object, old, kind);
@@ -294,7 +291,10 @@ final class ObjectRules {
         }
     }
 
-    /** A write to the status leaves the rest as it is; of metadata, custom resources keep all and built-in kinds their owners. */
+    /**
+     * Resets everything except status and metadata to the old object. Custom resources also keep their old metadata,
+     * and built-in kinds their old ownerReferences.
+     */
     private static void keepAllButStatus(ObjectNode object, ObjectNode old, Kind kind) {
         JsonNode status = object.get("status");
         JsonNode metadata = object.get("metadata");
@@ -302,7 +302,7 @@ final class ObjectRules {
         for (Map.Entry<String, JsonNode> field : old.properties()) {
             boolean replaced = field.getKey().equals("status")
                     || (field.getKey().equals("metadata") && !kind.custom() && metadata instanceof ObjectNode);
-            // What is replaced below only keeps its place in the order.
+            // A placeholder preserves the field order until the value is set below.
             object.set(field.getKey(), replaced ? object.nullNode() : field.getValue().deepCopy());
         }
         if (status == null) {
@@ -327,7 +327,7 @@ final class ObjectRules {
         }
     }
 
-    /** Whether anything outside metadata and, where it is kept apart, status has changed. */
+    /** Whether anything changed outside metadata and, if the kind has that subresource, status. */
     private static boolean differs(ObjectNode object, ObjectNode old, Kind kind) {
         return differsIn(object, old, kind) || differsIn(old, object, kind);
     }

@@ -17,9 +17,9 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** All verbs over one store. For any number of threads. */
+/** The API verbs on top of a store, like Kubernetes' generic registry. Thread-safe. */
 public final class ObjectVerbs {
-    /** What is said to a client whose object is not the newest. */
+    /** The conflict message for a stale resourceVersion. */
     public static final String MODIFIED = Updating.MODIFIED;
 
     private final BiConsumer<Kind, Result> written;
@@ -32,20 +32,20 @@ public final class ObjectVerbs {
     private final Deletion deletion;
 
     /**
-     * Wires the verbs.
+     * Creates the verbs without a storage quota.
      *
-     * @param store where objects are kept
-     * @param admission what the cluster demands of writes
-     * @param clock the time that objects are stamped with
-     * @param random what generated names are made from
-     * @param written told of every write, and what has come of it, before its client is; may wait for what must be so by then
+     * @param store holds the objects
+     * @param admission the admission plugins
+     * @param clock the source of timestamps
+     * @param random the source of generated names
+     * @param written called with each write's result before the response is sent; may block
      */
     public ObjectVerbs(Store store, AdmissionChain admission, InstantSource clock, RandomGenerator random,
             BiConsumer<Kind, Result> written) {
         this(store, new StorageQuota(store, StorageQuota.NONE), admission, clock, random, written);
     }
 
-    /** The same with a limit on what may be stored. */
+    /** Creates the verbs with a storage quota. */
     public ObjectVerbs(Store store, StorageQuota quota, AdmissionChain admission, InstantSource clock,
             RandomGenerator random, BiConsumer<Kind, Result> written) {
         this.written = written;
@@ -69,36 +69,36 @@ public final class ObjectVerbs {
     }
 
     /**
-     * Reads many.
+     * Lists objects.
      *
-     * @throws StatusException 410 or 504 if they cannot be read at the revision asked for
+     * @throws StatusException 410 if the requested revision is compacted, 504 if it is in the future
      */
     public Listing list(Kind kind, String namespace, ListOptions options) {
         return reading.list(kind, namespace, options);
     }
 
     /**
-     * Follows changes.
+     * Starts a watch.
      *
-     * @throws StatusException 410 or 504 if they cannot be followed from the revision asked for
+     * @throws StatusException 410 if the requested revision is compacted, 504 if it is in the future
      */
     public WatchFeed watch(Kind kind, String namespace, ListOptions options) {
         return watching.watch(kind, namespace, options);
     }
 
     /**
-     * Brings a decoded object into being.
+     * Creates a decoded object.
      *
-     * @throws StatusException if it may not be
+     * @throws StatusException if the request is rejected
      */
     public Result create(WriteRequest request, ObjectNode object) {
         return told(request, creation.create(request, object));
     }
 
     /**
-     * Replaces an object, or its status, by a decoded one; creates it where the kind allows that.
+     * Replaces an object or its status, or creates the object if the kind allows create-on-update.
      *
-     * @throws StatusException if it may not be
+     * @throws StatusException if the request is rejected
      */
     public Result update(WriteRequest request, ObjectNode object) {
         checkName(request, object);
@@ -110,9 +110,9 @@ public final class ObjectVerbs {
     }
 
     /**
-     * Refuses an object that is called other than the path says.
+     * Checks that the object's name matches the URL.
      *
-     * @throws StatusException 400
+     * @throws StatusException 400 if it does not
      */
     public static void checkName(WriteRequest request, ObjectNode object) {
         String name = Metadata.of(object).name();
@@ -125,21 +125,21 @@ public final class ObjectVerbs {
     }
 
     /**
-     * Changes an object by a function of what it is; called again whenever another change has come between.
+     * Performs a read-modify-write, retrying on conflicts.
      *
-     * @param change takes a copy of the object, which it may change and return
-     * @throws StatusException if it may not be
+     * @param change receives a copy of the object, which it may modify and return
+     * @throws StatusException if the request is rejected
      */
     public Result modify(WriteRequest request, UnaryOperator<ObjectNode> change) {
         return told(request, updating.update(request, false, old -> change.apply(copy(old))));
     }
 
     /**
-     * Applies a configuration to an object, or to its status; an object that is not there is created.
+     * Performs a server-side apply on an object or its status. A missing object is created.
      *
-     * @param configuration what the request's field manager wants of the object: decoded along its schema, named as the request
-     *        says, neither defaulted nor filled up; not changed
-     * @throws StatusException 409 if others own what it would change and the request does not force it, or if it may not be
+     * @param configuration the applied configuration with the request's name, decoded without defaults or zero values;
+     *     not modified
+     * @throws StatusException 409 for field conflicts unless forced, or another error if the request is rejected
      */
     public Result apply(WriteRequest request, ObjectNode configuration) {
         return told(request, applying.apply(request, configuration));
@@ -148,25 +148,25 @@ public final class ObjectVerbs {
     /**
      * Deletes an object.
      *
-     * @throws StatusException if there is none, or it may not be
+     * @throws StatusException if it does not exist or the request is rejected
      */
     public Result delete(WriteRequest request, DeleteOptions options) {
         return told(request, deletion.delete(request, options));
     }
 
     /**
-     * Deletes everything that a list would return; what goes by itself meanwhile is no fault.
+     * Deletes all objects that match the list options, ignoring those that are deleted concurrently.
      *
-     * @return what was there to be deleted
+     * @return the objects that matched
      */
     public Listing deleteCollection(WriteRequest request, ListOptions which, DeleteOptions options) {
         return deleteCollection(request, which, options, Runnable::run);
     }
 
     /**
-     * The same at a given pace.
+     * Deletes a collection with throttling.
      *
-     * @param pace runs the deletion of each object on the calling thread, and may wait before it does
+     * @param pace runs each object's deletion on the calling thread, possibly after a wait
      */
     public Listing deleteCollection(WriteRequest request, ListOptions which, DeleteOptions options, Executor pace) {
         Listing listing = reading.list(request.kind(), request.namespace(), which);
@@ -175,11 +175,11 @@ public final class ObjectVerbs {
     }
 
     /**
-     * Lets admission refuse what is asked of an object by a subresource of its own: to speak to it, to evict it, to make a token for it.
+     * Runs admission for a subresource request such as exec, eviction or token.
      *
-     * @param creation whether Kubernetes counts it as a creation rather than a conversation
-     * @param asked what the client says about it, for example {@code PodExecOptions}
-     * @throws StatusException if it may not be
+     * @param creation true for the operation CREATE, false for CONNECT
+     * @param asked the object under admission, for example {@code PodExecOptions}
+     * @throws StatusException if the request is rejected
      */
     public void admit(WriteRequest request, boolean creation, ObjectNode asked) {
         rules.admit(request, creation, asked);

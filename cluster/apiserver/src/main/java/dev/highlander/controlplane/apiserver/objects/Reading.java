@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Get and list: everything from memory, from one immutable view. */
+/** Implements get and list, including pagination. Each read uses one immutable in-memory view. */
 public final class Reading {
     /** How long a read waits for a revision that is not there yet; Kubernetes waits 3 s. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -31,7 +31,6 @@ public final class Reading {
     private final Store store;
     private final InstantSource clock;
 
-    /** Reads from {@code store}. */
     public Reading(Store store) {
         this(store, InstantSource.system());
     }
@@ -56,10 +55,10 @@ public final class Reading {
     }
 
     /**
-     * One page of a list.
+     * Returns one page of a list.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 410 if the revision asked for is no longer kept, 504 if
-     *     it lies in the future
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 410 if the requested revision is compacted,
+     *     504 if it is in the future
      */
     public Listing list(Kind kind, String namespace, ListOptions options) {
         Selection selection = Selection.of(kind, namespace, options);
@@ -105,7 +104,7 @@ public final class Reading {
         }
         Revision wanted = new Revision(Long.parseLong(options.resourceVersion()));
         awaitRevision(wanted);
-        // A page of a given revision without a word on how it is meant is a page of exactly that revision.
+        // A resourceVersion with a limit but without resourceVersionMatch means Exact.
         boolean exact = options.match() == ListOptions.Match.EXACT
                 || (options.match() == ListOptions.Match.UNSET && options.limit() > 0);
         if (!exact) {
@@ -121,14 +120,14 @@ public final class Reading {
     /**
      * Waits until the store has reached a revision.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 504 if it does not within the server's patience
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 504 on timeout
      */
     void awaitRevision(Revision wanted) {
         if (!wanted.isAfter(store.view().revision())) {
             return;
         }
         try (Watch wake = store.watch(Range.collection("\u0000"), store.view().revision())) {
-            // Nothing is ever kept in this range: the watch only tells the passing of revisions.
+            // This range is always empty. The watch serves only as a wait between checks of the revision.
             long waits = PATIENCE.toMillis() / 100;
             for (int i = 0; i < waits && wanted.isAfter(store.view().revision()); i++) {
                 wake.poll(Duration.ofMillis(100), 1);

@@ -4,29 +4,29 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.store.Entry;
 import org.jspecify.annotations.Nullable;
 
-/** What a write has come to. */
+/** The result of a write. */
 public sealed interface Result {
     /**
-     * The object as it stands in the store.
+     * The stored object.
      *
-     * @param entry the entry
-     * @param created whether it has just come into being
+     * @param entry its entry
+     * @param created whether this write created it
      */
     record Stored(Entry entry, boolean created) implements Result {}
 
     /**
-     * An object that is not, or no longer, in the store: of a dry run, or just deleted.
+     * An object that is not stored, because this was a dry run or it was just deleted.
      *
      * @param object the object
-     * @param created whether it would have just come into being
+     * @param created whether this write would have created it
      */
     record Shown(ObjectNode object, boolean created) implements Result {}
 
     /**
-     * The object is gone, and the client is only told so.
+     * A deletion whose response is a Status instead of the object.
      *
-     * @param name its name
-     * @param uid its uid
+     * @param name the object's name
+     * @param uid its UID
      */
     record Gone(String name, @Nullable String uid) implements Result {}
 }

@@ -13,13 +13,13 @@ import dev.highlander.controlplane.store.Range;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which entries a list or watch is about: a range of the store, and selectors over what is indexed.
+ * The key range and the selectors of a list or watch.
  *
- * @param range where to look
- * @param labels which labels
- * @param fields which fields
- * @param shard which part of them by hash
- * @param converted the kind as which objects are read to look at their fields, or null if the index has the fields
+ * @param range the keys to scan
+ * @param labels the label selector
+ * @param fields the field selector
+ * @param shard the hash range selector
+ * @param converted the kind to decode objects into for the field selector, or null if the index suffices
  */
 record Selection(Range range, LabelSelector labels, FieldSelector fields, ShardSelector shard,
         @Nullable Kind converted) {
@@ -30,11 +30,11 @@ record Selection(Range range, LabelSelector labels, FieldSelector fields, ShardS
         Range range = kind.namespaced() && !pinned.isEmpty()
                 ? Range.namespace(kind.storage().collection(), pinned)
                 : Range.collection(kind.storage().collection());
-        // Events are kept in the form of the core group, and so are what is selected by.
+        // Events are stored and indexed with the core group's field names.
         FieldSelector fields = kind.group().equals("events.k8s.io")
                 ? options.fields().renamed(SelectableFields::ofCoreEvent)
                 : options.fields();
-        // The index of a custom resource has the fields of the version and the definition that it was written under.
+        // A custom resource's index reflects the version and CRD that it was written with, so it may be out of date.
         boolean converted = kind.custom()
                 && fields.terms().stream().anyMatch(term -> !term.field().startsWith("metadata."));
         return new Selection(range, options.labels(), fields, options.shard(), converted ? kind : null);
@@ -56,14 +56,14 @@ record Selection(Range range, LabelSelector labels, FieldSelector fields, ShardS
         return fields.matches(field -> SelectableFields.at(object, field));
     }
 
-    /** Goes by the index alone, so that the store's threads may ask. */
+    /** A prefilter that uses only the index, so that it can run on the store's threads. */
     private boolean mayMatch(Entry entry) {
         return labels.matches(entry.document().index().labels())
                 && (converted != null || fields.isEverything() || fields.matches(field -> value(entry, field)))
                 && shard.matches(entry.document().index().uid(), entry.key().namespace());
     }
 
-    /** Whether a change matters to whoever follows the selection: the object is in it, or was. */
+    /** Whether the object may match the selection before or after the change. */
     boolean concerns(Event change) {
         if (selectsAll()) {
             return true;

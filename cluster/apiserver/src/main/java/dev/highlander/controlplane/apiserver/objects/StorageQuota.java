@@ -13,18 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the stored objects within a size, because all of them are in memory.
+ * Limits the total size of stored objects, because they are all held in memory.
  *
- * <p>Beyond the quota, writes that make the store larger are rejected. What a full cluster needs to keep running and to be cleaned up
- * goes on: deletions, writes that do not grow an object, small changes of leases, of status and of objects being deleted, and the control
- * plane's cluster-wide objects. Its pods, new leases and all other small changes have a reserve of a quarter above the quota.
+ * <p>Above the quota, writes that grow the store are rejected. So that a full cluster keeps running and can be cleaned
+ * up, these are always allowed: deletions, writes that do not grow an object, small updates to Leases, subresources and
+ * terminating objects, and the control plane's cluster-scoped objects. The control plane's pods, new Leases and other
+ * small updates may exceed the quota by a quarter.
  */
 public final class StorageQuota {
     /** No limit. */
     public static final long NONE = Long.MAX_VALUE;
 
     private static final Logger LOG = LoggerFactory.getLogger(StorageQuota.class);
-    /** What an object takes beside its document: key, index and tree. */
+    /** The estimated bytes per object for its key, index and tree node. */
     private static final int OVERHEAD = 512;
     private static final int SMALL_GROWTH = 4096;
     private static final int RESERVE_PART = 4;
@@ -35,7 +36,7 @@ public final class StorageQuota {
     private final AtomicBoolean exceeded = new AtomicBoolean();
 
     /**
-     * A quota.
+     * Creates a quota for the store.
      *
      * @param limit in bytes, or {@link #NONE}
      */
@@ -59,11 +60,11 @@ public final class StorageQuota {
     }
 
     /**
-     * Admits a write.
+     * Checks a write against the quota.
      *
-     * @param current what it replaces; null for a creation
-     * @param deleting whether that is being deleted
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 507 if there is no room for it
+     * @param current the entry that it replaces; null for a creation
+     * @param deleting whether that object is terminating
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 507 if the quota is exceeded
      */
     void check(WriteRequest request, @Nullable Entry current, Document next, boolean deleting) {
         long growth = current == null ? next.size() + OVERHEAD : next.size() - current.document().size();
@@ -73,7 +74,7 @@ public final class StorageQuota {
         long used = used();
         long excess = used + growth - limit;
         if (excess <= 0) {
-            // Not at once, or every small write that still fits would be logged.
+            // Use 10% hysteresis, so that small writes near the limit do not flood the log.
             if (exceeded.get() && used < limit - limit / 10 && exceeded.getAndSet(false)) {
                 LOG.info("event=storage-quota-recovered used={} quota={}", used, limit);
             }

@@ -13,11 +13,13 @@ import dev.highlander.controlplane.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The quotas in the store. Their counts are the server's own: writing them passes no admission, and nobody comes to own the fields. */
+/**
+ * Reads ResourceQuotas and updates their {@code status.used} directly in the store, bypassing admission and
+ * managedFields.
+ */
 public final class StoredQuotas implements QuotaBook {
     private final Store store;
 
-    /** Reads and writes {@code store}. */
     public StoredQuotas(Store store) {
         this.store = store;
     }
@@ -37,7 +39,7 @@ public final class StoredQuotas implements QuotaBook {
             ObjectNode next = quota.deepCopy();
             next.withObject("/status").set("used", used);
             SplitObject split = SplitObject.encode(next);
-            // What selectors ask of a quota is not in its status.
+            // Reuse the index: no selectable field is in the status.
             Document document = new Document(split.head(), split.tail(), entry.document().index());
             return Commits.await(
                     store.commit(Change.update(entry.key(), entry.modified(), document))) instanceof Outcome.Committed;

@@ -15,13 +15,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes objects: reads the newest, works out what it is to become, and swaps it in if nothing has come between; otherwise reads
- * again. A change that changes nothing writes nothing.
+ * Implements updates as an optimistic read-modify-write loop that retries on conflicts. An update that changes nothing
+ * is not written.
  */
 final class Updating {
     static final String MODIFIED = "the object has been modified; please apply your changes to the latest version and try again";
 
-    /** More than this many losses in a row mean that the object changes faster than it can be read. */
+    /** The retry limit. Reaching it means that the object changes faster than it can be read. */
     private static final int TRIES = 100;
 
     private final Commits commits;
@@ -34,24 +34,24 @@ final class Updating {
         this.creation = creation;
     }
 
-    /** Works out what an object is to become; called again for each try. */
+    /** Computes the desired object. Called again on every retry. */
     @FunctionalInterface
     interface Desire {
         /**
-         * What the object is to become.
+         * Returns the desired object.
          *
-         * @param old the object as it stands, not to be touched; null if there is none
+         * @param old the stored object, which must not be modified; null if there is none
          * @return a new tree
          */
         ObjectNode desired(@Nullable ObjectNode old);
     }
 
     /**
-     * Changes an object.
+     * Updates an object.
      *
-     * @param createIfMissing whether the desired object is created where there is none
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 404 if there is none, 409 if it does not stand at the
-     *     revision that the desired object names, 422 if the desired object breaks its rules, or what admission says
+     * @param createIfMissing whether to create it if it does not exist
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 404 if it does not exist, 409 for a stale
+     *     resourceVersion, 422 if the desired object is invalid, or an admission error
      */
     Result update(WriteRequest request, boolean createIfMissing, Desire desire) {
         Kind kind = request.kind();
@@ -76,7 +76,7 @@ final class Updating {
         throw ApiStatus.conflict(kind.group(), kind.plural(), request.name(), MODIFIED);
     }
 
-    /** The result, or null if another has created the object meanwhile. */
+    /** Returns the result, or null if the object was created concurrently. */
     private @Nullable Result create(WriteRequest request, ObjectNode object) {
         Metadata metadata = Metadata.of(object);
         if (!metadata.uid().isEmpty()) {
@@ -86,7 +86,7 @@ final class Updating {
         return creation.createNamed(request, object);
     }
 
-    /** The result, or null if another change has come between. */
+    /** Returns the result, or null after a concurrent change. */
     private @Nullable Result swap(WriteRequest request, Entry current, Desire desire) {
         Kind kind = request.kind();
         ObjectNode old = ObjectCodec.decode(current, kind);
@@ -111,7 +111,7 @@ final class Updating {
         };
     }
 
-    /** A change that takes away the last thing that kept a deleted object deletes it. */
+    /** Removes a terminating object whose last finalizer this update has cleared. */
     private @Nullable Result remove(WriteRequest request, Entry current, ObjectNode object) {
         if (request.options().dryRun()) {
             return new Result.Shown(object, false);

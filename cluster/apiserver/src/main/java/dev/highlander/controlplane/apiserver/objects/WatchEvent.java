@@ -5,24 +5,24 @@ import dev.highlander.controlplane.store.Revision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watcher is told.
+ * An event for a watch client.
  *
- * @param type what happened, as the watcher sees it through its selectors
+ * @param type the event type, relative to the watch's selectors
  * @param entry the object; null for a bookmark
- * @param shownAt the revision that the object is shown with, or that the bookmark promises
+ * @param shownAt the resourceVersion of the object or bookmark
  */
 public record WatchEvent(Type type, @Nullable Entry entry, Revision shownAt) {
-    /** What may happen. */
+    /** The type of a watch event. */
     public enum Type {
-        /** The object has come into being or into the selection. */
+        /** The object was created or now matches the selectors. */
         ADDED,
-        /** It has changed. */
+        /** The object was updated. */
         MODIFIED,
-        /** It has gone, or left the selection. */
+        /** The object was deleted or no longer matches the selectors. */
         DELETED,
-        /** Nothing has happened up to this revision. */
+        /** All events up to this revision have been sent. */
         BOOKMARK,
-        /** All there was at the beginning has been told. */
+        /** The bookmark that ends the initial events of {@code sendInitialEvents}. */
         INITIAL_EVENTS_END
     }
 }

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watcher's view of the changes: first, if wanted, the present state, then every change as it looks through the selectors.
- * For one reader.
+ * The events of one watch: optionally the initial state, and then all changes, filtered by the selectors. For one
+ * reader.
  */
 public final class WatchFeed implements AutoCloseable {
     private static final int BATCH = 256;
@@ -34,12 +34,13 @@ public final class WatchFeed implements AutoCloseable {
     }
 
     /**
-     * Waits for what there is to tell.
+     * Waits for events.
      *
-     * @param patience how long to wait at most
-     * @return the next events in order; empty if there were none in time, or the feed has been closed
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 410 if this watcher has fallen too far behind
-     * @throws InterruptedException if the waiting thread was interrupted
+     * @param patience the timeout
+     * @return the next events in order; empty on timeout or if the feed is closed
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 410 if the watch has fallen behind
+     *     compaction
+     * @throws InterruptedException if the thread is interrupted
      */
     public List<WatchEvent> next(Duration patience) throws InterruptedException {
         if (initial != null) {
@@ -62,17 +63,16 @@ public final class WatchFeed implements AutoCloseable {
         return events;
     }
 
-    /** A bookmark: everything up to here has been told. */
+    /** Returns a bookmark for the current position. */
     public WatchEvent bookmark() {
         return new WatchEvent(WatchEvent.Type.BOOKMARK, null, position);
     }
 
-    /** Whether the present state has been told, so that a bookmark may be. */
+    /** Whether the initial events have been returned, so that bookmarks may be sent. */
     public boolean isLive() {
         return initial == null;
     }
 
-    /** Whether there is nothing more to wait for. */
     public boolean isClosed() {
         return watch.isClosed();
     }
@@ -99,7 +99,9 @@ public final class WatchFeed implements AutoCloseable {
         return events;
     }
 
-    /** How a change looks through the selectors: entering the selection is an addition, leaving it a deletion. */
+    /**
+     * Maps a change to an event. An object that starts to match the selectors is ADDED, and one that stops is DELETED.
+     */
     private @Nullable WatchEvent seen(Event change) {
         Entry previous = change.previous();
         Entry current = change.current();

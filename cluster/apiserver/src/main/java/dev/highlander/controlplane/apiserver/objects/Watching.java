@@ -8,25 +8,24 @@ import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.View;
 
-/** Follows the changes of a collection as seen through selectors. */
+/** Implements the watch verb. */
 public final class Watching {
     private final Store store;
     private final Reading reading;
 
-    /** Follows {@code store}. */
     public Watching(Store store, Reading reading) {
         this.store = store;
         this.reading = reading;
     }
 
     /**
-     * Begins to watch.
+     * Starts a watch.
      *
-     * <p>Without a revision, or from 0, it begins with the present state as {@code ADDED} events; from another revision with what
-     * came after it.
+     * <p>With no resourceVersion or 0, it starts with the current objects as {@code ADDED} events. Otherwise it starts
+     * after that revision.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 410 if what came after the revision is no longer known,
-     *     504 if the revision lies in the future
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 410 if the revision is compacted, 504 if it
+     *     is in the future
      */
     public WatchFeed watch(Kind kind, String namespace, ListOptions options) {
         Selection selection = Selection.of(kind, namespace, options);

@@ -7,16 +7,16 @@ import dev.highlander.controlplane.apiserver.request.WriteOptions;
 import java.util.List;
 
 /**
- * Who writes what, and how.
+ * The target, user and options of a mutating request.
  *
- * @param registry the kinds as the request sees them
+ * @param registry the request's snapshot of the served kinds
  * @param kind the kind
- * @param namespace the namespace; empty for kinds without one
- * @param name the name in the path; empty for a creation
- * @param subresource the subresource; empty for the object itself
- * @param user who asks
- * @param options how to write
- * @param warnings where warnings for the client are collected
+ * @param namespace the namespace; empty for cluster-scoped kinds
+ * @param name the name in the URL; empty for a creation
+ * @param subresource the subresource, or empty
+ * @param user the requesting user
+ * @param options the write options
+ * @param warnings collects warnings for the client
  */
 public record WriteRequest(Registry.Snapshot registry, Kind kind, String namespace, String name, String subresource,
         User user, WriteOptions options, List<String> warnings) {}

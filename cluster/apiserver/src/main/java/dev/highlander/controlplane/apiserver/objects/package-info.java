@@ -1,7 +1,8 @@
 /**
- * The verbs: create, get, list, watch, update, patch, delete – the only room that uses the store.
+ * The API verbs on top of the store: create, get, list, watch, update, apply and delete.
  *
- * <p>In: what a request asks for and who asks. Out: entries of the store, or a refusal. It knows nothing of media types or HTTP.
+ * <p>They run admission and validation, and return store entries or throw API errors. HTTP and media types are handled
+ * elsewhere.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.objects;

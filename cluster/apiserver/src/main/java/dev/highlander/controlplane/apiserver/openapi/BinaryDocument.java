@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The document of version 2 as Protocol Buffers, the only form in which kubectl and other programs in Go ask for it: without it {@code kubectl apply} refuses
- * whatever has {@code kind: List}.
+ * Encodes the OpenAPI v2 document as protobuf, the only form that kubectl and other Go clients request. Without it,
+ * {@code kubectl apply} rejects manifests of {@code kind: List}.
  *
- * <p>The messages and their numbers are those of {@code OpenAPIv2.proto} in github.com/google/gnostic, as far as our documents use them.
+ * <p>The messages and field numbers are a subset of {@code OpenAPIv2.proto} in github.com/google/gnostic.
  */
 final class BinaryDocument {
     private static final String EXTENSION = "x-";
-    /** The methods of a path, in the order of their fields, of which the first has number 2. */
+    /** The HTTP methods of a PathItem in field order, starting at field 2. */
     private static final List<String> METHODS = List.of("get", "put", "post", "delete", "options", "head", "patch");
 
     private BinaryDocument() {}
@@ -26,7 +26,7 @@ final class BinaryDocument {
                 .message(9, named(1, document.path("definitions"), BinaryDocument::schema)).bytes();
     }
 
-    /** A map: a message with a field that is repeated for each name and value. */
+    /** Encodes a map as a repeated field of name and value pairs. */
     private static BinaryMessage named(int field, JsonNode map, Function<JsonNode, BinaryMessage> value) {
         BinaryMessage message = new BinaryMessage();
         for (Map.Entry<String, JsonNode> entry : map.properties()) {
@@ -57,7 +57,7 @@ final class BinaryDocument {
         return extensions(message, 13, operation);
     }
 
-    /** One of two kinds, the second of which is one of four: each choice is a message of its own. */
+    /** Encodes a parameter as nested oneofs: body or non-body, and for the latter its location. */
     private static BinaryMessage parameter(JsonNode parameter) {
         BinaryMessage kind;
         if (parameter.path("in").asText().equals("body")) {
@@ -67,7 +67,7 @@ final class BinaryDocument {
             kind = new BinaryMessage().message(1, body);
         } else {
             boolean inQuery = parameter.path("in").asText().equals("query");
-            // In a query a value may be empty, which is a field more.
+            // A query parameter has the additional field allow_empty_value, which shifts the later numbers.
             int type = inQuery ? 6 : 5;
             BinaryMessage simple = new BinaryMessage().flag(1, parameter.path("required"))
                     .text(2, parameter.path("in")).text(3, parameter.path("description"))
@@ -128,7 +128,7 @@ final class BinaryDocument {
         return message;
     }
 
-    /** Any value as YAML, which JSON is. */
+    /** Encodes an {@code Any}, whose {@code yaml} field also accepts JSON. */
     private static BinaryMessage any(JsonNode value) {
         return new BinaryMessage().text(2, value.toString());
     }

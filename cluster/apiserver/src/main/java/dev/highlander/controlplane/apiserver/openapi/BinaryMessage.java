@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** A message of Protocol Buffers that is being written. What is missing in JSON is left out. */
+/** A minimal protobuf message writer. Missing JSON values are omitted. */
 final class BinaryMessage {
     private static final int VARINT = 0;
     private static final int FIXED_64 = 1;

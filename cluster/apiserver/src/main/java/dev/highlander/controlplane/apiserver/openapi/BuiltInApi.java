@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The recorded definitions and paths of the built-in kinds; read when the first document is asked for, which most runs never see. */
+/**
+ * The OpenAPI definitions and paths of the built-in kinds. They are loaded on first use, because most runs never need
+ * them.
+ */
 final class BuiltInApi {
     private @Nullable Recorded recorded;
 

@@ -10,7 +10,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/** Definitions and paths of custom resources, in the form in which those of the built-in kinds were recorded. */
+/**
+ * Builds the OpenAPI definitions and paths of custom resources, in the same form as the data files of the built-in
+ * kinds.
+ */
 final class CustomApi {
     private static final String DESCRIPTION = "description";
     private static final String OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
@@ -27,7 +30,7 @@ final class CustomApi {
         return paths;
     }
 
-    /** Adds one version of a custom resource definition. */
+    /** Adds one version of a CRD. */
     void add(JsonNode crd, JsonNode version, GroupVersion groupVersion) {
         JsonNode names = crd.path("spec").path("names");
         String kind = names.path("kind").asText();

@@ -11,13 +11,15 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What is said of the built-in types and their fields, for {@code kubectl explain} and editors: read from {@code descriptions.txt}. */
+/**
+ * The descriptions of built-in types and fields from {@code descriptions.txt}, for {@code kubectl explain} and editors.
+ */
 final class Descriptions {
     private static final String FILE = "descriptions.txt";
     private static final String ANY = "*";
     private static final String LIKE = "as ";
 
-    /** Of each type its fields; the empty name stands for the type itself. */
+    /** Descriptions by type and field. The empty field name holds the type's own description. */
     private final Map<String, Map<String, String>> types = new HashMap<>();
 
     private Descriptions(String text) {
@@ -31,7 +33,7 @@ final class Descriptions {
                 fields.putAll(types.getOrDefault(line.substring(LIKE.length()), Map.of()));
                 fields.remove("");
             } else if (!line.isBlank() && !line.startsWith("#")) {
-                // A field's name is one word; anything else is about the type.
+                // A line that starts with "name: " describes a field. Any other describes the type.
                 boolean field = colon > 0 && line.indexOf(' ') > colon;
                 fields.put(field ? line.substring(0, colon) : "", field ? line.substring(colon + 2) : line);
             }
@@ -49,7 +51,7 @@ final class Descriptions {
         }
     }
 
-    /** Writes them into definitions, by the last three parts of whose names the types are known. */
+    /** Adds the descriptions to OpenAPI definitions, matching the last three segments of their names. */
     void addTo(JsonNode definitions) {
         Map<String, String> common = types.getOrDefault(ANY, Map.of());
         for (Map.Entry<String, JsonNode> definition : definitions.properties()) {
@@ -67,7 +69,7 @@ final class Descriptions {
         }
     }
 
-    /** {@code core.v1.Pod} of {@code io.k8s.api.core.v1.Pod}. */
+    /** Shortens {@code io.k8s.api.core.v1.Pod} to {@code core.v1.Pod}. */
     private static String type(String definition) {
         int kind = definition.lastIndexOf('.');
         int version = definition.lastIndexOf('.', kind - 1);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the documents of both versions from recorded definitions and paths. */
+/** Builds the OpenAPI v2 and v3 documents from the built-in and custom definitions and paths. */
 final class DocumentWriter {
     private static final String PATCH = "io.k8s.apimachinery.pkg.apis.meta.v1.Patch";
     private static final String V2_DEFINITIONS = "#/definitions/";
@@ -29,7 +29,7 @@ final class DocumentWriter {
         this.custom = custom;
     }
 
-    /** The document of one group and version. */
+    /** Builds the v3 document of one group version. */
     ObjectNode v3(GroupVersion groupVersion) {
         String root = "/" + OpenApi.prefix(groupVersion) + "/";
         Set<String> wanted = new LinkedHashSet<>(COMMON);
@@ -48,7 +48,7 @@ final class DocumentWriter {
         return document;
     }
 
-    /** The document of everything, in the older version. */
+    /** Builds the v2 document, which covers all groups. */
     ObjectNode v2() {
         Set<String> wanted = new LinkedHashSet<>();
         ObjectNode document = Json.object().put("swagger", "2.0");
@@ -123,7 +123,7 @@ final class DocumentWriter {
         for (JsonNode parameter : recorded.path("parameters")) {
             switch (parameter.asText()) {
                 case "name", "namespace", "path" -> {
-                    // told once for the whole path
+                    // declared once at the path level
                 }
                 case "body" -> addBody(operation, parameters, v3, definition);
                 default -> parameters.add(parameter(parameter.asText(), "query", v3));
@@ -201,7 +201,10 @@ final class DocumentWriter {
         }
     }
 
-    /** Turns plain references into document references; what stands beside one goes around it, as version 3 wants it. */
+    /**
+     * Expands definition names into full {@code $ref}s. In v3, a reference with sibling keywords is wrapped in
+     * {@code allOf}.
+     */
     private static JsonNode rewritten(JsonNode node, boolean v3, Deque<String> open) {
         if (node instanceof ArrayNode array) {
             ArrayNode copy = Json.mapper().createArrayNode();

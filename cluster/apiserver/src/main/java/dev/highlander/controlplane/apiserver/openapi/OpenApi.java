@@ -18,12 +18,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** OpenAPI documents by path. For any number of threads. */
+/** Serves and caches the OpenAPI documents. Thread-safe. */
 public final class OpenApi {
     private static final String DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
     private static final String V2 = "/openapi/v2";
     private static final String V3 = "/openapi/v3";
-    /** As programs in Go understand it in an answer. They ask for it with another sign before its version, which is no media type. */
+    /**
+     * The protobuf Content-Type that Go clients can parse. They request it with {@code @v1.0}, which is not a valid
+     * media type.
+     */
     private static final String BINARY = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
     private static final List<String> ASKED = List.of(BINARY, BINARY.replace(".v1.0", "@v1.0"));
     private static final String JSON = "application/json";
@@ -44,11 +47,11 @@ public final class OpenApi {
     private record Cache(long version, Map<String, Document> documents) {}
 
     /**
-     * A document.
+     * An encoded document.
      *
      * @param type its media type
-     * @param bytes its text; handed over, nobody changes it
-     * @param etag its entity tag, with quotes
+     * @param bytes its content, which must not be modified
+     * @param etag its ETag, with quotes
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Document(String type, byte[] bytes, String etag) {
@@ -71,7 +74,7 @@ public final class OpenApi {
         }
     }
 
-    /** Whether there is a binary form of what is at a path, and the client asks for it. */
+    /** Whether the path has a protobuf form and the client accepts it. */
     public static boolean isBinary(String path, List<String> accept) {
         return path.equals(V2) && accept.stream().anyMatch(header -> ASKED.stream().anyMatch(header::startsWith));
     }
@@ -99,7 +102,7 @@ public final class OpenApi {
         }
         Document known = found.documents().get(path);
         if (known == null) {
-            // Made outside of the map's own lock, because the index asks for the documents that it lists.
+            // Not computeIfAbsent: building the index recursively requests the documents that it lists.
             known = make(registry, path);
             found.documents().put(path, known);
         }

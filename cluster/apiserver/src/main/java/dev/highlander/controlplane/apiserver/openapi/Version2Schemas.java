@@ -7,8 +7,8 @@ import dev.highlander.controlplane.apiserver.json.Json;
 import java.util.List;
 
 /**
- * A CRD's schema in OpenAPI v2, which cannot say all that v3 can. What it cannot say is left open, so that clients which validate by
- * this document reject nothing that the server accepts.
+ * Converts a CRD schema to OpenAPI v2. Constructs that v2 cannot express are dropped, so client-side validation never
+ * rejects what the server accepts.
  */
 final class Version2Schemas {
     private static final String PRESERVES = "x-kubernetes-preserve-unknown-fields";
@@ -16,7 +16,7 @@ final class Version2Schemas {
 
     private Version2Schemas() {}
 
-    /** The definition of a whole custom resource; the given one is not changed. */
+    /** Returns a converted copy of a custom resource's definition. */
     static ObjectNode of(JsonNode definition) {
         if (definition.path(PRESERVES).asBoolean()) {
             return Json.object().put("type", "object").set(IDENTITY, definition.path(IDENTITY));

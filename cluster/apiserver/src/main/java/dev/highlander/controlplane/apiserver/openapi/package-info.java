@@ -1,9 +1,7 @@
 /**
- * What objects and requests look like, told to clients as OpenAPI documents: version 3 for each group and version, version 2 as a
- * whole.
+ * The OpenAPI endpoints: one v3 document per group version, and one v2 document for everything.
  *
- * <p>In: the recorded schemas and paths of built-in kinds, and custom resource definitions. Out: documents, made when they are
- * first asked for and kept until the kinds change.
+ * <p>Documents are built on demand from the built-in data files and the CRDs, and cached until the served kinds change.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.openapi;

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What an API server needs besides its store. Immutable: each {@code with…} gives another one. */
+/** The API server's configuration. Immutable: each {@code with…} method returns a modified copy. */
 public final class ApiServerOptions {
     private final TimeSource time;
     private final RandomGenerator random = RandomGenerator.getDefault();
@@ -48,7 +48,8 @@ public final class ApiServerOptions {
     }
 
     /**
-     * The usual: system clock and random numbers, a signing key for this process only, permissions by group, no nodes.
+     * Returns the defaults: the system clock, an ephemeral signing key, the group authorizer and no connection to
+     * nodes.
      *
      * @param time the monotonic clock for watches and metrics
      */
@@ -66,7 +67,7 @@ public final class ApiServerOptions {
         }
     }
 
-    /** All that has a {@code with…} is copied here. */
+    /** Must copy every field that has a {@code with…} method. */
     private ApiServerOptions with(Consumer<ApiServerOptions> change) {
         ApiServerOptions copy = new ApiServerOptions(time, signing);
         copy.clock = clock;
@@ -85,47 +86,47 @@ public final class ApiServerOptions {
         return copy;
     }
 
-    /** The same with another clock to stamp objects by. */
+    /** Sets the clock for object timestamps. */
     public ApiServerOptions withClock(InstantSource other) {
         return with(copy -> copy.clock = other);
     }
 
-    /** The same with a key for service accounts' tokens that outlives this process: an EC key on P-256. */
+    /** Sets a persistent signing key for service account tokens, which must be an EC key on P-256. */
     public ApiServerOptions withSigning(KeyPair other) {
         return with(copy -> copy.signing = other);
     }
 
-    /** The same with other addresses and node ports for services. */
+    /** Sets the ranges for cluster IPs and node ports. */
     public ApiServerOptions withServices(ServiceAddresses other) {
         return with(copy -> copy.services = other);
     }
 
-    /** The same with another way to the nodes. */
+    /** Sets the connection to nodes, for logs, exec, port-forward and resource metrics. */
     public ApiServerOptions withNodes(NodeStreams other) {
         return with(copy -> copy.nodes = other);
     }
 
-    /** The same with other limits for clients. */
+    /** Sets the rate and concurrency limits. */
     public ApiServerOptions withLimits(FlowLimits other) {
         return with(copy -> copy.limits = other);
     }
 
-    /** The same with another place for metrics; a {@code StoreMetrics} that observes the store registers there, too. */
+    /** Sets the metrics registry. A {@code StoreMetrics} that observes the store should use the same one. */
     public ApiServerOptions withMetrics(PrometheusRegistry other) {
         return with(copy -> copy.metrics = other);
     }
 
-    /** The same with another version of Highlander to tell. */
+    /** Sets the Highlander version that {@code /version} reports. */
     public ApiServerOptions withVersion(String other) {
         return with(copy -> copy.version = other);
     }
 
-    /** The same with a certificate by which servers of aggregated APIs know it, and who vouches for that. */
+    /** Sets the front-proxy certificate and CA for aggregated API servers. */
     public ApiServerOptions withProxy(FrontProxy other) {
         return withProxy(other, other::own);
     }
 
-    /** The same with a front proxy whose certificate is renewed: {@code current} is asked for each request, and must not block. */
+    /** Sets a front proxy with certificate rotation. {@code current} is called for each request and must not block. */
     public ApiServerOptions withProxy(FrontProxy other, Supplier<Credential> current) {
         return with(copy -> {
             copy.proxy = other;
@@ -133,7 +134,7 @@ public final class ApiServerOptions {
         });
     }
 
-    /** The same with a limit on the size of all stored objects, in bytes; there is none by default. */
+    /** Limits the total size of stored objects, in bytes. There is no limit by default. */
     public ApiServerOptions withStorageQuota(long bytes) {
         if (bytes < 1) {
             throw new IllegalArgumentException("storageQuota: " + bytes + ", expected 1 or more bytes");
@@ -141,7 +142,7 @@ public final class ApiServerOptions {
         return with(copy -> copy.storageQuota = bytes);
     }
 
-    /** The same with another limit on the bytes of request bodies in flight: at least 4 MiB, 256 MiB by default. */
+    /** Limits the total size of request bodies in flight: at least 4 MiB, 256 MiB by default. */
     public ApiServerOptions withBodyBytes(int bytes) {
         if (bytes < 4 << 20) {
             throw new IllegalArgumentException(
@@ -150,12 +151,15 @@ public final class ApiServerOptions {
         return with(copy -> copy.bodyBytes = bytes);
     }
 
-    /** The same with an authority that signs approved certificate signing requests. */
+    /** Sets the CA that signs approved CertificateSigningRequests. */
     public ApiServerOptions withAuthority(CertificateAuthority other) {
         return with(copy -> copy.authority = other);
     }
 
-    /** The same with or without the admission plugin {@code ServiceAccount}, which requires a pod's account and mounts its token. */
+    /**
+     * Enables or disables the {@code ServiceAccount} admission plugin, which requires a pod's account and mounts its
+     * token.
+     */
     public ApiServerOptions withServiceAccountAdmission(boolean enabled) {
         return with(copy -> copy.serviceAccountAdmission = enabled);
     }
@@ -165,7 +169,7 @@ public final class ApiServerOptions {
         return serviceAccountAdmission;
     }
 
-    /** The time that objects are stamped with. */
+    /** The clock for object timestamps. */
     public InstantSource clock() {
         return clock;
     }
@@ -175,7 +179,7 @@ public final class ApiServerOptions {
         return time;
     }
 
-    /** What generated names and the lengths of watches are made from. */
+    /** The source of generated names and of jitter in watch timeouts. */
     public RandomGenerator random() {
         return random;
     }
@@ -185,22 +189,22 @@ public final class ApiServerOptions {
         return signing;
     }
 
-    /** Who may do what without any role; nodes and roles are asked after it. */
+    /** The authorizer that is consulted before the Node and RBAC authorizers. */
     public Authorizer authorizer() {
         return authorizer;
     }
 
-    /** The addresses and node ports of services. */
+    /** The ranges for cluster IPs and node ports. */
     public ServiceAddresses services() {
         return services;
     }
 
-    /** The way to the nodes. */
+    /** The connection to nodes. */
     public NodeStreams nodes() {
         return nodes;
     }
 
-    /** How much each client may ask. */
+    /** The rate and concurrency limits. */
     public FlowLimits limits() {
         return limits;
     }
@@ -210,12 +214,12 @@ public final class ApiServerOptions {
         return metrics;
     }
 
-    /** The version of Highlander that the server tells. */
+    /** The Highlander version that {@code /version} reports. */
     public String version() {
         return version;
     }
 
-    /** The certificate for servers of aggregated APIs; null: it has none. */
+    /** The front-proxy identity, or null if there is none. */
     public @Nullable FrontProxy proxy() {
         return proxy;
     }
@@ -235,7 +239,7 @@ public final class ApiServerOptions {
         return bodyBytes;
     }
 
-    /** Who signs certificates; null: nobody. */
+    /** The CA that signs CertificateSigningRequests, or null if they are not signed. */
     public @Nullable CertificateAuthority authority() {
         return authority;
     }

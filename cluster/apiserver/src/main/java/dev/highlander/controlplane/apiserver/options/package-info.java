@@ -1,8 +1,4 @@
-/**
- * What may be chosen of an API server.
- *
- * <p>In: the choices of whoever starts one. Out: the same to all rooms that need them.
- */
+/** The API server's configuration. */
 @NullMarked
 package dev.highlander.controlplane.apiserver.options;
 

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 
-/** A part of a patch that meets nothing to be merged with becomes a value: nulls and directives have done their work. */
+/** Strips nulls and directives from a part of a strategic merge patch that is inserted instead of merged. */
 final class Directives {
     private Directives() {}
 
-    /** The value that a part of a patch stands for; the part itself may be changed. */
+    /** Returns the plain value. The argument may be modified. */
     static JsonNode without(JsonNode patch) {
         if (patch instanceof ObjectNode object) {
             if (object.path("$patch").asText("").equals("delete")) {

@@ -10,14 +10,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order of a merged list, as Kubernetes defines it: the items that the patch names stand in the patch's order, all others in
- * the order that they had, and the two sequences are woven so that items that were there before keep their relative places; where
- * that says nothing, the patch's item comes first.
+ * Orders a list after a strategic merge, as Kubernetes does. Patched items follow the patch's order, and the others
+ * keep theirs. The two sequences are interleaved by their original positions, and the patched item goes first if there
+ * is none.
  *
- * @param key the field by which items are known, or null if they are plain values
+ * @param key the merge key, or null for a list of scalars
  */
 record ElementOrder(@Nullable String key) {
-    /** Arranges the items of a merged list; the arguments are left alone. */
+    /** Returns the merged items in order, without modifying the arguments. */
     ArrayNode arrange(ArrayNode merged, ArrayNode patchOrder, ArrayNode serverOrder) {
         Map<JsonNode, Integer> inPatch = positions(patchOrder);
         Map<JsonNode, Integer> onServer = positions(serverOrder);
@@ -61,7 +61,7 @@ record ElementOrder(@Nullable String key) {
         return key == null ? item : item.path(key);
     }
 
-    /** A patch may not contradict the order that it sets: its items must stand in it, one after the other. */
+    /** Checks that the patch's items appear in {@code $setElementOrder} in the same order. */
     static void requireConsistent(ArrayNode changes, ArrayNode order, @Nullable String key) {
         ElementOrder identities = new ElementOrder(key);
         int at = 0;

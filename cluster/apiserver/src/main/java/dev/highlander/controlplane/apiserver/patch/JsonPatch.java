@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** JSON patch by RFC 6902, with Kubernetes' limits: 10,000 operations, and 3 MiB of copies. */
+/** JSON Patch (RFC 6902), with Kubernetes' limits of 10,000 operations and 3 MiB of copies. */
 public final class JsonPatch {
     private static final int MAX_OPERATIONS = 10_000;
     private static final long MAX_COPIED = 3 << 20;
@@ -88,7 +88,7 @@ public final class JsonPatch {
         return Pointer.parse(text.textValue());
     }
 
-    /** A missing value counts as null, as there. */
+    /** As in Kubernetes, a missing value counts as null. */
     private static JsonNode value(JsonNode source) {
         JsonNode value = source.get("value");
         return value == null ? NullNode.instance : value;
@@ -160,7 +160,7 @@ public final class JsonPatch {
         }
     }
 
-    /** Against RFC 6902, Kubernetes adds a field that is not there. */
+    /** Unlike RFC 6902, Kubernetes adds the field if it is missing. */
     private static void replace(ObjectNode document, Pointer path, JsonNode value) {
         switch (holder(document, path)) {
             case ObjectNode object -> object.set(path.last(), value);

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Merge patch by RFC 7386: objects are merged, null deletes, everything else replaces. */
+/** JSON Merge Patch (RFC 7386): objects are merged, null deletes a field, and any other value replaces it. */
 public final class MergePatch {
     private MergePatch() {}
 
-    /** The patched document; neither argument is changed, nor shared with the answer. */
+    /** Returns a patched copy, which shares no nodes with the arguments. */
     public static ObjectNode apply(ObjectNode original, ObjectNode patch) {
         return into(original.deepCopy(), patch);
     }
@@ -34,7 +34,7 @@ public final class MergePatch {
         }
     }
 
-    /** Against the RFC, Kubernetes also drops the null fields of objects inside a list. */
+    /** Unlike the RFC, Kubernetes also drops the null fields of objects inside a list. */
     private static JsonNode withoutNullFields(JsonNode value) {
         if (value instanceof ObjectNode object) {
             object.properties().removeIf(field -> field.getValue().isNull());

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON pointer by RFC 6901.
+ * A JSON Pointer (RFC 6901).
  *
- * @param steps the names and indexes, unescaped
+ * @param steps the unescaped names and indexes
  */
 record Pointer(List<String> steps) {
     private static final int MAX_INDEX_DIGITS = 9;
@@ -17,7 +17,7 @@ record Pointer(List<String> steps) {
         steps = List.copyOf(steps);
     }
 
-    /** Reads a pointer; one that does not begin with a slash leads nowhere and is refused. */
+    /** Parses a pointer, which must be empty or start with a slash. */
     static Pointer parse(String text) {
         if (text.isEmpty()) {
             return new Pointer(List.of());
@@ -66,7 +66,7 @@ record Pointer(List<String> steps) {
         return at;
     }
 
-    /** A step as the index of a list: digits without leading zeros; -1 if it is none. */
+    /** Parses a list index, or returns -1 unless it consists of digits without leading zeros. */
     static int index(String step) {
         boolean digits = !step.isEmpty() && step.length() <= MAX_INDEX_DIGITS
                 && (step.length() == 1 || step.charAt(0) != '0')
@@ -74,7 +74,7 @@ record Pointer(List<String> steps) {
         return digits ? Integer.parseInt(step) : -1;
     }
 
-    /** Equality as JSON means it: 1 and 1.0 are one number. */
+    /** JSON equality, in which 1 and 1.0 are the same number. */
     static boolean same(JsonNode one, JsonNode other) {
         return one.equals((a, b) -> {
             if (a.isNumber() && b.isNumber()) {

@@ -12,15 +12,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kubernetes' strategic merge patch: a merge patch that knows which lists are maps by a key, with directives in the patch.
- *
+ * Kubernetes' strategic merge patch, which merges lists by their merge keys and supports these directives.
  * <ul>
- * <li>{@code $patch: delete} empties an object or takes an item out of a list, {@code $patch: replace} replaces what is there;
- * <li>{@code $retainKeys} drops every field that it does not name;
- * <li>{@code $setElementOrder/LIST} orders a list; {@code $deleteFromPrimitiveList/LIST} takes values out of one.
+ * <li>{@code $patch: delete} empties an object or removes a list item, and {@code $patch: replace} replaces instead of
+ *     merging.
+ * <li>{@code $retainKeys} removes all fields that it does not list.
+ * <li>{@code $setElementOrder/LIST} orders a list, and {@code $deleteFromPrimitiveList/LIST} removes values from one.
  * </ul>
  *
- * <p>Items that are new, or named by the patch, are placed as Kubernetes places them (see {@link ElementOrder}).
+ * <p>{@link ElementOrder} determines the order of merged lists.
  */
 public final class StrategicMergePatch {
     private static final String DIRECTIVE = "$patch";
@@ -39,7 +39,7 @@ public final class StrategicMergePatch {
         return object(original.deepCopy(), patch.deepCopy(), schema);
     }
 
-    /** Merges in place; the patch is used up. */
+    /** Merges in place, modifying both arguments. */
     private static ObjectNode object(ObjectNode original, ObjectNode patch, @Nullable Schema schema) {
         JsonNode directive = patch.get(DIRECTIVE);
         if (directive != null) {
@@ -89,7 +89,7 @@ public final class StrategicMergePatch {
         return field != null ? field : schema.values();
     }
 
-    /** Drops every field that the patch does not want to keep, if it says so. */
+    /** Applies {@code $retainKeys}, if present. */
     private static void retainKeys(ObjectNode original, ObjectNode patch) {
         JsonNode wanted = patch.remove(RETAIN_KEYS);
         if (wanted == null) {
@@ -111,7 +111,7 @@ public final class StrategicMergePatch {
         original.properties().removeIf(entry -> !kept.contains(entry.getKey()));
     }
 
-    /** Lists whose order the patch sets are merged and ordered here, and taken out of the patch. */
+    /** Merges and orders the lists that have a {@code $setElementOrder}, and removes them from the patch. */
     private static void orderedLists(ObjectNode original, ObjectNode patch, @Nullable Schema schema) {
         for (Map.Entry<String, JsonNode> entry : List.copyOf(patch.properties())) {
             if (!entry.getKey().startsWith(ELEMENT_ORDER)) {
@@ -192,7 +192,7 @@ public final class StrategicMergePatch {
         return new ElementOrder(null).arrange(merged, patch, original);
     }
 
-    /** A list of objects that is a map by one of their fields. */
+    /** Merges a list of objects by its merge key. */
     private record KeyedList(String key, @Nullable Schema items) {
         ArrayNode merge(ArrayNode original, ArrayNode patch) {
             ArrayNode kept = original;

@@ -1,9 +1,7 @@
 /**
- * Patches: JSON patch (RFC 6902), merge patch (RFC 7386) and Kubernetes' strategic merge patch as functions from a document and a
- * patch to a new document.
+ * JSON Patch (RFC 6902), JSON Merge Patch (RFC 7386) and strategic merge patch, as functions on JSON trees.
  *
- * <p>In: the stored tree and the patch, for strategic merge also the schema, which knows the merge keys. Out: the patched tree,
- * still to be decoded along its schema, or a refusal. It knows nothing of HTTP or storage.
+ * <p>Strategic merge takes its merge keys from the schema. The caller must still decode and validate the result.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.patch;

@@ -18,18 +18,17 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * A list in the representation that the client wants. Whole objects as JSON are copied from the store into the answer, one by one;
- * nothing is parsed.
+ * Encodes a list in the negotiated representation. For plain JSON, stored bytes are copied to the response without
+ * parsing.
  */
 public final class ListPresenter {
     private final InstantSource clock;
 
-    /** Tells ages by {@code clock}. */
+    /** Uses {@code clock} for the ages in tables. */
     public ListPresenter(InstantSource clock) {
         this.clock = clock;
     }
 
-    /** Writes a list. */
     public void write(Listing listing, Representation representation, IncludeObject include, OutputStream out)
             throws IOException {
         if (representation.equals(Representation.JSON)) {
@@ -49,7 +48,7 @@ public final class ListPresenter {
         out.write(ObjectPresenter.bytes(tree, representation));
     }
 
-    /** About how many bytes {@link #write} will write, for choosing between one piece and a stream. */
+    /** Estimates the encoded size, to choose between a buffered and a streamed response. */
     public static long estimate(Listing listing) {
         long size = 0;
         for (Entry entry : listing.items()) {
@@ -75,7 +74,8 @@ public final class ListPresenter {
             out.write("]}".getBytes(StandardCharsets.US_ASCII));
             return;
         }
-        // Items of a built-in list do not repeat their type, which stands at the head of their bytes; custom resources do.
+        // Items of built-in lists omit kind and apiVersion, which are a prefix of the stored bytes. Custom resources
+        // keep them.
         int skipped = kind.custom()
                 ? 0
                 : SplitObject.prefix(kind.names().kind(), kind.groupVersion().apiVersion()).length;
@@ -152,7 +152,7 @@ public final class ListPresenter {
     private static ObjectNode head(Kind kind, Listing listing) {
         ObjectNode head = head(kind.names().listKind(), kind.groupVersion().apiVersion(), listing);
         if (kind.custom()) {
-            // Kubernetes writes lists of built-in kinds without what is empty, but not these.
+            // Kubernetes includes an empty continue field only for custom resources.
             head.withObject("/metadata").put("continue", listing.continueToken());
         }
         return head;
@@ -164,7 +164,7 @@ public final class ListPresenter {
         return head;
     }
 
-    /** Says what part of the collection this is. */
+    /** Adds the pagination and shard fields to a list's metadata. */
     private static void describePage(ObjectNode metadata, Listing listing) {
         if (!listing.continueToken().isEmpty()) {
             metadata.put("continue", listing.continueToken());
@@ -173,7 +173,7 @@ public final class ListPresenter {
             metadata.put("remainingItemCount", listing.remaining());
         }
         if (!listing.shard().isEmpty()) {
-            // Tells the client that it need not choose by itself, which it must with a server that does not know the parameter.
+            // Confirms that the server applied the shard selector. Without this, the client must filter by itself.
             metadata.putObject("shardInfo").put("selector", listing.shard());
         }
     }

@@ -13,16 +13,16 @@ import dev.highlander.controlplane.store.Entry;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** One object in the representation that the client wants. */
+/** Encodes one object in the negotiated representation. */
 public final class ObjectPresenter {
     private final InstantSource clock;
 
-    /** Tells ages by {@code clock}. */
+    /** Uses {@code clock} for the ages in tables. */
     public ObjectPresenter(InstantSource clock) {
         this.clock = clock;
     }
 
-    /** An entry of the store; its bytes as they are where that is what is wanted. */
+    /** Encodes a stored entry, reusing its bytes if no conversion is needed. */
     public byte[] present(Kind kind, Entry entry, Representation representation) {
         if (representation.equals(Representation.JSON) && ObjectCodec.isKeptAsServed(kind)) {
             return entry.bytes();
@@ -30,12 +30,12 @@ public final class ObjectPresenter {
         return present(kind, ObjectCodec.decode(entry, kind), representation);
     }
 
-    /** An object that is not in the store. */
+    /** Encodes a decoded object. */
     public byte[] present(Kind kind, ObjectNode object, Representation representation) {
         return bytes(shape(kind, object, representation.form()), representation);
     }
 
-    /** The tree in the wanted form. */
+    /** Converts an object to a Table or PartialObjectMetadata if the form requires that. */
     public ObjectNode shape(Kind kind, ObjectNode object, Form form) {
         return switch (form) {
             case OBJECT, DISCOVERY_V2, DISCOVERY_V2BETA1 -> object;
@@ -49,7 +49,7 @@ public final class ObjectPresenter {
         };
     }
 
-    /** A tree in the wanted encoding. */
+    /** Serializes a tree as JSON or YAML. */
     public static byte[] bytes(ObjectNode tree, Representation representation) {
         if (representation.encoding() == Encoding.YAML) {
             return Yaml.bytes(tree);
@@ -60,13 +60,10 @@ public final class ObjectPresenter {
         return Json.bytes(tree);
     }
 
-    /** What of each object stands in its table row. */
+    /** The {@code includeObject} parameter: how much of each object its table row embeds. */
     public enum IncludeObject {
-        /** Nothing. */
         NONE,
-        /** Its metadata. */
         METADATA,
-        /** All of it. */
         OBJECT;
 
         /** Reads the query's {@code includeObject}. */

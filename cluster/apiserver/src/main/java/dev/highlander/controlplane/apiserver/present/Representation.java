@@ -7,11 +7,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the client wants its answer.
+ * The result of content negotiation.
  *
- * @param form what of the objects
- * @param encoding how written
- * @param pretty whether indented
+ * @param form full objects, metadata, a Table or discovery
+ * @param encoding JSON or YAML
+ * @param pretty whether to indent
  */
 public record Representation(Form form, Encoding encoding, boolean pretty) {
     /** Whole objects as compact JSON. */
@@ -19,25 +19,23 @@ public record Representation(Form form, Encoding encoding, boolean pretty) {
 
     private static final List<String> OFFERED = List.of("application/json", "application/yaml");
 
-    /** What of the objects is answered. */
+    /** The conversion that the Accept header's {@code as} parameter selects. */
     public enum Form {
-        /** All of them. */
+        /** Full objects. */
         OBJECT,
-        /** Their metadata only. */
+        /** PartialObjectMetadata. */
         METADATA,
-        /** A table with a row for each. */
+        /** A Table. */
         TABLE,
         /** Aggregated discovery, version 2. */
         DISCOVERY_V2,
-        /** The same by its older name, for clients from before Kubernetes 1.30. */
+        /** Aggregated discovery for clients older than Kubernetes 1.30. */
         DISCOVERY_V2BETA1
     }
 
-    /** How an answer is written. */
+    /** The serialization format of a response. */
     public enum Encoding {
-        /** JSON. */
         JSON("application/json"),
-        /** YAML. */
         YAML("application/yaml");
 
         private final String mediaType;
@@ -46,18 +44,17 @@ public record Representation(Form form, Encoding encoding, boolean pretty) {
             this.mediaType = mediaType;
         }
 
-        /** The media type. */
         public String mediaType() {
             return mediaType;
         }
     }
 
     /**
-     * Chooses the first representation in the client's order that can be made.
+     * Chooses the first supported representation in the client's order.
      *
      * @param accept the {@code Accept} headers
-     * @param pretty whether indentation was asked for
-     * @param forms which forms can be made here
+     * @param pretty whether indentation was requested
+     * @param forms the forms that the endpoint supports
      * @throws dev.highlander.controlplane.apiserver.status.StatusException 406 if there is none
      */
     public static Representation choose(List<String> accept, boolean pretty, Set<Form> forms) {

@@ -6,11 +6,11 @@ import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import org.jspecify.annotations.Nullable;
 
-/** {@code Status} objects as documents. */
+/** Builds {@code meta/v1} Status objects. */
 public final class StatusDocument {
     private StatusDocument() {}
 
-    /** A refusal. */
+    /** Builds the Status for an error. */
     public static ObjectNode failure(ApiStatus status) {
         ObjectNode document = head("Failure");
         if (status.continueToken() != null) {
@@ -24,7 +24,7 @@ public final class StatusDocument {
         return document.put("code", status.code());
     }
 
-    /** What was asked has been done, to the object of this name. */
+    /** Builds the Status for a successful operation on the named object. */
     public static ObjectNode success(String name, String group, String plural, String uid) {
         ObjectNode document = head("Success");
         ObjectNode details = document.putObject("details").put("name", name);

@@ -22,11 +22,14 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The frames of watches. A frame of a whole object or of its metadata as JSON is cut from the stored bytes, once, and shared by everybody
- * who watches it in that form: with a thousand watchers the bytes of an event exist once, and nothing is parsed.
+ * Encodes watch events. A JSON frame with an object or its metadata is assembled once from the stored bytes, without
+ * parsing, and shared by all watchers.
  */
 public final class WatchFrames {
-    /** Recent frames; a watcher that comes too late for one makes it again. A power of two, and small: the collector copies them all. */
+    /**
+     * The size of the frame cache, a power of two. A late watcher rebuilds its frame. Kept small, because the garbage
+     * collector copies every cached frame.
+     */
     private static final int REMEMBERED = 16;
     private static final byte[] FRAME_END = {'}', '\n'};
 
@@ -34,17 +37,17 @@ public final class WatchFrames {
     private final AtomicReferenceArray<Shared> metadata = new AtomicReferenceArray<>(REMEMBERED);
     private final InstantSource clock;
 
-    /** Tells ages by {@code clock}. */
+    /** Uses {@code clock} for the ages in tables. */
     public WatchFrames(InstantSource clock) {
         this.clock = clock;
     }
 
-    /** The frames for one watcher. */
+    /** Returns the encoder for one watch. */
     public Session session(Kind kind, Representation representation, Query query) {
         return new Session(kind, representation, IncludeObject.of(query.get("includeObject")));
     }
 
-    // The frame is shared as it is with everybody's socket; entries are told apart as objects, which is what they are here.
+    // The frame's array goes to all sockets without copying, and entries are compared by identity on purpose.
     @SuppressWarnings({"ArrayRecordComponent", "ReferenceEquality"})
     private record Shared(Entry entry, long revision, WatchEvent.Type type, Kind kind, byte[] frame) {
         boolean is(Kind wanted, WatchEvent event) {
@@ -53,12 +56,12 @@ public final class WatchFrames {
         }
     }
 
-    /** One watcher's frames, in the form that it wants. */
+    /** Encodes one watch's events in its negotiated representation. */
     public final class Session {
         private final Kind kind;
         private final Representation representation;
         private final IncludeObject include;
-        /** Where frames in this form are kept; null if each watcher has its own. */
+        /** The frame cache for this representation, or null if its frames are not shared. */
         private final @Nullable AtomicReferenceArray<Shared> shared;
         private boolean columnsTold;
 
@@ -89,7 +92,7 @@ public final class WatchFrames {
             };
         }
 
-        /** The frame of a refusal, after which the stream ends. */
+        /** Encodes an ERROR event, which ends the stream. */
         public byte[] error(ApiStatus status) {
             return encode("ERROR", StatusDocument.failure(status));
         }
@@ -121,7 +124,7 @@ public final class WatchFrames {
             });
         }
 
-        /** Kubernetes tells the columns with the first row only. */
+        /** As in Kubernetes, only the first event includes the column definitions. */
         private ObjectNode row(WatchEvent event, ObjectNode object) {
             ObjectNode table = ObjectPresenter.tableHead(event.shownAt().toString());
             if (columnsTold) {
@@ -156,7 +159,7 @@ public final class WatchFrames {
             return object;
         }
 
-        /** An empty list of the kind: clients make the list that the initial events amount to from it. */
+        /** An empty list in Base64, which clients use as a template for assembling the initial events. */
         private String blueprint() {
             ObjectNode list = Json.object()
                     .put("kind", kind.names().listKind())

@@ -16,8 +16,8 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.representer.StandardRepresenter;
 
 /**
- * YAML as Kubernetes writes it: block style, keys in alphabetical order, lists not indented, texts that could be taken for
- * something else in double quotes, texts of several lines as blocks.
+ * Writes YAML as Kubernetes does: block style, sorted keys, unindented lists, quotes around ambiguous strings, and
+ * literal blocks for multi-line strings.
  */
 public final class Yaml {
     private static final DumpSettings SETTINGS = DumpSettings.builder()
@@ -28,7 +28,7 @@ public final class Yaml {
 
     private Yaml() {}
 
-    /** The text of a tree. */
+    /** Serializes a tree as UTF-8. */
     public static byte[] bytes(JsonNode tree) {
         return new Dump(SETTINGS, new KubernetesTexts()).dumpToString(plain(tree)).getBytes(StandardCharsets.UTF_8);
     }
@@ -53,7 +53,7 @@ public final class Yaml {
         };
     }
 
-    /** Chooses the style of texts. */
+    /** Chooses the scalar style of each string. */
     private static final class KubernetesTexts extends StandardRepresenter {
         private static final String SPECIAL_START = "-?:,[]{}#&*!|>'\"%@`~=<";
 
@@ -73,7 +73,7 @@ public final class Yaml {
             return representScalar(Tag.STR, text, style);
         }
 
-        /** Whether a text, bare, could be read as anything but itself, by the wider rules of YAML 1.1. */
+        /** Whether a YAML 1.1 parser could misread the string without quotes. */
         private static boolean needsQuotes(String text) {
             if (text.isEmpty() || text.isBlank() || !isPrintable(text) || text.contains(": ") || text.contains(" #")
                     || text.endsWith(":") || Character.isWhitespace(text.charAt(0))
@@ -98,7 +98,7 @@ public final class Yaml {
             return text.length() > 1 && text.charAt(0) == '-' && text.charAt(1) != ' ';
         }
 
-        /** Numbers in all their forms, sexagesimal ones and times included; a text with other letters is none. */
+        /** Whether the string might parse as a number, including sexagesimal, or as a timestamp. */
         private static boolean looksNumeric(String text) {
             return text.equals(".inf") || text.equals(".nan") || (text.chars().anyMatch(Character::isDigit)
                     && text.chars().allMatch(c -> Character.isDigit(c) || "+-.:_eExXaAbBcCdDfFoOTZ".indexOf(c) >= 0));

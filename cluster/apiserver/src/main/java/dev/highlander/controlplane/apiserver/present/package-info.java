@@ -1,8 +1,7 @@
 /**
- * How answers look: JSON or YAML; whole objects, their metadata only, or tables; one, a list, or frames of a watch.
+ * Response encoding: JSON or YAML; objects, PartialObjectMetadata or Tables; single objects, lists or watch events.
  *
- * <p>In: entries as they are stored. Out: bytes, written as they are wherever that is possible and never a whole list in memory
- * twice. It knows nothing of verbs.
+ * <p>Stored bytes are sent unparsed wherever possible, so that a large list need not be copied in memory.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.present;

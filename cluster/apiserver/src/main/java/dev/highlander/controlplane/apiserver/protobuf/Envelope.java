@@ -4,22 +4,22 @@ import dev.highlander.controlplane.apiserver.schema.DocumentException;
 import java.util.Arrays;
 
 /**
- * What Kubernetes wraps around every object: four bytes that say what it is, then the message {@code runtime.Unknown}.
+ * Kubernetes' protobuf envelope: a four-byte magic number followed by a {@code runtime.Unknown} message.
  *
  * @param apiVersion the object's version, for example {@code apps/v1}; may be empty
  * @param kind the object's kind; may be empty
- * @param object the object itself, still as bytes
+ * @param object the undecoded object
  */
 record Envelope(String apiVersion, String kind, WireReader object) {
     private static final byte[] MAGIC = {'k', '8', 's', 0};
     private static final String CONTENT_TYPE = "application/vnd.kubernetes.protobuf";
 
-    /** Whether the bytes claim to be an object in Kubernetes' binary form. */
+    /** Whether the bytes start with the envelope's magic number. */
     static boolean isIn(byte[] body) {
         return body.length >= MAGIC.length && Arrays.equals(body, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
     }
 
-    /** Opens it; the object is not looked at. */
+    /** Parses the envelope, but not the object inside. */
     static Envelope open(byte[] body) {
         if (!isIn(body)) {
             throw new DocumentException(
@@ -54,7 +54,7 @@ record Envelope(String apiVersion, String kind, WireReader object) {
                 case 3 -> expect("encoding", value.text(), "");
                 case 4 -> expect("type", value.text(), CONTENT_TYPE);
                 default -> {
-                    // A part that came after this was written.
+                    // Ignore fields added by newer versions.
                 }
             }
         }

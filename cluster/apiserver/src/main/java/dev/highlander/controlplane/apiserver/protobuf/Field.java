@@ -3,12 +3,12 @@ package dev.highlander.controlplane.apiserver.protobuf;
 import java.util.Locale;
 
 /**
- * A field of a message.
+ * A field of a protobuf message.
  *
- * @param name what JSON calls it
- * @param type what it holds, or what its items hold
+ * @param name its JSON name
+ * @param type its type, or its item type if repeated
  * @param repeated whether it is a list
- * @param inline whether JSON has the parts of this message beside the other fields, because Go embeds it
+ * @param inline whether it is an embedded Go struct, whose fields JSON merges into the parent
  */
 record Field(String name, FieldType type, boolean repeated, boolean inline) {
     /**

@@ -1,8 +1,8 @@
 package dev.highlander.controlplane.apiserver.protobuf;
 
-/** What a field holds. */
+/** The type of a protobuf field. */
 sealed interface FieldType {
-    /** A value without parts. */
+    /** A scalar type. */
     enum Scalar implements FieldType {
         STRING(WireType.LENGTH), BYTES(WireType.LENGTH), BOOL(WireType.VARINT), INT32(WireType.VARINT),
         INT64(WireType.VARINT), DOUBLE(WireType.FIXED64);
@@ -26,9 +26,9 @@ sealed interface FieldType {
     record Message(String name) implements FieldType {}
 
     /**
-     * A map from text; on the wire a repeated message of key (1) and value (2).
+     * A map with string keys, encoded as repeated entries of key (1) and value (2).
      *
-     * @param value what it maps to
+     * @param value the value type
      */
     record Mapping(FieldType value) implements FieldType {}
 }

@@ -13,9 +13,12 @@ import java.util.Base64;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one body. Unknown fields are stepped over; depth and the number of values are bounded. For one thread. */
+/**
+ * Decodes one protobuf body into a JSON tree. Skips unknown fields, and limits the depth and the number of values. Not
+ * thread-safe.
+ */
 final class MessageReader {
-    /** How deep messages may be nested; the deepest honest ones are the schemas of custom resources. */
+    /** The nesting limit. The deepest legitimate messages are CRD schemas. */
     static final int MAX_DEPTH = 200;
     /** How many values a body may have: an empty message takes two bytes on the wire, but a hundred times that in memory. */
     static final int MAX_VALUES = 1_000_000;
@@ -44,7 +47,7 @@ final class MessageReader {
         return object;
     }
 
-    /** Reads a message's fields into an object, on top of what it has. */
+    /** Merges a message's fields into an object. */
     private void fields(String message, WireReader in, ObjectNode object, int depth) {
         if (depth > MAX_DEPTH) {
             throw new DocumentException("protobuf: messages are nested deeper than " + MAX_DEPTH);
@@ -80,7 +83,9 @@ final class MessageReader {
         }
     }
 
-    /** A message in the shape that JSON gives it, or null if JSON leaves it out; one that comes twice is merged. */
+    /**
+     * Decodes a message into its JSON form, or null if JSON omits it. A repeated occurrence is merged into the first.
+     */
     private @Nullable JsonNode message(String name, WireReader in, @Nullable JsonNode before, int depth) {
         count();
         Shape shape = Shape.of(name);
@@ -92,7 +97,7 @@ final class MessageReader {
         return shape.json(parts);
     }
 
-    /** Bytes that are JSON, or again an object in an envelope. */
+    /** Decodes a RawExtension or a similar wrapper, whose bytes are JSON or a nested envelope. */
     private @Nullable JsonNode document(WireReader in, int depth) {
         byte[] document = NOTHING;
         while (in.next()) {
@@ -133,7 +138,7 @@ final class MessageReader {
         };
     }
 
-    /** One item, or many at once: numbers may come packed, whatever their declaration says. */
+    /** Reads one item or a packed run. Numbers may be packed regardless of their declaration. */
     private void items(Field field, Scalar scalar, WireReader in, ArrayNode list) {
         if (in.type() == WireType.LENGTH && scalar.wireType() != WireType.LENGTH) {
             WireReader packed = in.nested();

@@ -11,8 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of all messages, by their numbers: the facts of Kubernetes' protocol that {@code messages.json} beside this class
- * states. Read when the first binary body comes. For any number of threads.
+ * The field numbers and types of Kubernetes' protobuf messages, loaded from {@code messages.json} on first use.
+ * Thread-safe.
  */
 final class MessageTable {
     private static final String OPTIONS = "k8s.io.apimachinery.pkg.apis.meta.v1.";
@@ -25,7 +25,7 @@ final class MessageTable {
         this.messages = Map.copyOf(messages);
     }
 
-    /** Holds the table, so that a server to which nobody speaks protobuf never reads it. */
+    /** A lazy holder, so that the table is loaded only if a client uses protobuf. */
     private static final class Lazy {
         static final MessageTable TABLE = read();
     }
@@ -61,8 +61,8 @@ final class MessageTable {
     }
 
     /**
-     * The message that carries a kind, or null if there is none. Options belong to every group: clients send
-     * {@code DeleteOptions} in the version of the object that is to be deleted.
+     * Returns the message name for a kind, or null. {@code DeleteOptions} resolves in every group, because clients send
+     * it with the deleted object's apiVersion.
      */
     @Nullable
     String named(String apiVersion, String kind) {

@@ -13,27 +13,27 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What JSON makes of a message: mostly an object with the same parts, but some types write themselves in their own way. */
+/** The JSON form of a protobuf message. Most become objects, but some Go types have a custom JSON marshaller. */
 enum Shape {
-    /** An object of its parts. */
+    /** An object with the message's fields. */
     PLAIN,
     /** A time to the second. */
     TIME,
     /** A time to the microsecond. */
     MICRO_TIME,
-    /** A quantity as text. */
+    /** A quantity string. */
     QUANTITY,
-    /** A number or a text. */
+    /** An integer or a string. */
     INT_OR_STRING,
-    /** A JSON document in bytes. */
+    /** Embedded JSON, as in RawExtension. */
     DOCUMENT,
-    /** A list whose message exists because protobuf cannot hold lists in maps. */
+    /** A list wrapped in a message, because protobuf maps cannot hold lists. */
     ITEMS,
-    /** A schema, or else a list of schemas. */
+    /** JSONSchemaPropsOrArray. */
     SCHEMA_OR_LIST,
-    /** A schema, or else a truth. */
+    /** JSONSchemaPropsOrBool. */
     SCHEMA_OR_BOOL,
-    /** A schema, or else a list of names. */
+    /** JSONSchemaPropsOrStringArray. */
     SCHEMA_OR_NAMES;
 
     private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss'Z'",
@@ -42,7 +42,6 @@ enum Shape {
             Locale.ROOT);
     private static final int LAST_YEAR = 9999;
 
-    /** The shape of a message. */
     static Shape of(String message) {
         return switch (message) {
             case "k8s.io.apimachinery.pkg.apis.meta.v1.Time" -> TIME;
@@ -64,7 +63,7 @@ enum Shape {
     }
 
     /**
-     * What JSON has in the place of the message, or null if JSON has nothing there: Go writes the zero time as an empty message.
+     * Returns the message's JSON value, or null for the zero time, which Go writes as an empty message.
      *
      * @param parts the message's fields by name
      */
@@ -106,7 +105,7 @@ enum Shape {
                 return TextNode.valueOf(format.format(time));
             }
         } catch (DateTimeException | ArithmeticException _) {
-            // Says the same as a year that text cannot hold.
+            // Reported below, like any other year out of range.
         }
         throw new DocumentException("protobuf: a time lies outside the years 0 to 9999: " + seconds + " seconds");
     }

@@ -8,10 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads protobuf's wire format from a stretch of bytes, which it does not copy. What it is asked for beyond the end, or in a
- * form that the format does not have, is a {@link DocumentException}. For one thread.
+ * Reads the protobuf wire format from a byte range, without copying it. Truncated or malformed input causes a
+ * {@link DocumentException}. Not thread-safe.
  *
- * <p>The format: a field is a tag (number and wire type in one varint) and a value; see "Encoding" in protobuf's documentation.
+ * <p>Each field is a tag (field number and wire type in one varint) and a value; see "Encoding" in the protobuf
+ * documentation.
  */
 final class WireReader {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -49,7 +50,7 @@ final class WireReader {
         return field;
     }
 
-    /** How its value is laid out. */
+    /** The current field's wire type. */
     WireType type() {
         return type;
     }
@@ -72,7 +73,7 @@ final class WireReader {
         throw new DocumentException("protobuf: a varint is longer than ten bytes");
     }
 
-    /** Eight bytes, little end first. */
+    /** Reads eight bytes, little-endian. */
     long fixed64() {
         need(Long.BYTES);
         long value = (long) LONG.get(bytes, position);
@@ -88,21 +89,21 @@ final class WireReader {
         return inner;
     }
 
-    /** All that is left, copied. */
+    /** Returns a copy of the remaining bytes. */
     byte[] rest() {
         byte[] copy = Arrays.copyOfRange(bytes, position, end);
         position = end;
         return copy;
     }
 
-    /** All that is left as text; what is no UTF-8 becomes the replacement character, as Go's JSON writes it. */
+    /** Reads the remaining bytes as UTF-8. Invalid sequences become U+FFFD, as in Go's JSON encoder. */
     String text() {
         String text = new String(bytes, position, end - position, StandardCharsets.UTF_8);
         position = end;
         return text;
     }
 
-    /** Steps over the value of the field that {@link #next} found. Groups are counted, not descended into. */
+    /** Skips the current field's value. Nested groups are counted instead of recursed into. */
     void skip() {
         int open = 0;
         do {

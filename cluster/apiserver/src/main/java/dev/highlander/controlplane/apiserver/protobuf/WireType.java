@@ -2,7 +2,7 @@ package dev.highlander.controlplane.apiserver.protobuf;
 
 import dev.highlander.controlplane.apiserver.schema.DocumentException;
 
-/** How a field's value is laid out, which is all that a reader needs in order to step over it. */
+/** A protobuf wire type, which is enough to skip a field's value. */
 enum WireType {
     VARINT, FIXED64, LENGTH, GROUP_START, GROUP_END, FIXED32;
 

@@ -1,8 +1,7 @@
 /**
- * Kubernetes' binary form of objects, as its own clients send it: read only, by hand, driven by a table of field numbers.
+ * A table-driven decoder for {@code application/vnd.kubernetes.protobuf} request bodies, without generated code.
  *
- * <p>In: a body of media type {@code application/vnd.kubernetes.protobuf}. Out: the tree that the same object has in JSON. It
- * knows no schemas and no kinds beyond the table, and it writes nothing: answers are JSON.
+ * <p>It produces the same tree as the object's JSON would. There is no encoder: responses use JSON.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.protobuf;

@@ -29,14 +29,17 @@ import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands requests on and brings the answers back. Thread-safe. */
+/** An HTTP reverse proxy for the {@code proxy} subresources and aggregated APIs. Thread-safe. */
 public final class HttpProxy {
     private static final Logger LOG = LoggerFactory.getLogger(HttpProxy.class);
-    /** Larger bodies are refused: they are held in memory on the way. */
+    /** The limit on request bodies, which are buffered in memory. */
     private static final int BODY = 32 << 20;
     private static final int PAGE = 4 << 20;
     private static final Duration CONNECT = Duration.ofSeconds(10);
-    /** Between two neighbours only (RFC 9110, section 7.6.1), or proof of who the client is, which is for the API server alone. */
+    /**
+     * Headers that are not forwarded: hop-by-hop headers (RFC 9110, section 7.6.1), framing, and the client's
+     * credentials.
+     */
     private static final Set<String> OWN = Set.of("connection", "keep-alive", "proxy-authenticate",
             "proxy-authorization", "te", "trailer", "transfer-encoding", "upgrade", "authorization", "host",
             "content-length", "expect", "http2-settings");
@@ -45,14 +48,14 @@ public final class HttpProxy {
     private final String serverName;
     private final Supplier<HttpClient> client;
 
-    /** A proxy to servers for which nobody vouches. */
+    /** Creates a proxy that does not verify the upstream's certificate. */
     public HttpProxy() {
         this.security = () -> ToAnybody.SECURITY;
         this.serverName = "";
         this.client = () -> ToAnybody.CLIENT;
     }
 
-    /** Made at the first request, which most clusters never get. */
+    /** Initialized on first use, because most clusters never proxy a request. */
     private static final class ToAnybody {
         static final SSLContext SECURITY = ClientContext.ofAnybody(null);
         static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
@@ -61,11 +64,11 @@ public final class HttpProxy {
     }
 
     /**
-     * A proxy to one server over connections of somebody else.
+     * Creates a proxy that uses an existing client.
      *
-     * @param client sends requests
-     * @param security makes connections that are to speak another protocol
-     * @param serverName the name that the server's certificate must have; empty if any will do
+     * @param client sends ordinary requests
+     * @param security the TLS context for upgraded connections
+     * @param serverName the name that the server's certificate must have; empty to skip that check
      */
     public HttpProxy(HttpClient client, SSLContext security, String serverName) {
         this.client = () -> client;
@@ -74,20 +77,21 @@ public final class HttpProxy {
     }
 
     /**
-     * Hands a request on.
+     * Forwards a request.
      *
-     * @param prefix what of the request's path stands for the upstream, without a slash at its end; redirects get it back
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if nobody answers there
+     * @param prefix the proxy's part of the request path, without a trailing slash; stripped from the request and added
+     *     to redirects
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if the upstream is unreachable
      */
     public void forward(Upstream upstream, String prefix, Exchange exchange) throws IOException {
         forward(upstream, prefix, exchange, UnaryOperator.identity());
     }
 
     /**
-     * The same with other headers.
+     * Forwards a request with modified headers.
      *
-     * @param change makes the headers that the server gets from those that it would get otherwise, by names in lower case
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if nobody answers there
+     * @param change transforms the outgoing headers, whose names are lowercase
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if the upstream is unreachable
      */
     public void forward(Upstream upstream, String prefix, Exchange exchange,
             UnaryOperator<Map<String, List<String>>> change) throws IOException {
@@ -133,7 +137,7 @@ public final class HttpProxy {
         return request.build();
     }
 
-    /** The headers that the upstream gets, in lower case, with where the client comes from. */
+    /** Returns the headers to forward, with lowercase names and {@code X-Forwarded-*} added. */
     static Map<String, List<String>> passedOn(Exchange exchange) {
         Map<String, List<String>> headers = new LinkedHashMap<>();
         List<String> named = exchange.headers("Connection").stream()
@@ -162,7 +166,7 @@ public final class HttpProxy {
         }
     }
 
-    /** As Kubernetes words it. */
+    /** Builds the 503 with Kubernetes' wording. */
     static RuntimeException unreachable(Upstream upstream, IOException cause) {
         String why = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
         return ApiStatus.serviceUnavailable(
@@ -194,7 +198,7 @@ public final class HttpProxy {
         }
     }
 
-    /** An HTML page is decompressed and its links are rewritten, as far as it fits into memory; other bodies stay. */
+    /** Decompresses an HTML body and rewrites the links in its first 4 MiB. Other bodies are unchanged. */
     private static InputStream withLinks(Links links, Map<String, String> headers, InputStream body)
             throws IOException {
         String encoding = headers.getOrDefault("content-encoding", "");

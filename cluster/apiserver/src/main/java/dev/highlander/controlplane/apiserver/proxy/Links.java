@@ -7,12 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes the links of a proxied server lead through the proxy again.
+ * Rewrites the links in a proxied response so that they point back through the proxy.
  *
- * @param prefix the path under which the proxy serves the upstream, without a slash at its end
+ * @param prefix the proxy's path for the upstream, without a trailing slash
  */
 record Links(String prefix, Upstream upstream) {
-    /** Comments, scripts' text and other content are skipped; group 1 is the tag's name. */
+    /** Matches an HTML comment or a start tag. Group 1 is the tag's name. */
     private static final Pattern TAG = Pattern
             .compile("(?s)<!--.*?(?:-->|\\z)|<([A-Za-z]++)(?:\"[^\"]*+\"|'[^']*+'|[^<>])*+>");
     private static final Pattern ATTRIBUTE = Pattern

@@ -4,17 +4,17 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.util.List;
 
 /**
- * What stands for an object's name before {@code /proxy}: {@code NAME}, {@code NAME:PORT} or {@code SCHEME:NAME:PORT}.
+ * The object name in a proxy URL: {@code NAME}, {@code NAME:PORT} or {@code SCHEME:NAME:PORT}.
  *
  * @param scheme {@code http} or {@code https}
  * @param name the object's name
- * @param port a number or, for services, a name; empty: the only or the first
+ * @param port a port number or a Service's port name; empty for the default port
  */
 public record ProxyName(String scheme, String name, String port) {
     /**
-     * Takes the parts apart.
+     * Parses the name.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it has another form
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is malformed
      */
     public static ProxyName parse(String text) {
         String[] parts = text.split(":", -1);

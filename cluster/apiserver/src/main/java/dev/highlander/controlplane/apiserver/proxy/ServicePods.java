@@ -11,20 +11,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The pods that stand behind a service at this moment; pure. */
+/** Resolves a Service to its ready pods by its selector, without using EndpointSlices. */
 public final class ServicePods {
     private static final int HIGHEST = 65_535;
 
     private ServicePods() {}
 
     /**
-     * Where a request for a service may go.
+     * Returns the possible targets of a request to a Service.
      *
-     * @param name what the client asked for; its port is a number or name of the service's
-     * @param service the service
-     * @param pods all pods of its namespace
-     * @return those that are ready
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if the service has no such port
+     * @param name the requested scheme and Service port
+     * @param service the Service
+     * @param pods all pods in its namespace
+     * @return the addresses of the matching, ready pods
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if the Service has no such port
      */
     public static List<Upstream> of(ProxyName name, ObjectNode service, List<ObjectNode> pods) {
         JsonNode port = port(name, service);
@@ -48,9 +48,9 @@ public final class ServicePods {
     }
 
     /**
-     * Reads the number of a port.
+     * Parses a port number.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is none
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is invalid
      */
     public static int number(String port) {
         try {
@@ -59,7 +59,7 @@ public final class ServicePods {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // Told below, as a number out of range.
+            // Reported below, like a number out of range.
         }
         throw ApiStatus.badRequest("port \"" + port + "\": expected a number from 1 to " + HIGHEST);
     }
@@ -78,7 +78,7 @@ public final class ServicePods {
                 "no service port \"" + name.port() + "\" found for service \"" + name.name() + "\"", 0);
     }
 
-    /** The port on which a pod answers for a port of the service; 0 if it has none of that name. */
+    /** Resolves a Service port's {@code targetPort} for a pod, or returns 0 if the pod has no port of that name. */
     private static int target(JsonNode port, ObjectNode pod) {
         @Nullable
         JsonNode target = port.get("targetPort");

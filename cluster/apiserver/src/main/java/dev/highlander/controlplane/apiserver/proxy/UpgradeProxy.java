@@ -21,7 +21,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** Requests that want to speak something else than HTTP: the upstream is asked, and if it agrees the two are left alone. */
+/**
+ * Proxies HTTP upgrade requests, such as WebSocket and SPDY. If the upstream responds with 101, bytes are relayed in
+ * both directions.
+ */
 final class UpgradeProxy {
     private static final int CONNECT_MILLIS = 10_000;
     private static final int HEAD_BYTES = 64 << 10;
@@ -29,7 +32,7 @@ final class UpgradeProxy {
 
     private UpgradeProxy() {}
 
-    /** The head of an answer. */
+    /** A response's status and headers. */
     private record Head(int status, Map<String, String> headers) {}
 
     static void forward(Upstream upstream, String path, Exchange exchange, Map<String, List<String>> headers,

@@ -12,13 +12,13 @@ import java.net.InetAddress;
  */
 public record Upstream(String scheme, InetAddress address, int port) {
     /**
-     * An upstream at a pod's or node's address. Addresses that lead back into the API server's own machine are refused, as in
-     * Kubernetes, unless it is the machine that the pod or node says it runs on.
+     * Creates an upstream for a pod's or node's IP. As in Kubernetes, loopback and other special addresses are
+     * rejected, except for a loopback address that is also the node's own.
      *
-     * @param address the address that its status tells
-     * @param machine the address of its node
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if nothing can be or nothing may be there; 503 if it
-     *     has no address yet
+     * @param address the IP from the object's status
+     * @param machine its node's IP
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if the address is invalid or not
+     *     allowed; 503 if there is none yet
      */
     public static Upstream at(String scheme, String address, String machine, int port) {
         if (address.isEmpty()) {
@@ -37,7 +37,7 @@ public record Upstream(String scheme, InetAddress address, int port) {
         return new Upstream(scheme, parsed, port);
     }
 
-    /** Host and port as they stand in a URL. */
+    /** Formats host and port for a URL. */
     String authority() {
         String host = address.getHostAddress();
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;

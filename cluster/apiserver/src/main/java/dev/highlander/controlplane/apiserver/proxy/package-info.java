@@ -1,7 +1,6 @@
 /**
- * HTTP through the API server to pods, services and nodes: the {@code proxy} subresources.
- *
- * <p>In: an exchange and where it is meant to go. Out: what is there answers, as if the client had asked it directly.
+ * The HTTP reverse proxy behind the {@code proxy} subresources of pods, Services and nodes, including protocol upgrades
+ * and link rewriting.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.proxy;

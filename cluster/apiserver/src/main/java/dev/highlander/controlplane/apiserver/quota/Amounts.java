@@ -12,20 +12,19 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Amounts of resources by name, in the order of their names. Immutable.
+ * An immutable {@code ResourceList}: quantities by resource name, sorted by name.
  *
- * @param all the amounts; what is not there is not known, which is not the same as zero
+ * @param all the quantities; a missing resource is unknown, which differs from zero
  */
 record Amounts(Map<String, Quantity> all) {
     static final Amounts NONE = new Amounts(Map.of());
     static final Quantity ONE = Quantity.parse("1");
 
-    /** Copies and sorts. */
     Amounts {
         all = Collections.unmodifiableMap(new TreeMap<>(all));
     }
 
-    /** Reads {@code {"cpu": "1"}}; whatever is not there is nothing. */
+    /** Parses a map such as {@code {"cpu": "1"}}. A missing node gives an empty list. */
     static Amounts read(JsonNode given) {
         Map<String, Quantity> all = new TreeMap<>();
         given.properties().forEach(field -> all.put(field.getKey(), Quantity.parse(field.getValue().asText())));
@@ -38,12 +37,11 @@ record Amounts(Map<String, Quantity> all) {
         return node;
     }
 
-    /** What both together have. */
     Amounts plus(Amounts other) {
         return merge(other, Quantity::add);
     }
 
-    /** What is left without the other, below zero where the other has more. */
+    /** Subtracts per resource. The result may be negative. */
     Amounts minus(Amounts other) {
         Map<String, Quantity> all = new TreeMap<>(this.all);
         other.all.forEach((name, amount) -> all.put(name,
@@ -51,19 +49,18 @@ record Amounts(Map<String, Quantity> all) {
         return new Amounts(all);
     }
 
-    /** The larger of the two, of each resource. */
+    /** The maximum per resource. */
     Amounts max(Amounts other) {
         return merge(other, (one, another) -> one.compareTo(another) < 0 ? another : one);
     }
 
-    /** Those of some names only. */
+    /** Keeps only the named resources. */
     Amounts only(Collection<String> names) {
         Map<String, Quantity> all = new TreeMap<>(this.all);
         all.keySet().retainAll(names);
         return new Amounts(all);
     }
 
-    /** Without those that are zero. */
     Amounts withoutZeros() {
         Map<String, Quantity> all = new TreeMap<>(this.all);
         all.values().removeIf(amount -> amount.signum() == 0);
@@ -80,7 +77,7 @@ record Amounts(Map<String, Quantity> all) {
         return new Amounts(all);
     }
 
-    /** {@code cpu=1,memory=1Gi}, as it stands in messages. */
+    /** Formats the list for messages: {@code cpu=1,memory=1Gi}. */
     @Override
     public String toString() {
         return all.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue())

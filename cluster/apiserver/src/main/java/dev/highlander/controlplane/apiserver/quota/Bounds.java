@@ -8,12 +8,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one entry of a limit range demands, with Kubernetes' words for what does not meet it.
+ * Enforces one {@code LimitRangeItem}, with Kubernetes' error messages.
  *
- * @param type what it is about: {@code Container}, {@code Pod} or {@code PersistentVolumeClaim}
- * @param min the least that may be asked for
- * @param max the most that may be used
- * @param ratio how many times the request the limit may be at most
+ * @param type {@code Container}, {@code Pod} or {@code PersistentVolumeClaim}
+ * @param min the minimum per resource
+ * @param max the maximum per resource
+ * @param ratio the {@code maxLimitRequestRatio}
  */
 record Bounds(String type, Amounts min, Amounts max, Amounts ratio) {
     static Bounds of(JsonNode limit) {
@@ -21,7 +21,7 @@ record Bounds(String type, Amounts min, Amounts max, Amounts ratio) {
                 Amounts.read(limit.path("max")), Amounts.read(limit.path("maxLimitRequestRatio")));
     }
 
-    /** Checks what has requests and limits. */
+    /** Checks a container or pod. */
     void check(Amounts requests, Amounts limits, List<String> problems) {
         min.all().forEach((name, bound) -> atLeast(name, bound, requests.all().get(name), limits.all().get(name),
                 problems));
@@ -40,7 +40,7 @@ record Bounds(String type, Amounts min, Amounts max, Amounts ratio) {
                 limits.all().get(name), problems));
     }
 
-    /** Checks what has requests only. */
+    /** Checks a claim, which has only requests. */
     void checkRequests(Amounts requests, List<String> problems) {
         min.all().forEach((name, bound) -> atLeast(name, bound, requests.all().get(name), null, problems));
         max.all().forEach((name, bound) -> {

@@ -12,18 +12,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one write adds to what a namespace uses. Pure.
+ * The ResourceQuota usage that one write adds.
  *
- * @param pod whether it is about a pod
- * @param object the object as it is to be
- * @param usage what it adds; for a change, what it adds to what the object used before
+ * @param pod whether the object is a pod
+ * @param object the new object
+ * @param usage the added usage; for an update, the difference from the old object
  */
 record Charge(boolean pod, ObjectNode object, Amounts usage) {
-    /** Each container must say how much of these it needs if a quota counts them. */
+    /** If a quota limits one of these, every container must specify it. */
     private static final Set<String> TO_BE_SAID = Set.of("cpu", "memory", "requests.cpu", "requests.memory",
             "limits.cpu", "limits.memory");
 
-    /** A quota that does not allow the write; the message says why. */
+    /** A quota rejects the write. */
     static final class RefusedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -33,17 +33,17 @@ record Charge(boolean pod, ObjectNode object, Amounts usage) {
     }
 
     /**
-     * What a quota has counted once this is added.
+     * Returns a quota's usage with this charge added.
      *
-     * @param quota the quota
-     * @param used what it has counted so far
-     * @return null if this does not concern the quota
-     * @throws RefusedException the quota does not allow it
+     * @param quota the ResourceQuota
+     * @param used its usage so far
+     * @return the new usage, or null if the quota does not apply
+     * @throws RefusedException if the quota rejects the write
      */
     @Nullable
     Amounts addTo(ObjectNode quota, Amounts used) throws RefusedException {
         String name = quota.path("metadata").path("name").asText();
-        // A quota that nobody has counted for yet bounds nothing, as in Kubernetes.
+        // As in Kubernetes, a quota is not enforced until its controller has set status.hard.
         Amounts hard = Amounts.read(quota.path("status").path("hard"));
         Amounts bounded = hard.only(usage.all().keySet());
         if (!QuotaScopes.match(quota, pod, object)) {
@@ -67,7 +67,7 @@ record Charge(boolean pod, ObjectNode object, Amounts usage) {
         for (Map.Entry<String, Quantity> one : added.all().entrySet()) {
             Quantity limit = bounded.all().get(one.getKey());
             Quantity sum = after.all().get(one.getKey());
-            // What is given back is welcome, however much is left.
+            // A decrease is allowed even if usage stays above the limit.
             if (one.getValue().signum() > 0 && limit != null && sum != null && sum.compareTo(limit) > 0) {
                 exceeded.add(one.getKey());
             }

@@ -10,20 +10,20 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds charges to the quotas of their namespaces, many with one write.
+ * Checks writes against ResourceQuotas and updates their usage in batches. Thread-safe.
  *
- * <p>A quota's status is one object that every creation in its namespace changes. So one thread for each namespace takes along all who come
- * while it waits for the disk: each is checked against what those before it have left, and the sum is written by a compare-and-swap, because
- * other API servers may do the same. Thread-safe.
+ * <p>Every creation in a namespace updates the same quota status. So one worker per namespace collects the charges that
+ * arrive during its previous write, checks them in order, and writes their sum. The write is a compare-and-swap,
+ * because other API servers do the same.
  */
 final class Charging {
     private static final int TRIES = 100;
 
     private final QuotaBook book;
-    /** Guarded by this: who waits, by namespace; a namespace that is here has somebody who works. */
+    /** The queued charges by namespace, guarded by this. A key is present exactly while its worker runs. */
     private final Map<String, List<Waiting>> lines = new HashMap<>();
 
-    /** A charge, and whether it was accepted. */
+    /** A queued charge and its result. */
     private record Waiting(Charge charge, CompletableFuture<@Nullable Void> done) {}
 
     Charging(QuotaBook book) {
@@ -31,13 +31,13 @@ final class Charging {
     }
 
     /**
-     * Adds a charge to all quotas that it concerns.
+     * Adds a charge to all quotas that apply.
      *
-     * @param dryRun whether it is only checked
-     * @throws Charge.RefusedException one of them does not allow it
+     * @param dryRun whether to check without updating
+     * @throws Charge.RefusedException if a quota rejects it
      */
     void add(String namespace, Charge charge, boolean dryRun) throws Charge.RefusedException {
-        // Most refusals need no write, and a quota that is exhausted must not slow those down that it does not concern.
+        // Reject early: most rejections need no write, and must not delay other requests in the queue.
         for (QuotaBook.Page page : book.of(namespace)) {
             charge.addTo(page.quota(), used(page));
         }
@@ -46,7 +46,7 @@ final class Charging {
         }
         Waiting own = new Waiting(charge, new CompletableFuture<>());
         if (join(namespace, own)) {
-            // A thread of its own: who asked shall not have to work for all who come later, nor can a request's end stop it.
+            // Use a separate thread, so that this request neither serves later ones nor stops the worker when it ends.
             Thread.ofVirtual().name("quotas of " + namespace).start(() -> serve(namespace));
         }
         await(own);
@@ -67,7 +67,7 @@ final class Charging {
         }
     }
 
-    /** Whether nobody else works for this namespace. */
+    /** Queues a charge, and returns true if the namespace needs a worker. */
     private synchronized boolean join(String namespace, Waiting own) {
         List<Waiting> line = lines.get(namespace);
         boolean first = line == null;
@@ -88,13 +88,13 @@ final class Charging {
                 }
                 left.forEach(one -> one.done.complete(null));
             } catch (RuntimeException | Error e) {
-                // Whatever it is, those who wait must hear of it, and the next are to be served.
+                // Report any failure to the waiting requests, and continue with the next batch.
                 left.forEach(one -> one.done.completeExceptionally(e));
             }
         }
     }
 
-    /** Those who wait now; when there is nobody, the work for this namespace is over. */
+    /** Takes the next batch. An empty result ends the namespace's worker. */
     private synchronized List<Waiting> next(String namespace) {
         List<Waiting> line = lines.get(namespace);
         if (line == null || line.isEmpty()) {
@@ -105,7 +105,7 @@ final class Charging {
         return line;
     }
 
-    /** Writes what one quota has to count; who is refused is told and taken off the list. */
+    /** Updates one quota's usage. Rejected charges are failed and removed from {@code left}. */
     private void write(String namespace, QuotaBook.Page read, List<Waiting> left) {
         String name = name(read);
         QuotaBook.Page page = read;

@@ -14,14 +14,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Holds single objects to the limit ranges of their namespace: containers that say nothing get what the range gives, and containers, pods
- * and claims that ask for too little or too much are refused.
+ * Kubernetes' {@code LimitRanger} admission plugin. Applies default requests and limits to containers, and rejects
+ * containers, pods and claims outside the namespace's LimitRanges.
  */
 public final class LimitRanges implements AdmissionStep {
     private static final String RANGES = "limitranges";
     private static final String NOTE = "kubernetes.io/limit-ranger";
 
-    /** A step without state. */
     public LimitRanges() {}
 
     @Override
@@ -64,7 +63,7 @@ public final class LimitRanges implements AdmissionStep {
         }
     }
 
-    /** The resources of a pod's containers never change. */
+    /** Only new pods are checked, because ordinary updates cannot change container resources. */
     private static boolean isNewPod(AdmissionRequest request) {
         return request.operation() == Operation.CREATE && request.isAbout("", "pods");
     }
@@ -80,7 +79,7 @@ public final class LimitRanges implements AdmissionStep {
         }
     }
 
-    /** The names of the resources that the container did not mention. */
+    /** Applies the defaults, and returns the names of the resources that were set. */
     private static Set<String> fill(JsonNode container, String side, JsonNode defaults) {
         Set<String> filled = new TreeSet<>();
         for (Map.Entry<String, JsonNode> amount : defaults.properties()) {

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What an object uses of what quotas may bound, under all the names that quotas know it by. Pure.
+ * Computes an object's usage under every resource name that a ResourceQuota can limit.
  *
- * <p>The quota controller counts by the same rules from its own view of the cluster.
+ * <p>The quota controller applies the same rules to its own view of the cluster.
  */
 final class ObjectUsage {
-    /** Kinds of the core group that quotas also know without {@code count/}. */
+    /** The core resources that a quota can also name without the prefix {@code count/}. */
     private static final Set<String> KNOWN_BY_NAME = Set.of("configmaps", "persistentvolumeclaims", "pods",
             "replicationcontrollers", "resourcequotas", "secrets", "services");
     private static final List<String> STANDARD = List.of("cpu", "memory", "ephemeral-storage");
@@ -23,10 +23,10 @@ final class ObjectUsage {
     private ObjectUsage() {}
 
     /**
-     * What an object uses.
+     * Returns an object's usage.
      *
-     * @param group the group of its kind, empty for the core
-     * @param plural the plural of its kind
+     * @param group its API group; empty for the core group
+     * @param plural its resource name
      */
     static Amounts of(String group, String plural, ObjectNode object) {
         Map<String, Quantity> used = new HashMap<>();
@@ -38,7 +38,7 @@ final class ObjectUsage {
                 case "services" -> service(object.path("spec"), used);
                 case "persistentvolumeclaims" -> claim(object, used);
                 default -> {
-                    // the others only count
+                    // the other kinds have only an object count
                 }
             }
         }
@@ -50,7 +50,7 @@ final class ObjectUsage {
         compute(resources.requests(), resources.limits(), used);
     }
 
-    /** Requests are also known by their bare name, unless they are of a resource that somebody has added to a node. */
+    /** Records compute usage. Requests also count under their bare names, except for extended resources. */
     static void compute(Amounts requests, Amounts limits, Map<String, Quantity> used) {
         requests.all().forEach((name, amount) -> {
             used.put("requests." + name, amount);

@@ -3,11 +3,11 @@ package dev.highlander.controlplane.apiserver.quota;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * What a pod asks for and may use in all: the sum of its containers, or what its init containers need at some moment if that is more. Those
- * of them that run on (sidecars) count from their start to the end.
+ * A pod's effective requests and limits: the sum over its containers and sidecars, or the peak during initialization if
+ * that is higher, plus overhead.
  *
- * @param requests what it asks for
- * @param limits what it may use; a resource that no container limits is not there
+ * @param requests the effective requests
+ * @param limits the effective limits; omits resources that no container limits
  */
 record PodResources(Amounts requests, Amounts limits) {
     static PodResources of(JsonNode pod) {
@@ -38,7 +38,7 @@ record PodResources(Amounts requests, Amounts limits) {
         return together.max(beginning);
     }
 
-    /** What one container asks for ({@code requests}) or may use ({@code limits}). */
+    /** Returns a container's {@code requests} or {@code limits}. */
     static Amounts of(JsonNode container, String side) {
         return Amounts.read(container.path("resources").path(side));
     }

@@ -3,21 +3,21 @@ package dev.highlander.controlplane.apiserver.quota;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
-/** Where quotas are read and what they count is written. */
+/** Reads ResourceQuotas and updates their usage, like Kubernetes' {@code QuotaAccessor}. */
 public interface QuotaBook {
-    /** The quotas of a namespace as they stand now, in the order of their names. */
+    /** Returns a namespace's current quotas, ordered by name. */
     List<Page> of(String namespace);
 
-    /** One quota as it was read. */
+    /** A ResourceQuota at the revision at which it was read. */
     interface Page {
         /** The quota; not to be changed. */
         ObjectNode quota();
 
         /**
-         * Writes what has been used, durably.
+         * Durably updates the usage with a compare-and-swap.
          *
          * @param used the new {@code status.used}
-         * @return false if the quota has changed or gone since it was read; then nothing was written
+         * @return false, with nothing written, if the quota has been changed or deleted since it was read
          */
         boolean write(ObjectNode used);
     }

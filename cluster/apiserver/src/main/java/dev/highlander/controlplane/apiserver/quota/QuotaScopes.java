@@ -5,11 +5,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which pods a quota with scopes is about; all its scopes must hold. A quota with scopes is about pods only. Pure. */
+/**
+ * Evaluates a ResourceQuota's {@code scopes} and {@code scopeSelector}. A scoped quota applies only to pods that match
+ * all of its scopes.
+ */
 final class QuotaScopes {
     private QuotaScopes() {}
 
-    /** Whether a quota is about an object. */
+    /** Whether the quota applies to the object. */
     static boolean match(JsonNode quota, boolean pod, ObjectNode object) {
         JsonNode spec = quota.path("spec");
         JsonNode selected = spec.path("scopeSelector").path("matchExpressions");
@@ -55,7 +58,7 @@ final class QuotaScopes {
         };
     }
 
-    /** No container asks for anything, nor is it bounded. */
+    /** Whether the pod's QoS class is BestEffort. */
     private static boolean isBestEffort(JsonNode spec) {
         for (String list : List.of("containers", "initContainers")) {
             for (JsonNode container : spec.path(list)) {

@@ -10,20 +10,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses what would take a namespace beyond its quotas, and adds what it lets pass to what they have counted. The last step: a write that is
- * refused by another must not be counted.
+ * Kubernetes' {@code ResourceQuota} admission plugin. Rejects writes that would exceed a quota, and adds the others to
+ * its usage. It must run last, so that writes rejected by other plugins are not counted.
  *
- * <p>Who deletes gives nothing back here: the quota controller counts anew what is there, and so also mends what was counted for a write
- * that failed in the end.
+ * <p>Deletions release nothing here. The quota controller recomputes usage, which also corrects charges for writes that
+ * later failed.
  */
 public final class Quotas implements AdmissionStep {
     private static final String QUOTAS = "resourcequotas";
-    /** Kinds whose objects may come to use more when they change. */
+    /** The resources whose usage can grow on update. */
     private static final Set<String> GROWING = Set.of("services", "persistentvolumeclaims");
 
     private final Charging charging;
 
-    /** Counts in this book. */
     public Quotas(QuotaBook book) {
         this.charging = new Charging(book);
     }

@@ -1,8 +1,8 @@
 /**
- * How much a namespace may hold: what objects use, the quotas that bound the sum, and the limit ranges that bound a single object.
+ * Admission for ResourceQuotas, which limit a namespace's total usage, and LimitRanges, which default and limit single
+ * objects.
  *
- * <p>In: a write that is being admitted, and the namespace's quotas and limit ranges. Out: defaults filled in, a refusal that says which
- * bound it meets, or usage written to the quotas' statuses. What has been used in all is counted by a controller.
+ * <p>Admission adds to a quota's usage as writes arrive. A separate controller recomputes the totals.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.quota;

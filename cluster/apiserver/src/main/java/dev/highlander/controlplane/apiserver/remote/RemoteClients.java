@@ -21,10 +21,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Clients by what they trust. Each keeps its connections alive; those that were not needed for longest are closed when there are many.
- * Thread-safe.
- */
+/** An LRU cache of HTTP clients, one per TLS trust configuration, so that connections are reused. Thread-safe. */
 public final class RemoteClients implements AutoCloseable {
     private static final int KEPT = 64;
     private static final Duration CONNECT = Duration.ofSeconds(10);
@@ -32,29 +29,29 @@ public final class RemoteClients implements AutoCloseable {
     private final Executor threads = Executors
             .newThreadPerTaskExecutor(Thread.ofVirtual().name("remote-", 0).factory());
     private final Supplier<Optional<Credential>> current;
-    // Guarded by this: what the clients show.
+    // The client certificate of the cached clients. Guarded by this.
     private @Nullable Credential own;
-    // Guarded by this. The one that was used last stands last.
+    // In access order. Guarded by this.
     private final Map<Trust, Client> clients = new LinkedHashMap<>(16, 0.75f, true);
 
     /**
-     * Whom a client trusts.
+     * How to verify a server's certificate.
      *
-     * @param authorities certificates in PEM, in Base64 as {@code caBundle} has them; empty for those that the machine trusts
-     * @param name the name that the server's certificate must have although it is asked by its address; empty: what the URL says
-     * @param anybody whether certificates are not checked at all
+     * @param authorities a {@code caBundle} (Base64-encoded PEM); empty for the JVM's default trust store
+     * @param name the server name to verify when connecting by IP; empty to use the URL's host
+     * @param anybody whether to skip verification ({@code insecureSkipTLSVerify})
      */
     public record Trust(String authorities, String name, boolean anybody) {}
 
     /**
-     * A client with what its connections are secured by.
+     * An HTTP client and its TLS context.
      *
      * @param http sends requests
-     * @param security makes connections of other protocols
+     * @param security the TLS context, for upgraded connections
      */
     public record Client(HttpClient http, SSLContext security) {}
 
-    /** Clients that show a certificate when a server asks for one, or nothing. */
+    /** Uses a fixed client certificate, or none if it is null. */
     public RemoteClients(@Nullable Credential own) {
         this(own, () -> Optional.ofNullable(own));
     }
@@ -64,15 +61,15 @@ public final class RemoteClients implements AutoCloseable {
         this.current = current;
     }
 
-    /** Clients that are replaced, with their connections, when there is another certificate to show. */
+    /** Uses a rotating client certificate. All clients and connections are replaced when it changes. */
     public static RemoteClients renewing(Supplier<Optional<Credential>> current) {
         return new RemoteClients(null, current);
     }
 
     /**
-     * The client for somebody.
+     * Returns the client for a trust configuration.
      *
-     * @throws RemoteFailedException if the authorities cannot be read
+     * @throws RemoteFailedException if its CA bundle is invalid
      */
     public synchronized Client get(Trust trust) throws RemoteFailedException {
         Credential now = current.get().orElse(null);
@@ -89,7 +86,7 @@ public final class RemoteClients implements AutoCloseable {
                 Trust eldest = clients.keySet().iterator().next();
                 Client closed = clients.remove(eldest);
                 if (closed != null) {
-                    // What is under way goes on to its end.
+                    // Requests in flight still complete.
                     closed.http.shutdown();
                 }
             }
@@ -124,7 +121,6 @@ public final class RemoteClients implements AutoCloseable {
         }
     }
 
-    /** Ends all connections. */
     @Override
     public synchronized void close() {
         clients.values().forEach(client -> client.http.shutdownNow());

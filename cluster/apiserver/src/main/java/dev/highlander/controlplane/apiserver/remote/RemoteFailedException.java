@@ -1,10 +1,12 @@
 package dev.highlander.controlplane.apiserver.remote;
 
-/** A server could not be asked, or what it answered makes no sense; the message is what Kubernetes would say. */
+/**
+ * A call to a webhook or an aggregated API server failed, or its response was invalid. The message has Kubernetes'
+ * wording.
+ */
 public final class RemoteFailedException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** With what to tell. */
     public RemoteFailedException(String message) {
         super(message);
     }

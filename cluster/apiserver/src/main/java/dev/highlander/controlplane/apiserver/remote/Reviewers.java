@@ -20,9 +20,10 @@ import java.util.Deque;
 import javax.net.ssl.SSLException;
 
 /**
- * Sends reviews to webhooks and reads their answers, over connections that are kept. Thread-safe.
+ * The HTTP client for admission and conversion webhooks, with persistent connections. Thread-safe.
  *
- * <p>A service's webhook is asked at the address of one of its endpoints, and must show a certificate for {@code NAME.NAMESPACE.svc}.
+ * <p>A webhook behind a Service is called at one of its endpoints, and must present a certificate for
+ * {@code NAME.NAMESPACE.svc}.
  */
 public final class Reviewers implements AutoCloseable {
     private static final int HTTPS = 443;
@@ -32,28 +33,27 @@ public final class Reviewers implements AutoCloseable {
     private final ServiceResolver services;
     private final RemoteClients clients = new RemoteClients(null);
 
-    /** Finds webhooks behind services by {@code services}. */
     public Reviewers(ServiceResolver services) {
         this.services = services;
     }
 
     /**
-     * Where a review goes.
+     * A resolved webhook address.
      *
-     * @param uri whom to ask
-     * @param shown the address as people know it
-     * @param trust whom to believe
+     * @param uri the URL to call
+     * @param shown the configured URL, for error messages
+     * @param trust how to verify the server
      */
     private record Target(URI uri, String shown, Trust trust) {}
 
     /**
-     * Asks a webhook.
+     * Calls a webhook.
      *
      * @param config its {@code clientConfig}
      * @param review the review with its request
-     * @param timeout how long it may take altogether
+     * @param timeout the request timeout
      * @return the review with its response
-     * @throws RemoteFailedException if it cannot be asked, says no, or answers something else
+     * @throws RemoteFailedException if the call fails, returns an error status, or does not return a JSON object
      */
     public ObjectNode ask(JsonNode config, ObjectNode review, Duration timeout) throws RemoteFailedException {
         String query = "timeout=" + timeout.toSeconds() + "s";
@@ -141,7 +141,9 @@ public final class Reviewers implements AutoCloseable {
         }
     }
 
-    /** A connection that was kept may be closed by the other end just when it is used again: nobody has read the request then. */
+    /**
+     * Whether the server closed an idle connection just as it was reused, in which case it has not read the request.
+     */
     private static boolean wasClosedBefore(IOException e) {
         return !(e instanceof HttpTimeoutException) && !(e instanceof ConnectException) && !(e instanceof SSLException)
                 && String.valueOf(e.getMessage()).contains("received no bytes");
@@ -151,7 +153,7 @@ public final class Reviewers implements AutoCloseable {
         return new RemoteFailedException("Post \"" + shown + "\": " + why);
     }
 
-    /** As Kubernetes' clients put it. */
+    /** Describes an HTTP error in client-go's wording. */
     private static String refusal(HttpResponse<byte[]> response) {
         String said = new String(response.body(), StandardCharsets.UTF_8).strip();
         String shown = said.length() > SHOWN ? said.substring(0, SHOWN) : said;
@@ -170,7 +172,6 @@ public final class Reviewers implements AutoCloseable {
         };
     }
 
-    /** Ends all connections. */
     @Override
     public void close() {
         clients.close();

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Where a service's requests go at this moment: to one of its endpoints. Who asks has no use for the service's own address, which only nodes
- * lead anywhere. Thread-safe.
+ * Resolves a Service to one of its ready endpoints. The API server cannot use cluster IPs, which are routed only on
+ * nodes. Thread-safe.
  */
 public final class ServiceResolver {
     private static final String SLICES = "endpointslices.discovery.k8s.io";
@@ -28,23 +28,23 @@ public final class ServiceResolver {
     }
 
     /**
-     * Where something is.
+     * A network endpoint.
      *
      * @param host a name or IP address
      * @param port 1 to 65535
      */
     public record Address(String host, int port) {
-        /** Host and port as they stand in a URL. */
+        /** Formats host and port for a URL. */
         public String authority() {
             return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
         }
     }
 
     /**
-     * One of a service's endpoints.
+     * Picks a random ready endpoint.
      *
-     * @param port the number of the service's port
-     * @throws RemoteFailedException if there is no such service or port, or nothing behind it
+     * @param port the Service's port number
+     * @throws RemoteFailedException if the Service or port does not exist, or has no endpoints
      */
     public Address find(String namespace, String name, int port) throws RemoteFailedException {
         ObjectNode service = cluster.get("services", namespace, name);
@@ -57,7 +57,7 @@ public final class ServiceResolver {
         }
         List<Address> found = sliced(namespace, name, portName(spec, name, port));
         if (found.isEmpty()) {
-            // The controller that keeps the slices may be a moment behind, or not be there.
+            // Fall back to the pods: the EndpointSlice controller may be lagging or not running.
             found = pods(service, namespace, name, port);
         }
         if (found.isEmpty()) {

@@ -1,8 +1,6 @@
 /**
- * Servers that the API server asks itself: webhooks, and those behind aggregated APIs.
- *
- * <p>In: where they are, by a URL or a service, and which authorities vouch for them. Out: connections that are kept alive, answers, or what
- * went wrong in Kubernetes' words.
+ * The API server's outgoing connections to webhooks and aggregated API servers: Service resolution, TLS trust and
+ * connection reuse. Errors have Kubernetes' wording.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.remote;

@@ -15,13 +15,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to delete.
+ * The parsed {@code DeleteOptions} of a request.
  *
- * @param graceSeconds how long the object may take to finish, or -1 if not said
- * @param propagation what happens to its dependents, or null if not said
- * @param uid the uid that the object must have; empty for any
- * @param resourceVersion the revision that the object must stand at; empty for any
- * @param dryRun whether everything happens but the deletion
+ * @param graceSeconds the {@code gracePeriodSeconds}, or -1 if unset
+ * @param propagation the {@code propagationPolicy}, or null if unset
+ * @param uid the UID precondition, or empty
+ * @param resourceVersion the resourceVersion precondition, or empty
+ * @param dryRun whether this is a dry run
  */
 public record DeleteOptions(long graceSeconds, @Nullable Propagation propagation, String uid, String resourceVersion,
         boolean dryRun) {
@@ -59,7 +59,7 @@ public record DeleteOptions(long graceSeconds, @Nullable Propagation propagation
                 text(preconditions, "resourceVersion"), dry);
     }
 
-    /** These options as Kubernetes' own document. */
+    /** Serializes the options for admission. */
     public ObjectNode document() {
         ObjectNode document = Json.object().put("kind", "DeleteOptions").put("apiVersion", "meta.k8s.io/v1");
         if (graceSeconds >= 0) {

@@ -13,30 +13,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to list or watch.
+ * The parsed options of a list or watch.
  *
- * @param labels which labels
- * @param fields which fields
- * @param shard which part of them by hash
- * @param resourceVersion the revision asked for as given; empty for the newest
- * @param match how the revision is meant
- * @param limit how many items at most, 0 for all
- * @param continueToken where to go on; empty to begin
- * @param timeout how long to watch, or null for the server's choice, which Kubernetes also makes if asked for 0 seconds
- * @param bookmarks whether bookmarks are welcome
- * @param initialEvents whether to begin with the present state as events, or null if not said
+ * @param labels the label selector
+ * @param fields the field selector
+ * @param shard the hash range selector
+ * @param resourceVersion the requested revision; empty for the newest
+ * @param match the {@code resourceVersionMatch}
+ * @param limit the page size; 0 for no limit
+ * @param continueToken the continue token; empty for the first page
+ * @param timeout the watch timeout; null, which 0 seconds also means, for the server's default
+ * @param bookmarks the value of {@code allowWatchBookmarks}
+ * @param initialEvents the value of {@code sendInitialEvents}, or null if unset
  */
 public record ListOptions(LabelSelector labels, FieldSelector fields, ShardSelector shard, String resourceVersion,
         Match match, long limit,
         String continueToken, @Nullable Duration timeout, boolean bookmarks, @Nullable Boolean initialEvents) {
-    /** Everything, as it stands now. */
+    /** Selects all objects at the newest revision. */
     public static final ListOptions EVERYTHING = new ListOptions(LabelSelector.EVERYTHING, FieldSelector.EVERYTHING,
             ShardSelector.EVERYTHING, "",
             Match.UNSET, 0, "", null, false, null);
 
-    /** How a given revision is meant. */
+    /** The value of {@code resourceVersionMatch}. */
     public enum Match {
-        /** Not said. */
         UNSET,
         /** At exactly this revision. */
         EXACT,
@@ -45,10 +44,10 @@ public record ListOptions(LabelSelector labels, FieldSelector fields, ShardSelec
     }
 
     /**
-     * Reads the options.
+     * Parses the options from the query.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 for malformed values, 422 for combinations that
-     *     make no sense
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 for malformed values, 422 for invalid
+     *     combinations
      */
     public static ListOptions read(RequestInfo.Resource request, boolean watch) {
         Query query = request.query();

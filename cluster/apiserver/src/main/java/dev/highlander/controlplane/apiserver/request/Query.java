@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of a query.
+ * The decoded query parameters of a URL.
  *
  * @param parameters the values by name, in order
  */
@@ -50,21 +50,20 @@ public record Query(Map<String, List<String>> parameters) {
         return parameters.getOrDefault(name, List.of());
     }
 
-    /** Whether the parameter is there. */
     public boolean has(String name) {
         return parameters.containsKey(name);
     }
 
-    /** A switch as Kubernetes reads it: there and neither {@code false} nor {@code 0}. */
+    /** Reads a boolean as Kubernetes does: true if present and neither {@code false} nor {@code 0}. */
     public boolean flag(String name) {
         List<String> values = parameters.get(name);
         return values != null && !values.getFirst().equals("false") && !values.getFirst().equals("0");
     }
 
     /**
-     * A whole number, or null if the parameter is not there or empty.
+     * Reads an integer, or returns null if the parameter is missing or empty.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is no number
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is not an integer
      */
     public @Nullable Long number(String name) {
         String value = get(name);

@@ -5,18 +5,17 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a request asks for. */
+/** A request's verb and target, parsed from its method and URL. */
 public sealed interface RequestInfo {
     /** The path as sent, decoded. */
     String path();
 
-    /** Kubernetes' word for what is asked, for authorization: {@code get}, {@code list}, {@code create}, … */
+    /** The verb for authorization, such as {@code get}, {@code list} or {@code create}. */
     String verb();
 
-    /** The query. */
     Query query();
 
-    /** Whether answering goes on for as long as the client likes: watches and streams. */
+    /** Whether this is a watch or a stream, to which the request timeout does not apply. */
     default boolean isLongRunning() {
         return verb().equals("watch") || (this instanceof Resource resource && switch (resource.subresource()) {
             case "log", "exec", "attach", "portforward", "proxy" -> true;
@@ -25,15 +24,15 @@ public sealed interface RequestInfo {
     }
 
     /**
-     * A resource or one of its subresources.
+     * A request for a resource or subresource.
      *
-     * @param path the path
-     * @param verb what is asked
+     * @param path the decoded path
+     * @param verb the API verb
      * @param query the query
      * @param kind the kind
-     * @param namespace the namespace; empty for cluster-wide requests and kinds
+     * @param namespace the namespace; empty for cluster-wide requests and cluster-scoped kinds
      * @param name the object's name; empty for collections
-     * @param subresource the subresource; empty if none
+     * @param subresource the subresource, or empty
      */
     record Resource(String path, String verb, Query query, Kind kind, String namespace, String name, String subresource)
             implements
@@ -45,31 +44,31 @@ public sealed interface RequestInfo {
     }
 
     /**
-     * Anything else: discovery, health, documents.
+     * A request for a non-resource URL, such as discovery or health, or for an unknown resource.
      *
-     * @param path the path
-     * @param verb the method in lower case
+     * @param path the decoded path
+     * @param verb the lowercase HTTP method
      * @param query the query
-     * @param missing why nothing is at this path although it is below {@code /api} or {@code /apis}, or null if something may be
+     * @param missing why a resource path was not resolved; null for other paths
      */
     record NonResource(String path, String verb, Query query, @Nullable Missing missing) implements RequestInfo {}
 
     /**
-     * Something that another server serves, told apart by the rules of Kubernetes' paths alone.
+     * A request for an aggregated API, parsed by URL conventions alone.
      *
-     * @param path the path, decoded
-     * @param verb what is asked
+     * @param path the decoded path
+     * @param verb the API verb
      * @param query the query
-     * @param group the group
-     * @param version the version
-     * @param resource the resource; empty for the API's own documents
-     * @param namespace the namespace; empty if none
+     * @param group the API group
+     * @param version the API version
+     * @param resource the resource; empty for discovery
+     * @param namespace the namespace, or empty
      * @param name the object's name; empty for collections
-     * @param subresource the subresource; empty if none
+     * @param subresource the subresource, or empty
      */
     record Remote(String path, String verb, Query query, String group, String version, String resource,
             String namespace, String name, String subresource) implements RequestInfo {
-        /** What a request is that this server has nothing for; its path begins with {@code /apis/GROUP/VERSION}. */
+        /** Parses a request whose path starts with {@code /apis/GROUP/VERSION} and is not served locally. */
         public static Remote of(NonResource request) {
             List<String> parts = Arrays.stream(request.path().substring(1).split("/", -1))
                     .filter(part -> !part.isEmpty()).toList();
@@ -99,20 +98,20 @@ public sealed interface RequestInfo {
             };
         }
 
-        /** How long a part of an object is spoken to is for its server to say. */
+        /** Any subresource may be a stream, so its timeout is left to the aggregated server. */
         @Override
         public boolean isLongRunning() {
             return verb.equals("watch") || !subresource.isEmpty();
         }
     }
 
-    /** Why a path below {@code /api} or {@code /apis} leads nowhere; Kubernetes answers these differently. */
+    /** Why a resource path was not resolved. Kubernetes responds differently in each case. */
     enum Missing {
         /** The group is unknown: plain text 404. */
         GROUP,
         /** The group is known, the version or resource is not: a {@code Status}. */
         RESOURCE,
-        /** The resource is known, the method does not go with it: 405. */
+        /** The resource does not support the method: 405. */
         METHOD
     }
 }

@@ -15,17 +15,17 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns method and path into what is asked, by the rules of Kubernetes' paths:
- * {@code /api/VERSION/…} and {@code /apis/GROUP/VERSION/…}, then
- * {@code [watch/][namespaces/NAMESPACE/]RESOURCE[/NAME[/SUBRESOURCE[/…]]]}.
+ * Parses a request's method and path into a {@link RequestInfo}. Resource paths are {@code /api/VERSION/} or
+ * {@code /apis/GROUP/VERSION/}, followed by {@code [watch/][namespaces/NAMESPACE/]RESOURCE[/NAME[/SUBRESOURCE[/…]]]}.
  */
 public final class RequestReader {
     private RequestReader() {}
 
     /**
-     * Reads what an exchange asks for.
+     * Parses a request.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if path or query are not properly encoded
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if the path or query is not properly
+     *     encoded
      */
     public static RequestInfo read(Exchange exchange, Registry.Snapshot registry) {
         Query query = Query.parse(exchange.rawQuery());
@@ -64,7 +64,7 @@ public final class RequestReader {
         }
         String verb = verb(method, kind, name, subresource, watchPath || query.flag("watch"));
         boolean acrossNamespaces = kind.namespaced() && namespace.isEmpty() && subresource.isEmpty();
-        // Across all namespaces there is only reading.
+        // Requests across all namespaces are read-only.
         if (verb == null || (acrossNamespaces && (verb.equals("create") || verb.equals("deletecollection")))) {
             return missing(method, path, query, Missing.METHOD);
         }

@@ -11,18 +11,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to write.
+ * The parsed options of a create, update or patch.
  *
- * @param dryRun whether everything happens but the writing
- * @param fieldManager who is to own the fields
- * @param validation what to do about unknown and duplicate fields
+ * @param dryRun whether this is a dry run
+ * @param fieldManager the effective field manager
+ * @param validation how to handle unknown and duplicate fields
  * @param apply whether this is a server-side apply
- * @param force whether the apply takes over what others own
- * @param requestedFieldManager the request's parameter, which admission sees; empty if {@code fieldManager} comes from the user agent
+ * @param force whether the apply overrides conflicts
+ * @param requestedFieldManager the request's parameter, which admission sees; empty if {@code fieldManager} comes from
+ *     the User-Agent
  */
 public record WriteOptions(boolean dryRun, String fieldManager, FieldValidation validation, boolean apply,
         boolean force, String requestedFieldManager) {
-    /** For writes that take none. */
+    /** The options for requests that have none, such as deletions. */
     public static final WriteOptions NONE = by("unknown");
 
     private static final int MANAGER_LIMIT = 128;
@@ -32,13 +33,13 @@ public record WriteOptions(boolean dryRun, String fieldManager, FieldValidation 
         this(dryRun, fieldManager, validation, apply, force, fieldManager);
     }
 
-    /** For writes of the server itself, which own what they change under a name. */
+    /** Returns the options for one of the server's own writes. */
     public static WriteOptions by(String fieldManager) {
         return new WriteOptions(false, fieldManager, FieldValidation.IGNORE, false, false);
     }
 
     /**
-     * These options as Kubernetes' own document.
+     * Serializes the options for admission.
      *
      * @param creation whether an object is being created
      */
@@ -62,24 +63,24 @@ public record WriteOptions(boolean dryRun, String fieldManager, FieldValidation 
     }
 
     /**
-     * Reads the options of a creation or an update.
+     * Parses the options of a create or update.
      *
      * @param query the query
-     * @param optionsKind how Kubernetes calls these options: {@code CreateOptions}, {@code UpdateOptions}
-     * @param userAgent the client's name, whose first word owns the fields if no manager is named; may be null
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 422 for values that are not supported
+     * @param optionsKind {@code CreateOptions} or {@code UpdateOptions}, for error messages
+     * @param userAgent the User-Agent, whose prefix is the default field manager; may be null
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 422 for unsupported values
      */
     public static WriteOptions read(Query query, String optionsKind, @Nullable String userAgent) {
         return read(query, optionsKind, false, userAgent, new Problems());
     }
 
     /**
-     * Reads the options of a patch.
+     * Parses the options of a patch.
      *
      * @param query the query
-     * @param apply whether the patch is a server-side apply, which must name its manager and alone may use force
-     * @param userAgent the client's name, whose first word owns the fields if no manager is named; may be null
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 422 for values that are missing or not supported
+     * @param apply whether this is a server-side apply, which requires {@code fieldManager} and allows {@code force}
+     * @param userAgent the User-Agent, whose prefix is the default field manager; may be null
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 422 for missing or unsupported values
      */
     public static WriteOptions readPatch(Query query, boolean apply, @Nullable String userAgent) {
         Problems problems = new Problems();

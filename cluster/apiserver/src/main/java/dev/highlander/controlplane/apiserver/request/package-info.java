@@ -1,8 +1,6 @@
 /**
- * What a request asks for: from method, path, query and headers to a kind, a verb and options, or a refusal.
- *
- * <p>In: an {@link dev.highlander.controlplane.apiserver.http.Exchange} and a snapshot of the registry. Out: a
- * {@link dev.highlander.controlplane.apiserver.request.RequestInfo}. It knows nothing of storage.
+ * Request parsing: resolves the method and URL against the registry into a {@link
+ * dev.highlander.controlplane.apiserver.request.RequestInfo}, and reads the list, write and delete options.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.request;

@@ -2,13 +2,13 @@ package dev.highlander.controlplane.apiserver.schema;
 
 import java.util.regex.Pattern;
 
-/** Internet addresses as texts, without asking any name service. */
+/** Syntax checks for IP addresses and CIDRs, without DNS lookups. */
 public final class Addresses {
     private static final Pattern LEADING_ZEROS = Pattern.compile("(?<!\\p{XDigit})0+(?=\\p{XDigit})");
 
     private Addresses() {}
 
-    /** Whether a text is an address of version 4: four numbers without leading zeros. */
+    /** Whether the string is an IPv4 address without leading zeros. */
     public static boolean isV4(String text) {
         int parts = 0;
         int start = 0;
@@ -39,7 +39,7 @@ public final class Addresses {
         return value <= 255;
     }
 
-    /** Whether a text is an address of version 6, without a zone. */
+    /** Whether the string is an IPv6 address without a zone. */
     public static boolean isV6(String text) {
         int gap = text.indexOf("::");
         if ((gap >= 0 && text.indexOf("::", gap + 1) >= 0) || text.indexOf(':') < 0) {
@@ -54,7 +54,7 @@ public final class Addresses {
         return before >= 0 && after >= 0 && before + after <= 7;
     }
 
-    /** How many groups of 16 bits a part of an address is made of, or -1 if it is none. */
+    /** Counts the 16-bit groups in part of an IPv6 address, or returns -1 if it is malformed. */
     private static int groups(String text, boolean mayEndInV4) {
         int count = 0;
         int start = 0;
@@ -79,7 +79,7 @@ public final class Addresses {
         return count;
     }
 
-    /** Whether a text is an address, a slash and a number of bits. */
+    /** Whether the string is an IPv4 or IPv6 CIDR. */
     public static boolean isCidr(String text) {
         int slash = text.indexOf('/');
         if (slash < 0) {
@@ -94,7 +94,7 @@ public final class Addresses {
                         || (isV6(address) && Integer.parseInt(bits) <= 128));
     }
 
-    /** Whether a text is an address of either version as Kubernetes 1.32 reads most of them: leading zeros are allowed. */
+    /** Whether the string is an IP address, allowing leading zeros as most fields do in Kubernetes 1.32. */
     public static boolean isLenient(String text) {
         String plain = withoutLeadingZeros(text);
         return isV4(plain) || isV6(plain);
@@ -105,7 +105,6 @@ public final class Addresses {
         return isCidr(withoutLeadingZeros(text));
     }
 
-    /** The text without zeros at the start of its numbers. */
     public static String withoutLeadingZeros(String text) {
         return LEADING_ZEROS.matcher(text).replaceAll("");
     }

@@ -17,11 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The schemas of the built-in types, compiled from recorded definitions as they are asked for.
+ * The schemas of the built-in types, compiled on demand. Thread-safe.
  *
- * <p>Three sources come together: the definitions (fields, types, list and merge keys), the defaults of the API, which the
- * definitions do not know, and {@code shapes.json} beside this class, which says how Go writes each field (by value, by pointer,
- * as null when missing). For any number of threads.
+ * <p>They combine the OpenAPI definitions (fields, types, list and merge keys), the API's defaults, and
+ * {@code shapes.json}, which records how Go serializes each field: by value, by pointer, or as null when missing.
  */
 public final class BuiltInSchemas {
     /** The key of the behaviour that validates the metadata of a resource embedded in a custom resource. */
@@ -47,12 +46,11 @@ public final class BuiltInSchemas {
     }
 
     /**
-     * Takes the sources; nothing is compiled yet.
+     * Loads the sources without compiling anything.
      *
-     * @param schemaJson the recorded definitions: {@code {"definitions": {NAME: {…}}}}
-     * @param defaultsOverlay the defaults of the API: {@code {NAME: {FIELD: VALUE}}}; they replace every default of the
-     *        definitions
-     * @param behaviors what data cannot say, by the name of the definition
+     * @param schemaJson the OpenAPI definitions: {@code {"definitions": {NAME: {…}}}}
+     * @param defaultsOverlay the defaults, which replace any in the definitions: {@code {NAME: {FIELD: VALUE}}}
+     * @param behaviors defaulting and validation code, by definition name
      */
     public static BuiltInSchemas load(JsonNode schemaJson, JsonNode defaultsOverlay,
             Map<String, TypeBehavior> behaviors) {
@@ -88,7 +86,7 @@ public final class BuiltInSchemas {
         return node(definitionName);
     }
 
-    /** The schema of object metadata, as it stands in custom resources: nothing is written unless it is given. */
+    /** The ObjectMeta schema for custom resources, which omits an unset creationTimestamp instead of writing null. */
     public Schema customMetadata() {
         SchemaNode metadata = node(OBJECT_META);
         Structure.Parts parts = new Structure.Parts(Schema.Type.OBJECT);

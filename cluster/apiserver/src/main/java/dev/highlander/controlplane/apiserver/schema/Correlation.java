@@ -7,11 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of an updated custom resource, paired with the value that it replaces. Ratcheting forgives the errors of an unchanged
- * value, and transition rules read the old one (KEP-4008).
+ * Correlates a value in an updated custom resource with its old value, for validation ratcheting (KEP-4008) and
+ * transition rules. Not thread-safe.
  *
- * <p>Declared fields and map entries are paired by name, and the items of a map list by their keys. Other items and undeclared
- * fields have no partner, and an object that holds an undeclared field never counts as unchanged. Not for several threads.
+ * <p>Declared fields and map entries are correlated by name, and items of a {@code map} list by their keys. Other items
+ * and undeclared fields are uncorrelatable, and an object with an undeclared field never counts as unchanged.
  */
 public final class Correlation {
     private final Schema schema;
@@ -37,23 +37,23 @@ public final class Correlation {
         return value;
     }
 
-    /** The old value, or null if there is no partner. */
+    /** The correlated old value, or null. */
     public @Nullable JsonNode old() {
         return old;
     }
 
-    /** A field or map entry of the value, which has this schema. */
+    /** Descends into a field or map entry with the schema {@code inner}. */
     public Correlation field(String name, Schema inner) {
         return new Correlation(inner, value.path(name), old == null ? null : old.get(name));
     }
 
-    /** An item of the value, which has this schema. */
+    /** Descends into a list item with the schema {@code inner}. */
     public Correlation item(int index, Schema inner) {
         JsonNode item = value.path(index);
         return new Correlation(inner, item, item.isObject() ? oldItems().get(keys(schema, item)) : null);
     }
 
-    /** Whether the value has a partner and equals it. The order of a map list does not count. */
+    /** Whether the value equals its correlated old value, ignoring the order of {@code map} lists. */
     public boolean isUnchanged() {
         if (unchanged == null) {
             unchanged = old != null && compare(old);
@@ -66,7 +66,7 @@ public final class Correlation {
         return schema.custom() && (schema.type() != Schema.Type.ANY || schema.preservesUnknown());
     }
 
-    /** What identifies an item of a map list. */
+    /** The key values of an item in a {@code map} list. */
     private static List<JsonNode> keys(Schema list, JsonNode item) {
         return list.listKeys().stream().map(item::path).toList();
     }

@@ -31,7 +31,7 @@ final class CustomValidator {
         finish(schema, object, old, problems);
     }
 
-    /** A write to the status subresource is held to the keywords of the status alone, which 1.32 does not ratchet. */
+    /** Validates a status update against only the status schema's keywords. Kubernetes 1.32 does not ratchet these. */
     static void validateStatus(SchemaNode schema, ObjectNode object, ObjectNode old, Problems problems) {
         SchemaNode status = schema.known(STATUS);
         if (status != null && object.has(STATUS)) {
@@ -41,7 +41,10 @@ final class CustomValidator {
         finish(schema, object, old, problems);
     }
 
-    /** A default is not checked for duplicates, and for its keywords only if its embedded resources are in order. */
+    /**
+     * Validates a default value: its embedded resources, and then its keywords if those are valid. Duplicates are not
+     * checked.
+     */
     static void validateDefault(SchemaNode schema, JsonNode value, FieldPath path, Problems problems) {
         int before = problems.all().size();
         walk(EmbeddedObjects::check, schema, value, path, problems);

@@ -4,13 +4,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * A document that was understood.
+ * The result of decoding a request body.
  *
- * @param object the tree: pruned, in the form in which it is kept, not yet defaulted; owned by the caller
- * @param warnings what the user should hear: unknown and duplicate fields
+ * @param object the pruned and normalized tree, without defaults; owned by the caller
+ * @param warnings the warnings about unknown and duplicate fields
  */
 public record Decoded(ObjectNode object, List<String> warnings) {
-    /** Copies the warnings. */
     public Decoded {
         warnings = List.copyOf(warnings);
     }
@@ -23,7 +22,7 @@ public record Decoded(ObjectNode object, List<String> warnings) {
                 .toList();
     }
 
-    /** What is to be said about fields that stand twice. */
+    /** The warnings about duplicate fields. */
     public List<String> duplicateFields() {
         return warnings.stream().filter(warning -> !warning.startsWith(TreeReader.UNKNOWN_FIELD)).toList();
     }

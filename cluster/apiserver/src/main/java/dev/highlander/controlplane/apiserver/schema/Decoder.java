@@ -12,16 +12,14 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Turns bytes, or a tree that came out of a patch, into an object of a known kind: every field has the type that its schema
- * says, unknown fields are gone, values have the form in which they are kept. Never throws anything but
- * {@link DocumentException}. For any number of threads.
+ * Decodes JSON, YAML or a patched tree into an object of one kind. It checks types, prunes unknown fields and
+ * canonicalizes values. Any bad input results in a {@link DocumentException}. Thread-safe.
  */
 public final class Decoder {
-    /** How a document is written. */
+    /** The input format. */
     public enum Form {
-        /** JSON. */
         JSON,
-        /** YAML; the first document of the stream counts. */
+        /** YAML, of which only the first document is read. */
         YAML
     }
 
@@ -33,11 +31,11 @@ public final class Decoder {
     private final boolean complete;
 
     /**
-     * For objects of one kind.
+     * Creates a decoder for one kind.
      *
-     * @param schema what they look like
-     * @param apiVersion filled in where a document leaves it out, for example {@code apps/v1}
-     * @param kind filled in where a document leaves it out, for example {@code Deployment}
+     * @param schema the kind's schema
+     * @param apiVersion the expected and default apiVersion, for example {@code apps/v1}
+     * @param kind the expected and default kind, for example {@code Deployment}
      */
     public Decoder(Schema schema, String apiVersion, String kind) {
         this(schema, apiVersion, kind, true);
@@ -50,15 +48,15 @@ public final class Decoder {
         this.complete = complete;
     }
 
-    /** A decoder that keeps just what a document says, zeros and nulls included: for what is applied by the server. */
+    /** Returns a decoder for server-side apply, which keeps exactly the given fields, including zeros and nulls. */
     public Decoder asGiven() {
         return new Decoder(schema, apiVersion, kind, false);
     }
 
     /**
-     * Reads a body.
+     * Decodes a body.
      *
-     * @throws DocumentException if it is malformed, of another kind, does not fit, or has unknown fields and may not
+     * @throws DocumentException if it is malformed, has the wrong kind or types, or fails strict field validation
      */
     public Decoded decode(byte[] body, Form form, FieldValidation validation) {
         return switch (form) {
@@ -68,9 +66,9 @@ public final class Decoder {
     }
 
     /**
-     * Reads a tree, for example a patched object.
+     * Decodes a tree, for example a patched object.
      *
-     * @throws DocumentException if it is of another kind, does not fit, or has unknown fields and may not
+     * @throws DocumentException if it has the wrong kind or types, or fails strict field validation
      */
     public Decoded convert(ObjectNode tree, FieldValidation validation) {
         try (JsonParser parser = tree.traverse()) {
@@ -154,7 +152,7 @@ public final class Decoder {
         };
     }
 
-    /** Fills in kind and version, or refuses others. */
+    /** Defaults kind and apiVersion, and rejects mismatches. */
     private void identify(ObjectNode object) {
         String givenKind = object.path("kind").asText("");
         String givenVersion = object.path("apiVersion").asText("");
@@ -170,7 +168,7 @@ public final class Decoder {
         object.put("apiVersion", apiVersion);
     }
 
-    /** Kind, version and metadata lead, as people expect. */
+    /** Moves kind, apiVersion and metadata to the front. */
     private static ObjectNode headFirst(ObjectNode object) {
         ObjectNode ordered = object.objectNode();
         for (String name : List.of("kind", "apiVersion", "metadata")) {
@@ -220,7 +218,7 @@ public final class Decoder {
         };
     }
 
-    /** What is wrong with a text, and where. */
+    /** Describes a parse error with its line and column. */
     static String problem(IOException e) {
         if (e instanceof JsonProcessingException json && json.getLocation() != null) {
             String message = json.getOriginalMessage();

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills in defaults, in place: the plain ones of the schema, then what a type's {@link TypeBehavior} adds, outer objects before
- * inner ones. Parts of a document below which nothing can be defaulted are not walked.
+ * Applies defaults in place and top-down: first the schema's static defaults, then the type's {@link TypeBehavior}.
+ * Subtrees without defaults are skipped.
  */
 public final class Defaulter {
     private static final byte YES = 1;
@@ -69,7 +69,7 @@ public final class Defaulter {
         return value.isNull() && !schema.nullable() && schema.defaultValue() != null;
     }
 
-    /** Go cannot tell a zero that was given from one that was not, unless it is held by pointer. */
+    /** As in Go, a zero value counts as unset unless the field is a pointer. */
     private static boolean isUnset(SchemaNode schema, @Nullable JsonNode present) {
         if (present == null) {
             return true;

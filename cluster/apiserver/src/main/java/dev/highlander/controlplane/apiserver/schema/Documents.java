@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.highlander.controlplane.apiserver.json.Json;
 
-/** How documents are read everywhere: bounded in depth and in the size of numbers, and without keeping clients' names for ever. */
+/**
+ * The Jackson configuration for untrusted input, with limits on depth and value size and without interning field names.
+ */
 final class Documents {
     /**
      * The greatest depth of a document; deeper ones are refused. Parsing, field management and CEL recurse that deeply on a stack of 512 KiB, and their
@@ -16,8 +18,8 @@ final class Documents {
     static final int MAX_DEPTH = 200;
 
     /**
-     * Names are looked up in a table of this factory, but not interned: the table is bounded, the JVM's is not. A flood of
-     * colliding names makes the table give up and not the request.
+     * Field names go into the factory's bounded symbol table instead of the JVM's string pool. A flood of hash
+     * collisions disables the table instead of failing the request.
      */
     static final JsonFactory FACTORY = JsonFactory.builder()
             .recyclerPool(Json.BUFFERS)

@@ -6,7 +6,7 @@ import dev.highlander.controlplane.apiserver.schema.internal.GoSyntax;
 import java.util.List;
 import java.util.Locale;
 
-/** Whole objects inside custom resources: they have a kind, a version and metadata of the right shape. */
+/** Validates the apiVersion, kind and metadata of an {@code x-kubernetes-embedded-resource}. */
 final class EmbeddedObjects {
     private EmbeddedObjects() {}
 
@@ -32,7 +32,7 @@ final class EmbeddedObjects {
         }
     }
 
-    /** Empty if there is none. */
+    /** Returns the error in an apiVersion or kind, or empty. */
     private static String fault(String name, JsonNode value) {
         if (!value.isTextual()) {
             return "must be a string";

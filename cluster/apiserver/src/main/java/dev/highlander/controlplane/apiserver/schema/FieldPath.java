@@ -3,10 +3,9 @@ package dev.highlander.controlplane.apiserver.schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where in a document a value stands, written as Kubernetes writes it: {@code spec.containers[0].ports[1].name},
- * {@code metadata.labels[app]}.
+ * A field's path in Kubernetes' notation, such as {@code spec.containers[0].name} or {@code metadata.labels[app]}.
  *
- * <p>Built while walking down, one small object a step, and turned into text only when there is a problem to report.
+ * <p>It is a linked list that grows during traversal, and is formatted only when an error is reported.
  */
 public final class FieldPath {
     /** The document itself. */
@@ -38,7 +37,7 @@ public final class FieldPath {
         return new FieldPath(this, field, -1, false);
     }
 
-    /** The path of what holds this value. */
+    /** The parent path. The root is its own parent. */
     public FieldPath parent() {
         return parent == null ? this : parent;
     }

@@ -1,22 +1,22 @@
 package dev.highlander.controlplane.apiserver.schema;
 
 /**
- * One thing wrong with one field; becomes a cause of a {@code 422 Invalid} status.
+ * A validation error, like Kubernetes' {@code field.Error}. It becomes a cause of a {@code 422 Invalid} Status.
  *
- * @param kind what is wrong
+ * @param kind the error type
  * @param field the field's path
- * @param message the whole message as Kubernetes words it, without the path: {@code Invalid value: "x": must be …}
+ * @param message the message without the path, for example {@code Invalid value: "x": must be …}
  */
 public record FieldProblem(Kind kind, String field, String message) {
-    /** The kinds of problem, with the reasons that programs read and the words that people read. */
+    /** The error types, each with its machine-readable reason and its message prefix. */
     public enum Kind {
-        /** A value is needed and missing. */
+        /** A required value is missing. */
         REQUIRED("FieldValueRequired", "Required value"),
         /** The value is malformed. */
         INVALID("FieldValueInvalid", "Invalid value"),
-        /** The value is none of the known ones. */
+        /** The value is not one of the allowed ones. */
         NOT_SUPPORTED("FieldValueNotSupported", "Unsupported value"),
-        /** The value stands twice where it must be unique. */
+        /** The value must be unique and is not. */
         DUPLICATE("FieldValueDuplicate", "Duplicate value"),
         /** The value must not be given here. */
         FORBIDDEN("FieldValueForbidden", "Forbidden"),
@@ -48,7 +48,7 @@ public record FieldProblem(Kind kind, String field, String message) {
         }
     }
 
-    /** The message with its path, as it stands in a status message: {@code spec.replicas: Invalid value: -1: must be …}. */
+    /** The message with its path, for example {@code spec.replicas: Invalid value: -1: must be …}. */
     public String line() {
         return field + ": " + message;
     }

@@ -1,11 +1,11 @@
 package dev.highlander.controlplane.apiserver.schema;
 
-/** What becomes of unknown and duplicate fields. */
+/** The {@code fieldValidation} parameter: how unknown and duplicate fields are handled. */
 public enum FieldValidation {
-    /** They are refused. */
+    /** The request is rejected. */
     STRICT,
-    /** They are dropped, and the user is told. */
+    /** They are dropped with a warning. */
     WARN,
-    /** They are dropped in silence. */
+    /** They are dropped silently. */
     IGNORE
 }

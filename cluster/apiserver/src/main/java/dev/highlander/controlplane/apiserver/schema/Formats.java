@@ -75,7 +75,7 @@ public final class Formats {
         return !format.isEmpty() && (format.equals("password") || CHECKS.containsKey(format.replace("-", "")));
     }
 
-    /** Whether a text has a format; every text has an unknown one. */
+    /** Whether a string matches a format. Unknown formats match everything. */
     public static boolean matches(String format, String text) {
         Predicate<String> check = CHECKS.get(format.replace("-", ""));
         return check == null || check.test(text);

@@ -150,7 +150,7 @@ final class KeywordValidator {
         }
     }
 
-    /** Nothing is ratcheted inside a junctor. */
+    /** Validates each alternative of allOf, anyOf, oneOf or not, without ratcheting. */
     private static List<KeywordValidator> each(List<Schema> alternatives, JsonNode value, FieldPath path) {
         return alternatives.stream().map(alternative -> {
             KeywordValidator result = new KeywordValidator();
@@ -175,7 +175,7 @@ final class KeywordValidator {
         score += result.score;
     }
 
-    /** Of length and pattern, only the first fault is reported. */
+    /** Reports only the first failure among maxLength, minLength and pattern. */
     private void text(SchemaNode schema, JsonNode value, FieldPath path) {
         String text = value.textValue();
         ValueRules rules = schema.rules();

@@ -6,7 +6,9 @@ import dev.highlander.controlplane.apiserver.schema.internal.GoSyntax;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Lists of custom resources that are sets or maps: no value, and no key, may stand twice. */
+/**
+ * Rejects duplicates in a custom resource's lists with the {@code x-kubernetes-list-type} {@code set} or {@code map}.
+ */
 final class ListRules {
     private ListRules() {}
 

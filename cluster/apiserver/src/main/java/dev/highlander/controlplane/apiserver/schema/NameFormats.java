@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Kubernetes' rules for names, labels and keys, as loops over characters; each gives the messages that Kubernetes gives, and an
- * empty shared list for what is fine.
+ * Validates Kubernetes' formats for names, labels and keys, mostly without regular expressions. Each check returns
+ * Kubernetes' error messages, or an empty list for a valid value.
  */
 public final class NameFormats {
     private static final String LABEL_PATTERN = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
@@ -16,7 +16,7 @@ public final class NameFormats {
 
     private NameFormats() {}
 
-    /** A label as RFC 1123 has it: lower case, 63 characters. */
+    /** Checks an RFC 1123 label: lowercase, at most 63 characters. */
     public static List<String> dnsLabel(String text) {
         if (text.length() <= 63 && isLabel(text, 0, text.length())) {
             return List.of();
@@ -32,7 +32,7 @@ public final class NameFormats {
         return found;
     }
 
-    /** A subdomain as RFC 1123 has it: labels with dots between, 253 characters. */
+    /** Checks an RFC 1123 subdomain: dot-separated labels, at most 253 characters. */
     public static List<String> dnsSubdomain(String text) {
         if (text.length() <= 253 && isSubdomain(text)) {
             return List.of();
@@ -47,7 +47,7 @@ public final class NameFormats {
         return found;
     }
 
-    /** A label as RFC 1035 has it: begins with a letter, 63 characters. */
+    /** Checks an RFC 1035 label: starts with a letter, at most 63 characters. */
     public static List<String> dns1035Label(String text) {
         boolean fine = isLabel(text, 0, text.length()) && text.charAt(0) >= 'a';
         if (text.length() <= 63 && fine) {
@@ -63,7 +63,7 @@ public final class NameFormats {
         return found;
     }
 
-    /** Anything that can stand between two slashes of a path. */
+    /** Checks that a name can be used as a URL path segment. */
     public static List<String> pathSegment(String text) {
         if (text.equals(".") || text.equals("..")) {
             return List.of("may not be '" + text + "'");
@@ -78,7 +78,9 @@ public final class NameFormats {
         return found;
     }
 
-    /** A key of labels, annotations, finalizers: a name of 63 characters with an optional DNS subdomain and slash before it. */
+    /**
+     * Checks a label key, annotation key or finalizer: an optional DNS subdomain and slash, then at most 63 characters.
+     */
     public static List<String> qualifiedName(String text) {
         int slash = text.indexOf('/');
         String name = slash < 0 ? text : text.substring(slash + 1);
@@ -107,7 +109,7 @@ public final class NameFormats {
         return found;
     }
 
-    /** A value of a label: 63 characters, may be empty. */
+    /** Checks a label value: empty or at most 63 characters. */
     public static List<String> labelValue(String text) {
         if (text.length() <= 63 && (text.isEmpty() || isQualified(text))) {
             return List.of();
@@ -122,7 +124,7 @@ public final class NameFormats {
         return found;
     }
 
-    /** A key of a config map or secret: 253 characters, usable as a file name. */
+    /** Checks a ConfigMap or Secret key: a file name of at most 253 characters. */
     public static List<String> configKey(String text) {
         boolean fine = !text.isEmpty();
         for (int i = 0; i < text.length() && fine; i++) {
@@ -146,7 +148,7 @@ public final class NameFormats {
         return found;
     }
 
-    /** The name of a port: 15 characters, at least one letter. */
+    /** Checks a port name: at most 15 characters, with at least one letter. */
     public static List<String> portName(String text) {
         boolean letter = false;
         boolean charset = !text.isEmpty();
@@ -191,7 +193,7 @@ public final class NameFormats {
         return List.of();
     }
 
-    /** A prefix as a whole name: it may end with a dash, because characters will follow it. */
+    /** Masks the trailing dash of a {@code generateName} prefix, so that it can be validated as a name. */
     public static String completed(String prefix) {
         return prefix.length() > 1 && prefix.endsWith("-") ? prefix.substring(0, prefix.length() - 2) + "a" : prefix;
     }
@@ -207,12 +209,12 @@ public final class NameFormats {
                 : List.of("the path may only contain the characters of a URL's path");
     }
 
-    /** A number of a port. */
+    /** Checks a port number. */
     public static List<String> port(long number) {
         return number >= 1 && number <= 65535 ? List.of() : List.of("must be between 1 and 65535, inclusive");
     }
 
-    /** What Kubernetes says of a text that is longer than so many characters. */
+    /** Kubernetes' message for a string that is too long. */
     static String longerThan(int limit) {
         return "must be no more than " + limit + " characters";
     }

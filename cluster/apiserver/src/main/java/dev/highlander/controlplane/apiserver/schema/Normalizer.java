@@ -6,30 +6,26 @@ import dev.highlander.controlplane.apiserver.schema.Structure.Body;
 import java.util.Map;
 
 /**
- * Brings a document that was changed by code into the form in which Go's encoding would write it: empty optional values are
- * dropped, values that are always written are added. What a {@link Decoder} gives is in that form already. Documents of custom
- * resources are left as they are. Pure but for the document that it is given.
+ * Normalizes a modified built-in object to what Go's JSON encoder would write: drops {@code omitempty} fields that are
+ * empty, and adds zero values that are always written. The output of a {@link Decoder} is already normalized.
  */
 public final class Normalizer {
     private Normalizer() {}
 
-    /** Brings a whole object into form, in place. */
+    /** Normalizes a built-in object in place. Does nothing for a custom resource. */
     public static void normalize(Schema schema, ObjectNode object) {
         if (schema instanceof SchemaNode node && !node.custom()) {
             object(node, object);
         }
     }
 
-    /**
-     * Gives a custom resource the form that it has when it is read from storage, in place: what the schema does not keep is
-     * pruned without a warning, and defaults are filled in.
-     */
+    /** Silently prunes a custom resource and applies its defaults in place, as on a read from storage. */
     public static void conform(Schema schema, ObjectNode object) {
         Pruner.prune((SchemaNode) schema, object);
         Defaulter.fill(schema, object);
     }
 
-    /** What an object of this type looks like before anything is set; the caller owns the answer. */
+    /** Returns the type's zero value as a new tree. */
     public static ObjectNode zero(Schema schema) {
         return schema instanceof SchemaNode node && !node.custom()
                 ? Zeros.object(node)

@@ -6,16 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects everything that is wrong with a document; nothing is allocated until something is.
+ * Collects the validation errors and warnings of a document, like Kubernetes' {@code field.ErrorList}. The lists are
+ * allocated on first use.
  *
- * <p>Each method words its problem as Kubernetes does. Not for several threads.
+ * <p>Messages use Kubernetes' wording. Not thread-safe.
  */
 public final class Problems {
     private List<FieldProblem> found = List.of();
     private List<String> warnings = List.of();
     private boolean settled;
 
-    /** Whether nothing is wrong. */
+    /** Whether no error was reported. */
     public boolean isEmpty() {
         return found.isEmpty();
     }
@@ -26,19 +27,20 @@ public final class Problems {
     }
 
     /**
-     * Says that a kind's own rules have spoken. From here on only unsupported words are taken, and only if nothing else
-     * was found: a real server knows of no other general rules for its built-in types, and these would repeat what was said better.
+     * Marks the end of the kind's own validation. From now on only an "Unsupported value" error is accepted, and only
+     * if it is the first error. Kubernetes has no other generic checks for built-in types, and they would duplicate the
+     * more specific errors.
      */
     public void settle() {
         settled = true;
     }
 
-    /** Says that a kind's own rules speak again. */
+    /** Reverses {@link #settle}, so that all errors are accepted again. */
     public void unsettle() {
         settled = false;
     }
 
-    /** Notes something that the user should hear and that does not make the document invalid. */
+    /** Adds a warning for the client. Warnings do not make the document invalid. */
     public void warn(String warning) {
         if (warnings.isEmpty()) {
             warnings = new ArrayList<>();
@@ -46,27 +48,27 @@ public final class Problems {
         warnings.add(warning);
     }
 
-    /** All warnings in the order in which they were noted. */
+    /** All warnings in the order in which they were added. */
     public List<String> warnings() {
         return List.copyOf(warnings);
     }
 
-    /** A needed value is missing; {@code detail} may be empty. */
+    /** Reports a missing required value. {@code detail} may be empty. */
     public void required(FieldPath path, String detail) {
         add(FieldProblem.Kind.REQUIRED, path, detail.isEmpty() ? "Required value" : "Required value: " + detail);
     }
 
-    /** A value is malformed. */
+    /** Reports an invalid value. */
     public void invalid(FieldPath path, JsonNode value, String detail) {
         add(FieldProblem.Kind.INVALID, path, "Invalid value: " + value + ": " + detail);
     }
 
-    /** A text is malformed. */
+    /** Reports an invalid string. */
     public void invalid(FieldPath path, String value, String detail) {
         invalid(path, TextNode.valueOf(value), detail);
     }
 
-    /** A value is none of the supported ones. */
+    /** Reports a value that is not among the supported ones. */
     public void notSupported(FieldPath path, JsonNode value, List<String> supported) {
         StringBuilder text = new StringBuilder("Unsupported value: ").append(value).append(": supported values: ");
         for (int i = 0; i < supported.size(); i++) {
@@ -75,32 +77,32 @@ public final class Problems {
         add(FieldProblem.Kind.NOT_SUPPORTED, path, text.toString());
     }
 
-    /** A value stands twice. */
+    /** Reports a duplicate value. */
     public void duplicate(FieldPath path, JsonNode value) {
         add(FieldProblem.Kind.DUPLICATE, path, "Duplicate value: " + value);
     }
 
-    /** A value must not be given. */
+    /** Reports a field that must not be set. */
     public void forbidden(FieldPath path, String detail) {
         add(FieldProblem.Kind.FORBIDDEN, path, "Forbidden: " + detail);
     }
 
-    /** A value refers to something that is not there. */
+    /** Reports a reference to something that does not exist. */
     public void notFound(FieldPath path, JsonNode value) {
         add(FieldProblem.Kind.NOT_FOUND, path, "Not found: " + value);
     }
 
-    /** A text is longer than {@code limit} bytes. */
+    /** Reports a string longer than {@code limit} bytes. */
     public void tooLong(FieldPath path, int limit) {
         add(FieldProblem.Kind.TOO_LONG, path, "Too long: may not be more than " + limit + " bytes");
     }
 
-    /** A list or map has more than {@code limit} items. */
+    /** Reports a list or map with more than {@code limit} items. */
     public void tooMany(FieldPath path, int count, int limit) {
         add(FieldProblem.Kind.TOO_MANY, path, "Too many: " + count + ": must have at most " + limit + " items");
     }
 
-    /** Any other problem, worded by the caller. */
+    /** Reports an error with a custom message. */
     public void add(FieldProblem.Kind kind, FieldPath path, String message) {
         String field = path.toString();
         if (settled && (kind != FieldProblem.Kind.NOT_SUPPORTED || !found.isEmpty())) {

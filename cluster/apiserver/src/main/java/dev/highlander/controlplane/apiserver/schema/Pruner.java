@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes from a custom resource, in place, what its schema does not keep: unknown fields, and nulls in fields that are neither
- * nullable nor defaulted. The metadata of embedded resources is decoded like any other. One instance for each object.
+ * Prunes a custom resource in place: removes unknown fields, and nulls in fields that are neither nullable nor
+ * defaulted. The metadata of embedded resources is decoded as ObjectMeta. Each instance prunes one object.
  */
 final class Pruner {
     private static final Set<String> OBJECT_FIELDS = Set.of("apiVersion", "kind", "metadata");
@@ -23,7 +23,10 @@ final class Pruner {
     private final List<String> unknownInMetadata = new ArrayList<>();
     private final List<String> malformed = new ArrayList<>();
 
-    /** Kubernetes writes a map's key after a dot for a pruned field, and in brackets for an embedded resource. */
+    /**
+     * A path in two notations. Kubernetes writes a map key after a dot for a pruned field, and in brackets for an
+     * embedded resource.
+     */
     private record Place(FieldPath dotted, FieldPath keyed) {
         Place child(String name, boolean key) {
             return new Place(dotted.field(name), key ? keyed.key(name) : keyed.field(name));
@@ -36,7 +39,7 @@ final class Pruner {
 
     private Pruner() {}
 
-    /** Prunes a whole object, and returns what was found. */
+    /** Prunes an object and returns the pruner, which holds the warnings and errors. */
     static Pruner prune(SchemaNode schema, ObjectNode object) {
         Pruner pruner = new Pruner();
         pruner.object(schema, object, new Place(FieldPath.ROOT, FieldPath.ROOT), schema.preservesUnknown());

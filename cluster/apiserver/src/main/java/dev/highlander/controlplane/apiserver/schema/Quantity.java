@@ -5,13 +5,13 @@ import java.math.BigInteger;
 import java.math.RoundingMode;
 
 /**
- * An amount of a resource: a decimal number with one of Kubernetes' suffixes. Amounts are exact down to a billionth (what is
- * smaller is rounded up, as Kubernetes does); numbers of more than 18 digits are limited to 2⁶³−1.
+ * A Kubernetes resource quantity: a decimal number with an optional suffix. Amounts are rounded up to 10⁻⁹, as in
+ * Kubernetes. Numbers of more than 18 digits are capped at 2⁶³−1.
  *
- * <p>The canonical form keeps the family of suffixes in which the amount was given and uses the largest one that leaves no
- * fraction: {@code 0.5} is {@code 500m}, {@code 1000m} is {@code 1}, {@code 1024Ki} is {@code 1Mi}, {@code 1000} is {@code 1k}.
+ * <p>The canonical form keeps the original format and uses the largest suffix that leaves no fraction: {@code 0.5} is
+ * {@code 500m}, {@code 1000m} is {@code 1}, {@code 1024Ki} is {@code 1Mi}, {@code 1000} is {@code 1k}.
  *
- * @param amount the amount in units
+ * @param amount the amount in base units
  * @param format the family of suffixes
  */
 public record Quantity(BigDecimal amount, Format format) implements Comparable<Quantity> {
@@ -25,7 +25,7 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
         EXPONENT
     }
 
-    /** Nothing. */
+    /** The zero quantity. */
     public static final Quantity ZERO = new Quantity(BigDecimal.ZERO, Format.DECIMAL);
 
     private static final String SHAPE = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
@@ -36,13 +36,13 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
     private static final BigInteger KIBI = BigInteger.valueOf(1024);
     private static final BigDecimal MAX = BigDecimal.valueOf(Long.MAX_VALUE);
     private static final int SMALLEST_SCALE = 9;
-    /** Numbers of so many digits are never cut, whatever their suffix. */
+    /** Numbers with at most this many digits are never capped, whatever their suffix. */
     private static final int EXACT_DIGITS = 18;
 
     /**
-     * Reads an amount.
+     * Parses a quantity.
      *
-     * @throws DocumentException with Kubernetes' words if it is none
+     * @throws DocumentException with Kubernetes' message if it is malformed
      */
     public static Quantity parse(String text) {
         int digitsEnd = numberEnd(text);
@@ -138,14 +138,14 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
                 : rounded;
     }
 
-    /** Whether a text is already in canonical form, without building anything; false only means that it must be looked at. */
+    /** An allocation-free check for the canonical form. False means only that the string must be parsed. */
     static boolean isPlainlyCanonical(String text) {
         int length = text.length();
         int digits = 0;
         while (digits < length && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
             digits++;
         }
-        // Up to three digits without a leading zero or three trailing ones: no larger suffix can take them.
+        // A number of up to three digits without a leading zero cannot use a larger suffix.
         if (digits == 0 || digits > 3 || text.charAt(0) == '0') {
             return false;
         }
@@ -158,12 +158,12 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
                 : length - digits == 2 && text.charAt(digits + 1) == 'i' && "KMGTPE".indexOf(suffix) >= 0;
     }
 
-    /** The sum, in this amount's family of suffixes, or the other's if this is zero. */
+    /** The sum, in this quantity's format, or in the other's if this is zero. */
     public Quantity add(Quantity other) {
         return new Quantity(bounded(amount.add(other.amount)), amount.signum() == 0 ? other.format : format);
     }
 
-    /** The difference, in this amount's family of suffixes. */
+    /** The difference, in this quantity's format, or in the other's if this is zero. */
     public Quantity subtract(Quantity other) {
         return new Quantity(bounded(amount.subtract(other.amount)), amount.signum() == 0 ? other.format : format);
     }
@@ -179,7 +179,7 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
         return thousandths.abs().compareTo(MAX) > 0 ? Long.MAX_VALUE * thousandths.signum() : thousandths.longValue();
     }
 
-    /** -1, 0 or 1. */
+    /** The sign: -1, 0 or 1. */
     public int signum() {
         return amount.signum();
     }
@@ -190,7 +190,7 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
         return amount.compareTo(other.amount);
     }
 
-    /** Equal amounts are equal, whatever the suffixes. */
+    /** Compares the amounts and ignores the format. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Quantity quantity && compareTo(quantity) == 0;
@@ -214,7 +214,7 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
         };
     }
 
-    /** Binary suffixes are for whole numbers from 1024 on; what is smaller or broken is written with decimal ones. */
+    /** Binary suffixes apply to integers of at least 1024. Smaller or fractional amounts use decimal suffixes. */
     private String binary() {
         BigDecimal magnitude = amount.abs();
         if (magnitude.compareTo(BigDecimal.valueOf(1024)) < 0 || magnitude.stripTrailingZeros().scale() > 0) {

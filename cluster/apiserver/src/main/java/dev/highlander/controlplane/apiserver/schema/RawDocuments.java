@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import java.io.IOException;
 
-/** Documents without a schema: patches, options, reviews. Bounded like all others. */
+/**
+ * Parses documents that have no schema, such as patches, options and reviews. The usual size and depth limits apply.
+ */
 public final class RawDocuments {
     private RawDocuments() {}
 

@@ -8,9 +8,9 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.regex.Pattern;
 
-/** How texts with a meaning are checked and written: times in UTC, bytes as base64, amounts in canonical form. */
+/** Validates and canonicalizes formatted strings: timestamps (UTC), bytes (base64) and quantities. */
 final class Scalars {
-    /** The format of times with microseconds; the definitions call both kinds of time {@code date-time}. */
+    /** The format of MicroTime. The OpenAPI definitions use {@code date-time} for both Time and MicroTime. */
     static final String MICRO_TIME = "micro-time";
 
     private static final DateTimeFormatter MICROS = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'");
@@ -21,9 +21,9 @@ final class Scalars {
     private Scalars() {}
 
     /**
-     * The text as a built-in field of this format keeps it.
+     * Returns the canonical form of a string in a built-in field of this format.
      *
-     * @throws DocumentException if the field cannot hold it
+     * @throws DocumentException if the string is invalid for the format
      */
     static String canonical(String format, String text) {
         return switch (format) {
@@ -34,7 +34,7 @@ final class Scalars {
         };
     }
 
-    /** The text with halves of characters replaced, as Go does; such a text could not be written again. */
+    /** Replaces unpaired surrogates with U+FFFD, as Go does. They could not be encoded as UTF-8. */
     static String wellFormed(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
@@ -53,7 +53,7 @@ final class Scalars {
         return whole.toString();
     }
 
-    /** An amount in canonical form. */
+    /** Returns the canonical form of a quantity. */
     static String quantity(String text) {
         return Quantity.isPlainlyCanonical(text) ? text : Quantity.parse(text.strip()).toString();
     }
@@ -70,7 +70,7 @@ final class Scalars {
         return micros ? MICROS.format(utc) : SECONDS.format(utc.truncatedTo(ChronoUnit.SECONDS));
     }
 
-    /** A moment by RFC 3339. */
+    /** Parses an RFC 3339 timestamp. */
     static OffsetDateTime parseTime(String text) {
         // java.time accepts shapes that RFC 3339 does not: no seconds, lower-case letters, hour 24.
         boolean hour24 = text.length() > 12 && text.charAt(11) == '2' && text.charAt(12) == '4';
@@ -90,7 +90,10 @@ final class Scalars {
                         + "\" as \"2006\"");
     }
 
-    /** Whether a text is a valid time in UTC with whole seconds, which is already how it is kept; cheap and on the safe side. */
+    /**
+     * A fast check for a valid UTC timestamp with whole seconds, which is already canonical. May return false for a
+     * valid one.
+     */
     private static boolean isPlainUtc(String text) {
         return text.length() == 20 && text.charAt(19) == 'Z' && text.charAt(4) == '-' && text.charAt(7) == '-'
                 && text.charAt(10) == 'T' && text.charAt(13) == ':' && text.charAt(16) == ':' && number(text, 0, 4) >= 0
@@ -116,7 +119,7 @@ final class Scalars {
         return value;
     }
 
-    /** Go ignores line breaks in base64 and writes it back without. */
+    /** Removes line breaks, which Go ignores in base64, and validates the rest. */
     private static String base64(String text) {
         String plain = text.indexOf('\n') < 0 && text.indexOf('\r') < 0
                 ? text
@@ -128,7 +131,7 @@ final class Scalars {
         return plain;
     }
 
-    /** Where a text stops being base64 in the standard alphabet with padding, or -1 if it never does. */
+    /** The index of the first error in standard padded base64, or -1 if the string is valid. */
     static int base64Fault(String text) {
         int length = text.length();
         int end = length;

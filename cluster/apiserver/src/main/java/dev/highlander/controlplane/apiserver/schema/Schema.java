@@ -6,36 +6,36 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a value looks like: one node of a compiled schema. Built-in types and custom resources are compiled to the same nodes;
- * references are resolved, so that walking a document looks nothing up. Schemas of recursive types are cyclic graphs.
+ * One node of a compiled OpenAPI schema. Built-in types and custom resources compile to the same nodes. References are
+ * resolved, so traversing a document needs no lookups, and recursive types form cyclic graphs.
  *
- * <p>Immutable once compiled, and safe for any number of threads.
+ * <p>Immutable and thread-safe.
  */
 public interface Schema {
-    /** The forms of a value. */
+    /** The type of a value. */
     enum Type {
         /** An object with known fields. */
         OBJECT,
-        /** An object whose keys are data. */
+        /** An object with arbitrary keys. */
         MAP,
         /** A list. */
         ARRAY,
-        /** A text. */
+        /** A string. */
         STRING,
-        /** A whole number. */
+        /** An integer. */
         INTEGER,
         /** A number. */
         NUMBER,
-        /** True or false. */
+        /** A boolean. */
         BOOLEAN,
-        /** A whole number or a text (ports, percentages). */
+        /** An integer or a string, as used for ports and percentages. */
         INT_OR_STRING,
-        /** A quantity: a number or a text, kept as given. */
+        /** A resource quantity, written as a number or a string. */
         QUANTITY,
-        /** Anything at all. */
+        /** Any JSON value. */
         ANY;
 
-        /** The name of this form in a definition, {@code integer} for example; empty for the two forms that are written without one. */
+        /** The OpenAPI type name, such as {@code integer}. Empty for the two types that have none. */
         public String word() {
             return switch (this) {
                 case OBJECT, MAP -> "object";
@@ -49,29 +49,32 @@ public interface Schema {
         }
     }
 
-    /** How a list is merged and owned. */
+    /** The values of {@code x-kubernetes-list-type}. */
     enum ListType {
-        /** As a whole. */
+        /** The list is owned and replaced as a whole. */
         ATOMIC,
         /** A set of scalars. */
         SET,
-        /** A map by the keys in {@link #listKeys()}. */
+        /** Items are identified by {@link #listKeys()}. */
         MAP
     }
 
-    /** Whether and how a field is written where it is missing or zero: what Go's JSON encoding does to built-in types. */
+    /** How a missing or zero field is serialized. Mirrors Go's JSON encoding of the built-in types. */
     enum Presence {
-        /** A missing value stays away; a zero value ({@code ""}, 0, false, an empty list or map) is dropped. */
+        /** Missing values and zero values ({@code ""}, 0, false, an empty list or map) are omitted. */
         OMIT_EMPTY,
-        /** A missing value stays away; a zero value is kept as given. */
+        /** A missing value is omitted, and a zero value is kept. */
         AS_GIVEN,
-        /** A missing value is written as its zero value; an object as one with the fields that are always written. */
+        /**
+         * A missing value is written as its zero value. For an object, that contains the fields that are always
+         * written.
+         */
         ALWAYS,
         /** A missing value is written as null. */
         NULL_IF_MISSING
     }
 
-    /** The form. */
+    /** The type of the value. */
     Type type();
 
     /** The definition's name, for example {@code io.k8s.api.core.v1.Pod}; empty if it has none. */
@@ -85,34 +88,34 @@ public interface Schema {
         return fields().get(name);
     }
 
-    /** What the values of a map look like, or null. Custom objects may have both known fields and this. */
+    /** The schema of a map's values, or null. Custom resources may have both this and known fields. */
     @Nullable
     Schema values();
 
-    /** What the items of a list look like, or null. */
+    /** The schema of a list's items, or null. */
     @Nullable
     Schema items();
 
-    /** The fields that must be there. */
+    /** The names of the required fields. */
     List<String> required();
 
-    /** The plain default of this value, or null. */
+    /** The static default, or null. */
     @Nullable
     JsonNode defaultValue();
 
     /** The format, for example {@code int32}, {@code byte}, {@code date-time}; empty if none. */
     String format();
 
-    /** Whether an explicit null may stand here and is kept. */
+    /** Whether an explicit null is allowed and preserved. */
     boolean nullable();
 
     /** Whether unknown fields are kept rather than pruned. */
     boolean preservesUnknown();
 
-    /** Whether this is a whole Kubernetes object inside another: apiVersion, kind and metadata are known and kept. */
+    /** Whether this is an embedded resource, whose apiVersion, kind and metadata are implicitly declared. */
     boolean embeddedObject();
 
-    /** How the list is merged by apply and owned in managed fields. */
+    /** How server-side apply merges the list and tracks its ownership. */
     ListType listType();
 
     /** The keys of a {@link ListType#MAP} list. */
@@ -131,15 +134,15 @@ public interface Schema {
     /** Whether strategic merge patch honours {@code $retainKeys} here by default. */
     boolean patchRetainsKeys();
 
-    /** What data cannot say of this type. */
+    /** The defaulting and validation code for this type. */
     TypeBehavior behavior();
 
-    /** Whether and how the field that holds this value is written where it is missing or zero. */
+    /** How the field is serialized if it is missing or zero. */
     default Presence presence() {
         return Presence.AS_GIVEN;
     }
 
-    /** The supported values of a text; empty if any will do. */
+    /** The allowed values of a string, or an empty list if it is unrestricted. */
     default List<String> enumValues() {
         return List.of();
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The one implementation of {@link Schema}: a {@link Structure}, shared by all its uses, and what is special about this use. */
+/** The implementation of {@link Schema}: a shared {@link Structure} plus the attributes of one reference to it. */
 final class SchemaNode implements Schema {
     private final Structure structure;
     private final Use use;
@@ -17,17 +17,17 @@ final class SchemaNode implements Schema {
     }
 
     /**
-     * What is special about one use of a structure: where a property points to a definition, these stand beside the reference.
+     * The attributes of one reference to a structure. In OpenAPI they are siblings of {@code $ref}.
      *
-     * @param presence how a missing or zero value is written
-     * @param defaultValue the plain default, or null
-     * @param nullable whether null is kept
-     * @param listType how a list is owned
+     * @param presence how a missing or zero value is serialized
+     * @param defaultValue the static default, or null
+     * @param nullable whether null is preserved
+     * @param listType the list type for server-side apply
      * @param listKeys the keys of a map list
      * @param atomicMap whether an object or map is owned as a whole
-     * @param patchMergeKey the key for strategic merge, or null
-     * @param patchMerges whether strategic merge merges
-     * @param patchRetainsKeys whether strategic merge honours retained keys
+     * @param patchMergeKey the key for strategic merge patch, or null
+     * @param patchMerges whether the patch strategy includes {@code merge}
+     * @param patchRetainsKeys whether the patch strategy includes {@code retainKeys}
      */
     record Use(Presence presence, @Nullable JsonNode defaultValue, boolean nullable, ListType listType,
             List<String> listKeys, boolean atomicMap, @Nullable String patchMergeKey, boolean patchMerges,
@@ -45,7 +45,7 @@ final class SchemaNode implements Schema {
         return structure.body();
     }
 
-    /** The same structure, used differently. */
+    /** Returns a node with the same structure and other attributes. */
     SchemaNode as(Use other) {
         return new SchemaNode(structure, other);
     }
@@ -66,7 +66,10 @@ final class SchemaNode implements Schema {
         return field != null ? field : values();
     }
 
-    /** Like {@link #child}, but only what a CRD itself says: every resource has apiVersion, kind and metadata without that. */
+    /**
+     * Like {@link #child}, but only for fields that the CRD declares. Excludes the implicit apiVersion, kind and
+     * metadata.
+     */
     @Nullable
     SchemaNode declared(String name) {
         SchemaNode child = child(name);
@@ -106,12 +109,12 @@ final class SchemaNode implements Schema {
         return body().items();
     }
 
-    /** What the values of this map look like. */
+    /** The schema of this map's values. Accepts anything if none is declared. */
     SchemaNode mapValues() {
         return Objects.requireNonNullElse(body().values(), Structure.ANYTHING);
     }
 
-    /** What the items of this list look like. */
+    /** The schema of this list's items. Accepts anything if none is declared. */
     SchemaNode listItems() {
         return Objects.requireNonNullElse(body().items(), Structure.ANYTHING);
     }

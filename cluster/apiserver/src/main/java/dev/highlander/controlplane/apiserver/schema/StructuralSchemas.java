@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles the structural schemas of custom resource definitions, which have been validated before. */
+/** Compiles the structural schemas of CRDs. They must already have been validated. */
 public final class StructuralSchemas {
-    /** An {@code apiVersion} or {@code kind} that the definition does not declare. */
+    /** The schema of an {@code apiVersion} or {@code kind} that the CRD does not declare. */
     private static final SchemaNode TYPE_FIELD = new SchemaNode(
             Structure.of("", Structure.Body.of(Schema.Type.STRING, "")), SchemaNode.Use.PLAIN);
     /** A value under {@code additionalProperties: true}: anything, null too, but the fields of an object are pruned. */
@@ -30,9 +30,9 @@ public final class StructuralSchemas {
     /**
      * Compiles the schema of one version of a custom resource.
      *
-     * @param openApiV3Schema the schema as given; null keeps whatever comes
-     * @param preserveUnknownFields whether the definition as a whole keeps unknown fields
-     * @param builtIn where the schema of metadata comes from
+     * @param openApiV3Schema the version's schema, or null to preserve all fields
+     * @param preserveUnknownFields the CRD's {@code spec.preserveUnknownFields}
+     * @param builtIn supplies the ObjectMeta schema
      */
     public static Schema compile(@Nullable JsonNode openApiV3Schema, boolean preserveUnknownFields,
             BuiltInSchemas builtIn) {

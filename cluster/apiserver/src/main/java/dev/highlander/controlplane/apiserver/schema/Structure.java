@@ -8,11 +8,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What values of a type are made of, compiled when it is first looked at: most of the 500 built-in definitions are never used by
- * a running server, and references may be circular.
+ * The lazily compiled definition of a type. Compilation is lazy because references may be circular and a server never
+ * uses most of the 500 built-in definitions.
  */
 final class Structure {
-    /** A value of which nothing is known and everything kept. */
+    /** A schema that accepts and preserves any value. */
     static final SchemaNode ANYTHING = new SchemaNode(of("", Body.of(Schema.Type.ANY, "")), SchemaNode.Use.PLAIN);
 
     private final String name;
@@ -34,7 +34,7 @@ final class Structure {
         return name;
     }
 
-    /** Compiling twice does no harm: bodies are equal and immutable. */
+    /** Needs no lock: threads that race compile equivalent bodies. */
     Body body() {
         Body known = body;
         if (known == null) {
@@ -63,10 +63,10 @@ final class Structure {
         private final Slot[] always;
         private final Slot[] defaulted;
         private final Slot[] needed;
-        /** Worked out by {@link Defaulter}: whether anything below this can be defaulted. */
+        /** Caches for {@link Defaulter} whether any descendant has a default. */
         private volatile byte defaultsBelow;
 
-        /** A field by name, in an array that is walked for every object. */
+        /** A field's name and schema. Held in arrays, because they are iterated for every object. */
         record Slot(String name, SchemaNode schema) {}
 
         Body(Parts parts) {
@@ -136,7 +136,7 @@ final class Structure {
             return items;
         }
 
-        /** What a CRD demands of the metadata of a whole object, or null. */
+        /** The CRD's constraints on the metadata of a root or embedded resource, or null. */
         @Nullable
         SchemaNode declaredMetadata() {
             return declaredMetadata;
@@ -179,12 +179,12 @@ final class Structure {
             return always;
         }
 
-        /** The fields with plain defaults. */
+        /** The fields with static defaults. */
         Slot[] defaulted() {
             return defaulted;
         }
 
-        /** The required fields that are known. */
+        /** The required fields that the schema declares. */
         Slot[] needed() {
             return needed;
         }
@@ -198,7 +198,7 @@ final class Structure {
         }
     }
 
-    /** The parts while they are put together. */
+    /** A mutable builder for {@link Body}. */
     static final class Parts {
         Schema.Type type;
         String format = "";

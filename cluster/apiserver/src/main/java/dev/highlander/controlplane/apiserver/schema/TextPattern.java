@@ -39,7 +39,7 @@ public final class TextPattern {
         }
     }
 
-    /** Whether a text contains a match. */
+    /** Whether the string contains a match. */
     public boolean isFoundIn(String text) {
         return pattern.matcher(text).find();
     }

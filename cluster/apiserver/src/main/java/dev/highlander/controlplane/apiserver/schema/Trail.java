@@ -3,7 +3,7 @@ package dev.highlander.controlplane.apiserver.schema;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Where a reader stands, kept as bare steps and put into words only when there is something to report. */
+/** The decoder's current path in a document. It is formatted only when an error is reported. */
 final class Trail {
     private @Nullable Object[] steps = new @Nullable Object[16];
     private int depth;
@@ -32,7 +32,7 @@ final class Trail {
         depth--;
     }
 
-    /** A value that its field cannot hold, in the words of Go's JSON decoder. */
+    /** Creates a type mismatch error in the wording of Go's JSON decoder. */
     DocumentException wrongType(String found, SchemaNode expected) {
         StringBuilder text = new StringBuilder("json: cannot unmarshal ").append(found).append(" into Go ");
         String path = names();
@@ -44,7 +44,7 @@ final class Trail {
         return new DocumentException(text.append(" of type ").append(goType(expected)).toString());
     }
 
-    /** The type that holds the last named field, by walking the schema once more. */
+    /** The name of the struct that contains the last field of the path. */
     private String struct() {
         SchemaNode at = root;
         String holder = at == null ? "" : simple(at.name());

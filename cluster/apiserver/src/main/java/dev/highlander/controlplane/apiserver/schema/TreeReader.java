@@ -22,14 +22,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one document along its schema in a single pass: unknown fields are pruned and remembered, duplicates remembered, values
- * brought into the form in which they are kept, zero values dropped or added as Go would. One reader a document.
+ * Decodes one document against its schema in a single pass. It prunes unknown fields, records unknown and duplicate
+ * fields, canonicalizes values, and drops or adds zero values as Go would.
  */
 final class TreeReader {
-    /** As many faults as Kubernetes reports before it stops counting. */
+    /** Kubernetes' limit on the number of strict decoding errors. */
     static final int MAX_FAULTS = 100;
 
-    /** How a fault begins that tells of a field which the schema does not know; its path follows in quotes. */
+    /** The prefix of an unknown-field error. The quoted path follows. */
     static final String UNKNOWN_FIELD = "unknown field";
 
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -40,22 +40,22 @@ final class TreeReader {
     private List<String> faults = List.of();
 
     /**
-     * A reader of one document.
+     * Creates a reader for one document.
      *
-     * @param parser stands before the document or at its first token
-     * @param complete whether zero values are dropped and added as Go would; otherwise only what is given is kept
+     * @param parser positioned before the document or at its first token
+     * @param complete whether to drop and add zero values as Go would
      */
     TreeReader(JsonParser parser, boolean complete) {
         this.parser = parser;
         this.complete = complete;
     }
 
-    /** Unknown and duplicate fields in the order of the document, in Kubernetes' words. */
+    /** Kubernetes' messages for the unknown and duplicate fields, in document order. */
     List<String> faults() {
         return faults;
     }
 
-    /** Reads the object at the parser's current token, which must be its beginning. */
+    /** Reads the root object. The current token must be its opening brace. */
     ObjectNode root(SchemaNode schema) throws IOException {
         trail.owner(schema);
         return object(schema);
@@ -128,11 +128,11 @@ final class TreeReader {
         return field.type() == Schema.Type.ANY && field.name().contains(".JSONSchemaPropsOr");
     }
 
-    /** Reads a schema like the one around it, or else what the union has instead: a list of schemas, or a boolean. */
+    /** Reads a nested schema, or the union's other alternative: a list of schemas or a boolean. */
     private JsonNode schemaUnion(SchemaNode enclosing, SchemaNode union) throws IOException {
         JsonToken token = parser.currentToken();
         if (token == JsonToken.START_OBJECT) {
-            // Kubernetes drops unknown fields in here without a word, even when it is asked to be strict.
+            // Kubernetes silently drops unknown fields here, even with strict field validation.
             List<String> before = List.copyOf(faults);
             ObjectNode inner = object(enclosing);
             faults = new ArrayList<>(before);
@@ -154,7 +154,7 @@ final class TreeReader {
         }
     }
 
-    /** Drops what Go would not write, adds what it writes always. */
+    /** Removes the fields that Go would omit, and adds those that it always writes. */
     static ObjectNode shaped(Body body, ObjectNode object, boolean droppable) {
         if (droppable) {
             object.properties().removeIf(entry -> {
@@ -199,7 +199,7 @@ final class TreeReader {
         return array;
     }
 
-    /** A null among the elements of a list or map is a zero in Go. */
+    /** Go decodes a null element of a list or map as the zero value. */
     private JsonNode element(SchemaNode schema) throws IOException {
         JsonNode value = value(schema);
         return value.isNull() && !schema.custom() ? Zeros.of(schema) : value;
@@ -241,7 +241,7 @@ final class TreeReader {
         };
     }
 
-    /** Whatever stands at the current token, whole. */
+    /** Reads the current value without a schema. */
     private JsonNode anything() throws IOException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> map(Structure.ANYTHING);
@@ -254,7 +254,7 @@ final class TreeReader {
         };
     }
 
-    /** Numbers of any kind are kept as Go does: whole ones within 64 bits exactly, all others as doubles. */
+    /** Reads an untyped number as Go does: 64-bit integers exactly, all others as doubles. */
     private JsonNode number() throws IOException {
         return switch (parser.getNumberType()) {
             case INT, LONG -> whole(parser.getLongValue());
@@ -263,7 +263,7 @@ final class TreeReader {
         };
     }
 
-    /** One form for each number, so that equal documents are equal trees. */
+    /** Uses one node type per value, so that equal documents yield equal trees. */
     private static JsonNode whole(long value) {
         return value == (int) value ? IntNode.valueOf((int) value) : LongNode.valueOf(value);
     }

@@ -3,19 +3,16 @@ package dev.highlander.controlplane.apiserver.schema;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * What the data of a schema cannot say of a type, wherever objects of that type stand: defaults that depend on other fields, and
- * rules across fields. Attached to a schema by the type's name; pure.
+ * Defaulting and validation that a schema cannot express: conditional defaults and cross-field rules. It is attached by
+ * type name and applies wherever the type occurs. Implementations must depend only on their arguments.
  */
 public interface TypeBehavior {
-    /** A type without any. */
+    /** Sets no defaults and reports no errors. */
     TypeBehavior NONE = new TypeBehavior() {};
 
-    /**
-     * Fills in what depends on other fields; called after the plain defaults of the object itself and before its children are
-     * visited.
-     */
+    /** Sets conditional defaults. Called after the object's static defaults and before its children are defaulted. */
     default void fillDefaults(ObjectNode value) {}
 
-    /** Reports what is wrong across the fields of one object; called after the fields themselves were checked. */
+    /** Checks cross-field rules. Called after the individual fields were validated. */
     default void validate(ObjectNode value, FieldPath path, Problems problems) {}
 }

@@ -10,11 +10,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds everything that is wrong with an object by its schema: missing values, unsupported words, names that stand twice, and
- * what each type's {@link TypeBehavior} knows. Custom resources go through the rules of OpenAPI v3 instead.
+ * Validates an object against its schema: required fields, enums, duplicate names and each type's {@link TypeBehavior}.
+ * Custom resources get OpenAPI v3 validation instead.
  *
- * <p>What observers write (status) is not held to required fields and known words: Kubernetes does not, and an observation that
- * is refused helps nobody.
+ * <p>As in Kubernetes, required fields and enums are not enforced in the status of built-in kinds.
  */
 public final class Validator {
     private final Problems problems;
@@ -23,7 +22,7 @@ public final class Validator {
         this.problems = problems;
     }
 
-    /** Reports what is wrong with a whole object. */
+    /** Validates an object and reports all errors. */
     public static void validate(Schema schema, ObjectNode object, Problems problems) {
         SchemaNode node = (SchemaNode) schema;
         if (node.custom()) {
@@ -33,7 +32,7 @@ public final class Validator {
         }
     }
 
-    /** Reports what is wrong with an object that replaces {@code old}. A custom resource may keep errors that it had. */
+    /** Validates an update of {@code old}. A custom resource may keep its existing errors (validation ratcheting). */
     public static void validateUpdate(Schema schema, ObjectNode object, ObjectNode old, Problems problems) {
         if (schema.custom()) {
             CustomValidator.validate((SchemaNode) schema, object, old, problems);
@@ -51,12 +50,14 @@ public final class Validator {
         }
     }
 
-    /** Reports what is wrong with the default of a custom resource's field, which has this schema and stands at this path. */
+    /** Validates a CRD field's default against the field's schema. */
     public static void validateDefault(Schema schema, JsonNode value, FieldPath path, Problems problems) {
         CustomValidator.validateDefault((SchemaNode) schema, value, path, problems);
     }
 
-    /** Whether what is wrong with an object is such that rules written for objects of its schema cannot be asked. */
+    /**
+     * Whether the errors so far prevent the evaluation of CEL rules, which assume that the object matches its schema.
+     */
     public static boolean blocksRules(Problems problems) {
         return !problems.isEmpty() && problems.all().stream().anyMatch(CustomValidator::blocksRules);
     }
@@ -77,7 +78,7 @@ public final class Validator {
         body.behavior().validate(object, path, problems);
     }
 
-    /** Numbers and truth values have zeros that may be meant; whether a list may be empty, the type's behaviour knows. */
+    /** Null, an empty string and an empty list count as missing. Zero and false may be intended, so they do not. */
     private static boolean isMissing(SchemaNode schema, @org.jspecify.annotations.Nullable JsonNode value) {
         if (value == null || value.isNull()) {
             return true;
@@ -106,7 +107,7 @@ public final class Validator {
                 }
             }
             case INTEGER, NUMBER, BOOLEAN, INT_OR_STRING, QUANTITY, ANY -> {
-                // decoding has seen to these
+                // Already checked during decoding.
             }
         }
     }
@@ -132,7 +133,10 @@ public final class Validator {
         }
     }
 
-    /** Kubernetes refuses two containers or volumes of one name, but only warns of two variables or pull secrets. */
+    /**
+     * Kubernetes rejects duplicate container or volume names, but only warns about duplicate environment variables or
+     * pull secrets.
+     */
     private static boolean namesMustDiffer(SchemaNode list, SchemaNode items) {
         return list.listType() == Schema.ListType.MAP && list.listKeys().size() == 1
                 && list.listKeys().getFirst().equals("name")

@@ -26,14 +26,14 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Turns the first document of a YAML stream into the JSON tree that Kubernetes would make of it. One reader a document.
+ * Converts the first document of a YAML stream to JSON as Kubernetes does.
  *
- * <p>Aliases are expanded, so their copies count: a document that grows past a million values, or by more than a request
- * may hold, is refused, and so is one deeper than JSON may be.
+ * <p>Aliases are expanded, and the copies count toward the limits. A document is rejected if it has over a million
+ * values, if aliases add more than the request size limit, or if it exceeds the JSON depth limit.
  */
 final class YamlReader {
     private static final int MAX_VALUES = 1_000_000;
-    /** What aliases may add, in characters; each value counts {@link #VALUE_WEIGHT} besides its text. */
+    /** The most characters that aliases may add. Each value counts as {@link #VALUE_WEIGHT} plus its length. */
     private static final long MAX_ALIASED = 3 << 20;
     private static final int VALUE_WEIGHT = 16;
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -54,15 +54,15 @@ final class YamlReader {
     }
 
     /**
-     * What was read.
+     * A parsed document.
      *
-     * @param tree the document; null if there is none
-     * @param duplicates keys that stand twice, in Kubernetes' words
+     * @param tree the document, or null if the stream is empty
+     * @param duplicates Kubernetes' messages for duplicate keys
      */
     record Result(@Nullable JsonNode tree, List<String> duplicates) {}
 
     /**
-     * Reads.
+     * Parses a body.
      *
      * @throws DocumentException with the position if the document is malformed
      */
@@ -126,7 +126,7 @@ final class YamlReader {
     private JsonNode expand(AliasEvent alias, int depth) {
         Anchored anchored = anchors.get(alias.getAlias().getValue());
         if (anchored == null) {
-            // Without its name, which may be a password that begins with a star.
+            // Omit the anchor's name: it may be an unquoted password that begins with "*".
             throw malformed(alias, "unknown anchor referenced; put a value that begins with * in quotes");
         }
         count(alias, anchored.size());

@@ -13,8 +13,8 @@ import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a plain scalar means. Kubernetes reads YAML by a library that follows version 1.1 here: {@code yes} and {@code off} are
- * truth values, {@code 0644} is octal; dates stay texts.
+ * Resolves the type of a YAML scalar. Kubernetes follows YAML 1.1: {@code yes} and {@code off} are booleans, and
+ * {@code 0644} is octal. Dates remain strings.
  */
 final class YamlScalars {
     private static final String TAG = "tag:yaml.org,2002:";

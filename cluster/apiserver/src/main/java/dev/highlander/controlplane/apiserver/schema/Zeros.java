@@ -16,7 +16,7 @@ final class Zeros {
 
     private Zeros() {}
 
-    /** What stands in a field that is written always and has no value. */
+    /** The zero value of a type. */
     static JsonNode of(SchemaNode schema) {
         return switch (schema.type()) {
             case OBJECT -> schema.presence() == Schema.Presence.NULL_IF_MISSING ? NullNode.instance : object(schema);
@@ -28,12 +28,12 @@ final class Zeros {
         };
     }
 
-    /** What a missing field that is written always is filled with. */
+    /** The value for a missing field that is always serialized. */
     static JsonNode fill(SchemaNode schema) {
         return schema.presence() == Schema.Presence.NULL_IF_MISSING ? NullNode.instance : of(schema);
     }
 
-    /** An object with nothing but the fields that are always written. */
+    /** An object with only the fields that are always serialized. */
     static ObjectNode object(SchemaNode schema) {
         ObjectNode zero = JsonNodeFactory.instance.objectNode();
         for (Structure.Body.Slot slot : schema.body().always()) {

@@ -1,9 +1,8 @@
 /**
- * What documents of a type look like, built-in and custom alike: decoding, pruning, defaulting and validation driven by one
- * compiled {@link dev.highlander.controlplane.apiserver.schema.Schema}.
+ * Decoding, pruning, defaulting and validation of built-in and custom resources, driven by a compiled {@link
+ * dev.highlander.controlplane.apiserver.schema.Schema}.
  *
- * <p>In: a raw document. Out: a tree with all its problems and their paths. It does not know where schemas come from, nor verbs
- * or storage.
+ * <p>The result is a JSON tree and a list of field errors. This package is independent of verbs and storage.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.schema;

@@ -17,11 +17,11 @@ public record FieldSelector(List<Term> terms) {
     public static final FieldSelector EVERYTHING = new FieldSelector(List.of());
 
     /**
-     * One demand.
+     * One requirement of the selector.
      *
      * @param field the field's path
-     * @param value the value
-     * @param equal whether it must be equal, or must not be
+     * @param value the value to compare with
+     * @param equal true for {@code =}, false for {@code !=}
      */
     public record Term(String field, String value, boolean equal) {}
 
@@ -36,9 +36,9 @@ public record FieldSelector(List<Term> terms) {
     }
 
     /**
-     * Whether all terms hold.
+     * Whether all terms match.
      *
-     * @param value finds a field's value; a field that is not there counts as empty
+     * @param value returns a field's value, or an empty string if it is missing
      */
     public boolean matches(Function<String, String> value) {
         for (Term term : terms) {
@@ -49,7 +49,7 @@ public record FieldSelector(List<Term> terms) {
         return true;
     }
 
-    /** The same demands of fields by other names. */
+    /** Returns a copy with the field names mapped by {@code names}. */
     public FieldSelector renamed(UnaryOperator<String> names) {
         return isEverything()
                 ? this
@@ -58,7 +58,7 @@ public record FieldSelector(List<Term> terms) {
                         .toList());
     }
 
-    /** The value that a field must equal, or empty if this selector does not pin it. */
+    /** The exact value that the selector requires of a field, or an empty string if it requires none. */
     public String pinned(String field) {
         for (Term term : terms) {
             if (term.equal() && term.field().equals(field)) {
@@ -69,11 +69,12 @@ public record FieldSelector(List<Term> terms) {
     }
 
     /**
-     * Reads a selector.
+     * Parses a selector.
      *
-     * @param text the text
-     * @param supported which fields may be named
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is malformed or names an unknown field
+     * @param text the {@code fieldSelector} parameter
+     * @param supported tests whether a field is selectable
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is malformed or names an unknown
+     *     field
      */
     public static FieldSelector parse(String text, Predicate<String> supported) {
         if (text.isEmpty()) {

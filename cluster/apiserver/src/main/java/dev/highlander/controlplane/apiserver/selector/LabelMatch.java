@@ -3,15 +3,15 @@ package dev.highlander.controlplane.apiserver.selector;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
-/** Whether a label selector, as objects carry it, matches labels, as objects carry them. */
+/** Matches a structured label selector against labels, both given as JSON. */
 public final class LabelMatch {
     private LabelMatch() {}
 
     /**
-     * Whether all that a valid selector demands holds.
+     * Whether the labels satisfy a valid selector.
      *
-     * @param selector with {@code matchLabels} and {@code matchExpressions}, either of which may be missing
-     * @param labels an object of texts; a missing node for none
+     * @param selector has {@code matchLabels} and {@code matchExpressions}, both optional
+     * @param labels a map of strings, or a missing node
      */
     public static boolean matches(JsonNode selector, JsonNode labels) {
         for (Map.Entry<String, JsonNode> wanted : selector.path("matchLabels").properties()) {

@@ -16,28 +16,28 @@ public record LabelSelector(List<Requirement> requirements) {
     /** Matches everything. */
     public static final LabelSelector EVERYTHING = new LabelSelector(List.of());
 
-    /** What may be demanded of a label. */
+    /** The operator of a requirement. */
     public enum Operator {
-        /** It is there with one of the values. */
+        /** The label has one of the values. */
         IN,
-        /** It is not there, or has none of the values. */
+        /** The label is absent or has none of the values. */
         NOT_IN,
-        /** It is there. */
+        /** The label is present. */
         EXISTS,
-        /** It is not there. */
+        /** The label is absent. */
         DOES_NOT_EXIST,
-        /** It is there, a whole number, and greater. */
+        /** The label is an integer greater than the value. */
         GREATER,
-        /** It is there, a whole number, and less. */
+        /** The label is an integer less than the value. */
         LESS
     }
 
     /**
-     * One demand.
+     * A requirement on one label.
      *
-     * @param key the label
-     * @param operator what is demanded
-     * @param values the values, in order; empty where the operator takes none
+     * @param key the label's key
+     * @param operator the comparison
+     * @param values the sorted values; empty if the operator takes none
      */
     public record Requirement(String key, Operator operator, Set<String> values) {
         boolean matches(Map<String, String> labels) {
@@ -56,7 +56,7 @@ public record LabelSelector(List<Requirement> requirements) {
             try {
                 return Integer.signum(Long.compare(Long.parseLong(value), Long.parseLong(bound))) == sign;
             } catch (NumberFormatException e) {
-                // A label that is no number is neither greater nor less: Kubernetes lets it fail to match.
+                // As in Kubernetes, a non-numeric label does not match.
                 return false;
             }
         }
@@ -94,7 +94,7 @@ public record LabelSelector(List<Requirement> requirements) {
         return new Reader(text).read();
     }
 
-    /** A recursive descent over the grammar of Kubernetes' {@code labels.Parse}. */
+    /** A recursive descent parser for the grammar of Kubernetes' {@code labels.Parse}. */
     private static final class Reader {
         private final String text;
         private int at;

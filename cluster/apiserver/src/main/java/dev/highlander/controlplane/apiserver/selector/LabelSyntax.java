@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.apiserver.selector;
 
 /**
- * The syntax of label keys and values, by hand-written loops because every write and every list passes through them.
+ * Validates label keys and values. Uses loops instead of regular expressions, because it runs on every write and list.
  *
  * <p>Source: Kubernetes' documentation, "Labels and Selectors: Syntax and character set".
  */
@@ -11,7 +11,10 @@ public final class LabelSyntax {
 
     private LabelSyntax() {}
 
-    /** Whether a text is a qualified name: an optional DNS subdomain and slash, then a name of at most 63 characters. */
+    /**
+     * Whether the string is a qualified name: an optional DNS subdomain and slash, then a name of at most 63
+     * characters.
+     */
     public static boolean isQualifiedName(String text) {
         int slash = text.indexOf('/');
         if (slash < 0) {
@@ -20,7 +23,7 @@ public final class LabelSyntax {
         return isSubdomain(text, slash) && isName(text, slash + 1);
     }
 
-    /** Whether a text may be a label's value: empty, or a name of at most 63 characters. */
+    /** Whether the string is a valid label value: empty, or a name of at most 63 characters. */
     public static boolean isValue(String text) {
         return text.isEmpty() || isName(text, 0);
     }

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Structured selectors ({@code matchLabels}, {@code matchExpressions}, or a plain map of labels) as text. */
+/**
+ * Formats a structured selector ({@code matchLabels} and {@code matchExpressions}, or a plain label map) as a string.
+ */
 public final class SelectorText {
     private SelectorText() {}
 
-    /** The text form, sorted by key as Kubernetes sorts it; empty if nothing is selected by. */
+    /** Returns the sorted terms joined by commas, or an empty string for an empty selector. */
     public static String of(JsonNode selector) {
         boolean structured = selector.has("matchLabels") || selector.has("matchExpressions");
         List<String> terms = new ArrayList<>();

@@ -26,11 +26,11 @@ public record ShardSelector(String text, Field field, List<HashRange> ranges) {
     private static final String WHOLE = "0x10000000000000000";
     private static final int DIGITS = 16;
 
-    /** What may be hashed. */
+    /** The fields that can be hashed. */
     public enum Field {
         /** The object's uid. */
         UID("object.metadata.uid"),
-        /** Its namespace; empty for what has none. */
+        /** The object's namespace, which is empty for cluster-scoped objects. */
         NAMESPACE("object.metadata.namespace");
 
         private final String path;
@@ -41,10 +41,10 @@ public record ShardSelector(String text, Field field, List<HashRange> ranges) {
     }
 
     /**
-     * A range of hashes, both ends included, so that the last hash can be written.
+     * A range of hashes. Both ends are inclusive, so that the highest hash fits into a long.
      *
      * @param first the first hash, unsigned
-     * @param last the last hash, unsigned, not before the first
+     * @param last the last hash, unsigned, at least {@code first}
      */
     public record HashRange(long first, long last) {
         boolean contains(long hash) {
@@ -58,9 +58,9 @@ public record ShardSelector(String text, Field field, List<HashRange> ranges) {
     }
 
     /**
-     * Reads the text form.
+     * Parses a selector.
      *
-     * @param text what the client sent; empty if it sent nothing
+     * @param text the {@code shardSelector} parameter; empty if absent
      * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is malformed
      */
     public static ShardSelector parse(String text) {

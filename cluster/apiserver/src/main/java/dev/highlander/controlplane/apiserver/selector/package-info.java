@@ -1,7 +1,6 @@
 /**
- * Label and field selectors: their text, and whether they match what is indexed of an object.
- *
- * <p>In: the text of a query parameter. Out: a predicate over labels or fields, evaluated without parsing the object.
+ * Parses and evaluates label, field and shard selectors. They match against an object's indexed labels and fields, so
+ * the object need not be parsed.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.selector;

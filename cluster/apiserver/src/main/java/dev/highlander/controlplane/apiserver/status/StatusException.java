@@ -1,6 +1,8 @@
 package dev.highlander.controlplane.apiserver.status;
 
-/** A refusal on its way to the client; costs no stack trace, because it is an answer and not a fault. */
+/**
+ * Carries an API error to the client. It has no stack trace, because it is an expected response and not a server fault.
+ */
 public final class StatusException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -12,7 +14,7 @@ public final class StatusException extends RuntimeException {
         this.status = status;
     }
 
-    /** What to tell the client. */
+    /** The status to send to the client. */
     public ApiStatus status() {
         return status;
     }

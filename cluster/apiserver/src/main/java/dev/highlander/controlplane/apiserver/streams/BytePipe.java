@@ -7,18 +7,18 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
 
-/** Bytes from one thread to another; the writer waits when the reader is far behind. */
+/** A bounded pipe between two threads. The writer blocks while more than 1 MiB is unread. */
 final class BytePipe extends InputStream {
     private static final long BEHIND = 1 << 20;
 
-    // Guarded by this: all.
+    // All fields are guarded by this.
     private final Queue<byte[]> pieces = new ArrayDeque<>();
     private long waiting;
     private byte[] piece = {};
     private int position;
     private boolean ended;
 
-    /** Adds bytes, which nobody changes afterwards; those that come after the end are dropped. */
+    /** Appends bytes without copying them. They are dropped if the pipe has ended. */
     synchronized void put(byte[] bytes) throws InterruptedException {
         while (waiting > BEHIND && !ended) {
             wait();
@@ -30,7 +30,7 @@ final class BytePipe extends InputStream {
         }
     }
 
-    /** Nothing more comes. */
+    /** Signals the end of the stream. */
     synchronized void end() {
         ended = true;
         notifyAll();
@@ -67,7 +67,7 @@ final class BytePipe extends InputStream {
         return count;
     }
 
-    /** Whoever waits looks again whether it was for that. */
+    /** Waits once. The caller rechecks its condition in a loop. */
     @SuppressWarnings("WaitNotInLoop")
     private void await() throws IOException {
         try {

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** A client that runs or joins a process over a WebSocket. */
+/** The connection to an exec or attach client that uses a WebSocket. */
 final class ChannelClient implements CommandClient {
     private static final int INPUT = 0;
     private static final int OUTPUT = 1;
@@ -27,7 +27,7 @@ final class ChannelClient implements CommandClient {
         this.wanted = wanted;
     }
 
-    /** Accepts the WebSocket; the first message, which is empty, tells the client that the process is there. */
+    /** Accepts the WebSocket. An initial empty message tells the client that the session is established. */
     static ChannelClient accept(Exchange exchange, ChannelProtocol protocol, Wanted wanted) throws IOException {
         Exchange.WebSocket socket = exchange.upgrade(protocol.agreed());
         ChannelClient client = new ChannelClient(socket, protocol, wanted);
@@ -84,7 +84,7 @@ final class ChannelClient implements CommandClient {
         socket.close();
     }
 
-    /** Both outputs and the status come from threads of their own. */
+    /** Synchronized because stdout, stderr and the status are sent from different threads. */
     private synchronized void send(int channel, byte[] bytes, int from, int length) throws IOException {
         protocol.send(socket, channel, bytes, from, length);
     }

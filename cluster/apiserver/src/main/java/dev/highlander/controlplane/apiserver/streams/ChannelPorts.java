@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwarded connections over the channels of one WebSocket: port number i of the request has channel 2i for its bytes and 2i + 1 for
- * what went wrong. Both begin with the port's number in two bytes, the lower first.
+ * Port forwarding over the channels of one WebSocket. The i-th requested port uses channel 2i for data and 2i + 1 for
+ * errors. Both channels begin with the port number as two little-endian bytes.
  */
 final class ChannelPorts {
     private static final Logger LOG = LoggerFactory.getLogger(ChannelPorts.class);
@@ -30,7 +30,7 @@ final class ChannelPorts {
         this.protocol = protocol;
     }
 
-    /** Connects to the ports and forwards until the client or all of them have ended. */
+    /** Connects to the ports and forwards until the client disconnects or all connections close. */
     static void run(Exchange.WebSocket socket, ChannelProtocol protocol, List<Integer> ports, PortConnector connector)
             throws IOException, InterruptedException {
         ChannelPorts forwarding = new ChannelPorts(socket, protocol);
@@ -104,7 +104,7 @@ final class ChannelPorts {
         protocol.send(socket, channel, bytes, 0, length);
     }
 
-    /** Where nothing listens. */
+    /** A placeholder for a connection that could not be opened. */
     private static final class Refused implements Duplex {
         @Override
         public InputStream input() {

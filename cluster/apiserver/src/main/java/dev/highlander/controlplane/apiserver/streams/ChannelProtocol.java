@@ -10,24 +10,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How several streams share a WebSocket, newest first: each message begins with the number of its channel, as a byte or, where
- * everything is text, as a digit before Base64.
+ * Kubernetes' subprotocols for multiplexing streams over a WebSocket, newest first. Each message begins with its
+ * channel number: a byte in the binary variants, and an ASCII digit in the base64 variants.
  */
 enum ChannelProtocol {
-    /** With a message that ends a channel. */
+    /** Adds a message that closes a channel. */
     V5("v5.channel.k8s.io", true, true),
-    /** The outcome comes as a {@code Status}. */
+    /** Reports the result as a {@code Status}. */
     V4("v4.channel.k8s.io", true, true),
-    /** The same as text. */
+    /** The base64 variant of {@link #V4}. */
     V4_TEXT("v4.base64.channel.k8s.io", false, true),
-    /** Only a failure is told, in words. */
+    /** Reports only failures, as plain text. */
     BINARY("channel.k8s.io", true, false),
-    /** The same as text. */
+    /** The base64 variant of {@link #BINARY}. */
     TEXT("base64.channel.k8s.io", false, false),
-    /** What a client gets that names no protocol. */
+    /** The default for a client that offers no subprotocol. */
     UNNAMED("", true, false);
 
-    /** Of the number 255: the channel named by the next byte ends. Version 5 only. */
+    /** A message on this channel closes the channel given by its next byte. Version 5 only. */
     static final int CLOSE = 255;
 
     private final String id;
@@ -40,21 +40,21 @@ enum ChannelProtocol {
         this.structured = structured;
     }
 
-    /** Whether the outcome is told as a {@code Status}. */
+    /** Whether the result is sent as a {@code Status}. */
     boolean structured() {
         return structured;
     }
 
-    /** The name to agree on; null for none. */
+    /** The subprotocol name for the handshake, or null for none. */
     @Nullable
     String agreed() {
         return id.isEmpty() ? null : id;
     }
 
     /**
-     * Chooses the first of the client's protocols that is known here.
+     * Chooses the first supported subprotocol that the client offers.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if none is
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if none is supported
      */
     static ChannelProtocol choose(Exchange exchange) {
         List<String> offered = offered(exchange);
@@ -72,7 +72,7 @@ enum ChannelProtocol {
                 + Arrays.stream(values()).map(known -> known.id).filter(id -> !id.isEmpty()).toList());
     }
 
-    /** The WebSocket protocols that the client names, in its order. */
+    /** The subprotocols that the client offers, in its order of preference. */
     static List<String> offered(Exchange exchange) {
         List<String> offered = new ArrayList<>();
         for (String header : exchange.headers("Sec-WebSocket-Protocol")) {
@@ -101,7 +101,7 @@ enum ChannelProtocol {
         socket.sendText(message);
     }
 
-    /** The channel of a message that came; -1 if it has none. */
+    /** The channel of a received message, or -1 if the message is empty. */
     int channel(byte[] message) {
         if (message.length == 0) {
             return -1;
@@ -110,9 +110,9 @@ enum ChannelProtocol {
     }
 
     /**
-     * What a message that came says, without the channel's number.
+     * The decoded payload of a received message.
      *
-     * @throws IOException if it is not in the form that was agreed on
+     * @throws IOException if it is not valid base64 in a base64 subprotocol
      */
     byte[] content(byte[] message) throws IOException {
         byte[] rest = Arrays.copyOfRange(message, 1, message.length);

@@ -18,16 +18,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The client's end of a WebSocket, for threads that wait; reads ahead one message at a time. */
+/** A blocking adapter for the JDK's WebSocket client. It reads ahead at most one message. */
 final class ClientSocket implements WebSocket.Listener, Exchange.WebSocket {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration FAREWELL = Duration.ofSeconds(3);
 
-    // Used by the HTTP client alone.
+    // Accessed only from the HTTP client's callbacks.
     private final ByteArrayOutputStream partial = new ByteArrayOutputStream();
     private final WritableByteChannel partialEnd = Channels.newChannel(partial);
     private final CompletableFuture<WebSocket> open = new CompletableFuture<>();
-    // Guarded by this: both.
+    // This field and the next are guarded by this.
     private final Queue<byte[]> messages = new ArrayDeque<>();
     private boolean ended;
 

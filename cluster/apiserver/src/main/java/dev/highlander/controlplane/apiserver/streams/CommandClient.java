@@ -4,40 +4,40 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** A client that speaks to a process, whichever protocol it does it by. */
+/** The connection to an exec or attach client, over WebSocket or SPDY. */
 interface CommandClient extends AutoCloseable {
-    /** Hands on what the client sends until it has gone; waits for the listener. */
+    /** Passes the client's input to the listener until the client disconnects. Blocks while the listener does. */
     void listen(Listener listener) throws IOException, InterruptedException;
 
-    /** Takes what the process writes. */
+    /** The destination for the process's stdout. */
     OutputStream output();
 
-    /** Takes what the process writes to its standard error. */
+    /** The destination for the process's stderr. */
     OutputStream error();
 
-    /** Shows a client that hears nothing for long that this side lives. */
+    /** Sends a keep-alive. */
     void showLife() throws IOException;
 
     /**
-     * Tells how it ended; the last word.
+     * Sends the result as the final message.
      *
      * @param status a {@code Status}
      */
     void tell(ObjectNode status) throws IOException;
 
-    /** Ends the connection, with a moment for the client to take what is under way. Idempotent. */
+    /** Closes the connection, with a short grace period for data in flight. Idempotent. */
     @Override
     void close();
 
-    /** Whom to tell what the client sends. */
+    /** Receives the client's input. */
     interface Listener {
-        /** Something for the process to read. */
+        /** Called with data for the process's stdin. */
         void input(byte[] bytes, int from, int length) throws IOException;
 
-        /** The client sends nothing more for the process to read. */
+        /** Called when the client closes stdin. */
         void inputEnds() throws IOException;
 
-        /** The client's terminal has that size now. */
+        /** Called when the client's terminal is resized. */
         void resize(int columns, int rows) throws IOException;
     }
 }

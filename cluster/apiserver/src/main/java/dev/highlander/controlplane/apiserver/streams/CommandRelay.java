@@ -20,16 +20,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries bytes between a client and a process until either has gone.
+ * Relays an exec or attach session until the client disconnects or the process exits.
  *
- * <p>Pipes hold up the thread that waits for them, and there are few below the virtual ones, so each direction has a platform thread.
+ * <p>Each direction has a platform thread, because blocking on a pipe would pin one of the few carriers of virtual
+ * threads.
  */
 final class CommandRelay implements CommandClient.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(CommandRelay.class);
     private static final AtomicLong RELAYS = new AtomicLong();
-    /** kubectl gives up after a minute without a sign of life. */
+    /** The keep-alive interval. kubectl disconnects after a minute without traffic. */
     private static final Duration SILENCE = Duration.ofSeconds(20);
-    /** For a process to read the input of a client that has left, as one that uploads a file does at once. */
+    /**
+     * How long a process may go on reading stdin after the client disconnects. A client that uploads a file disconnects
+     * right after sending it.
+     */
     static final Duration DRAIN = Duration.ofSeconds(2);
     private static final int BUFFER = 32 << 10;
 
@@ -45,7 +49,7 @@ final class CommandRelay implements CommandClient.Listener {
         this.client = client;
     }
 
-    /** Relays until the end, and closes both. */
+    /** Relays until the session ends, then closes the session and the client. */
     static void run(Session session, CommandClient client) throws IOException, InterruptedException {
         try (client; session) {
             new CommandRelay(session, client).run();
@@ -80,7 +84,7 @@ final class CommandRelay implements CommandClient.Listener {
         }
     }
 
-    /** As a kubelet words it; clients read the exit code from the cause. */
+    /** Builds the result in the kubelet's format. Clients read the exit code from the cause. */
     static ObjectNode status(int exitCode) {
         if (exitCode == 0) {
             ObjectNode success = Json.object();
@@ -94,7 +98,7 @@ final class CommandRelay implements CommandClient.Listener {
         return failure;
     }
 
-    /** One direction. */
+    /** The task that copies one stream. */
     private interface Direction {
         void run() throws IOException, InterruptedException;
     }
@@ -104,7 +108,7 @@ final class CommandRelay implements CommandClient.Listener {
             try {
                 work.run();
             } catch (IOException e) {
-                // One side has gone or is too slow: then the other has nobody to speak to.
+                // One side disconnected or is too slow, so end the session.
                 LOG.debug("event=stream-ends direction={}", direction, e);
                 clientGone = true;
                 session.close();
@@ -137,7 +141,7 @@ final class CommandRelay implements CommandClient.Listener {
         }
     }
 
-    /** A process that is ended has its pipes closed under its readers. */
+    /** Treats an I/O error as end of stream, because killing a process closes its pipes during a read. */
     private static int read(InputStream from, byte[] buffer) {
         try {
             return from.read(buffer);
@@ -155,7 +159,7 @@ final class CommandRelay implements CommandClient.Listener {
             input.write(bytes, from, length);
             input.flush();
         } catch (IOException e) {
-            // The process does not read any more, which is its right: it may still have something to say.
+            // The process closed its stdin. It may still write output, so the session continues.
             LOG.debug("event=process-reads-no-more", e);
         }
     }

@@ -6,18 +6,18 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which container of a pod is meant. */
+/** Selects the container for a log, exec or attach request. */
 final class ContainerChoice {
     private static final String DEFAULT = "kubectl.kubernetes.io/default-container";
 
     private ContainerChoice() {}
 
     /**
-     * Chooses.
+     * Returns the name of the selected container.
      *
-     * @param wanted the name that the client gave; empty if none
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if the pod has no such container, or several and none is
-     *     named
+     * @param wanted the requested name, or empty for the default container
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if the container does not exist or the
+     *     choice is ambiguous
      */
     static String of(ObjectNode pod, String wanted) {
         String name = pod.path("metadata").path("name").asText();

@@ -7,7 +7,9 @@ import java.util.Base64;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A container's log over a WebSocket, in Kubernetes' protocols: each message is the next piece, as it is or in base64. */
+/**
+ * Streams a container log over a WebSocket with Kubernetes' subprotocols. Each message is one chunk, raw or in base64.
+ */
 public final class LogSocket implements Exchange.Stream {
     private static final Logger LOG = LoggerFactory.getLogger(LogSocket.class);
     private static final String BINARY = "binary.k8s.io";
@@ -21,7 +23,7 @@ public final class LogSocket implements Exchange.Stream {
         this.base64 = base64;
     }
 
-    /** Accepts the WebSocket in the first of the client's protocols that is known, and sends the empty message that opens a log. */
+    /** Accepts the WebSocket with the first supported subprotocol, and sends the initial empty message. */
     public static LogSocket accept(Exchange exchange) throws IOException {
         String protocol = exchange.headers("Sec-WebSocket-Protocol").stream()
                 .flatMap(header -> Arrays.stream(header.split(",", -1))).map(String::strip)

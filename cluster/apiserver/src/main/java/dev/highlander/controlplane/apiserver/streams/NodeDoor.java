@@ -26,16 +26,21 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * A node's own server: gives an API server on another machine what {@link NodeStreams} gives one in the same JVM. {@link RemoteNodes} is the
- * other end. The paths are those of a kubelet.
+ * A node's kubelet API. It exposes {@link NodeStreams} over HTTP, at the kubelet's paths, to API servers on other
+ * machines. {@link RemoteNodes} is its client.
  *
- * <p>Serve it by an {@link dev.highlander.controlplane.apiserver.http.HttpServer} that asks for client certificates: nobody is let in
- * without one.
+ * <p>Serve it with an {@link dev.highlander.controlplane.apiserver.http.HttpServer} that requests client certificates,
+ * which are the only means of authentication.
  */
 public final class NodeDoor implements Handler {
-    /** Tells in an answer why something is not to be had, percent-encoded: whoever asks for a WebSocket sees no body. */
+    /**
+     * The response header with the percent-encoded error message. A WebSocket client cannot read the body of a failed
+     * handshake.
+     */
     static final String REASON = "Highlander-Reason";
-    /** What a connection to a port is spoken in: its bytes; an empty message ends a direction. */
+    /**
+     * The subprotocol for a forwarded port. Messages carry raw bytes, and an empty message half-closes the connection.
+     */
     static final String PORT_PROTOCOL = "port.highlander.plexobject.io";
 
     private static final int REFUSED = 409;
@@ -46,11 +51,11 @@ public final class NodeDoor implements Handler {
     private final Authenticator authenticator = new Authenticator(Authenticator.Tokens.NONE);
 
     /**
-     * A door.
+     * Creates the handler.
      *
      * @param node the node's name
-     * @param streams the way to the node's pods, in this JVM
-     * @param allowed who may come in, by their certificate: the API servers
+     * @param streams in-process access to the node's pods
+     * @param allowed authorizes the user of a client certificate; should accept only API servers
      */
     public NodeDoor(String node, NodeStreams streams, Predicate<User> allowed) {
         this.node = node;

@@ -10,24 +10,27 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a node can stream of its pods; the way to a node on another machine implements this as well as a node in the same JVM. */
+/**
+ * Access to logs, exec, attach, port forwarding and resource usage on nodes. There are implementations for in-process
+ * and remote nodes.
+ */
 public interface NodeStreams {
     /**
      * Opens a container's log.
      *
      * @param node the node's name
-     * @return the log; reading blocks while it is followed and nothing is written, closing ends that from any thread
-     * @throws NoSuchLogException if the node does not have the log, with what to tell the user
+     * @return the log; when following, reads block until there is output or any thread closes the stream
+     * @throws NoSuchLogException with a message for the user if the node does not have the log
      * @throws IOException if the node cannot be reached
      */
     InputStream log(String node, LogRequest request) throws IOException;
 
     /**
-     * Runs a command in a container that runs.
+     * Runs a command in a running container.
      *
      * @param node the node's name
-     * @param command the program and its arguments, at least one
-     * @throws NotRunningException if there is nothing to run it in, with what to tell the user
+     * @param command the program and its arguments; not empty
+     * @throws NotRunningException with a message for the user if the container is not running
      * @throws IOException if the node cannot be reached
      */
     default Session exec(String node, Target target, List<String> command, Wanted wanted) throws IOException {
@@ -35,10 +38,10 @@ public interface NodeStreams {
     }
 
     /**
-     * Joins the streams of a container's main process.
+     * Attaches to a container's main process.
      *
      * @param node the node's name
-     * @throws NotRunningException if it does not run, with what to tell the user
+     * @throws NotRunningException with a message for the user if the container is not running
      * @throws IOException if the node cannot be reached
      */
     default Session attach(String node, Target target, Wanted wanted) throws IOException {
@@ -46,11 +49,11 @@ public interface NodeStreams {
     }
 
     /**
-     * Connects to a port within a pod's network, as a process of the pod would over loopback.
+     * Connects to a port on a pod's loopback interface.
      *
      * @param node the node's name
      * @param port 1 to 65535
-     * @throws NotRunningException if the pod does not run or nothing listens there, with what to tell the user
+     * @throws NotRunningException with a message for the user if the pod is not running or nothing listens on the port
      * @throws IOException if the node cannot be reached
      */
     default Duplex connect(String node, String namespace, String pod, int port) throws IOException {
@@ -58,44 +61,44 @@ public interface NodeStreams {
     }
 
     /**
-     * What a node and its running containers use.
+     * Returns the resource usage of a node and its running containers.
      *
      * @param node the node's name
-     * @return the containers, and the node as a whole under empty names
+     * @return one entry per container, and one with empty names for the node
      * @throws IOException if the node cannot be reached
      */
     default List<Usage> usage(String node) throws IOException {
         throw new IOException("the way to node " + node + " is for logs only");
     }
 
-    /** Whether {@link #usage} can be asked. */
+    /** Whether {@link #usage} is supported. */
     default boolean tellsUsage() {
         return false;
     }
 
     /**
-     * What something uses.
+     * A sample of resource usage.
      *
-     * @param container what; the node itself if its names are empty
-     * @param at when this was read
-     * @param cpuNanos processor time since it began, in nanoseconds
-     * @param memoryBytes memory that it cannot do without, in bytes
+     * @param container the container, or empty names for the node
+     * @param at the time of the sample
+     * @param cpuNanos the cumulative CPU time in nanoseconds
+     * @param memoryBytes the working set in bytes
      */
     record Usage(Target container, Instant at, long cpuNanos, long memoryBytes) {}
 
     /**
-     * Which log, and which part of it.
+     * The options of a log request.
      *
      * @param namespace the pod's namespace
      * @param pod the pod's name
      * @param container the container's name
-     * @param follow whether to go on as more is written
-     * @param previous whether the container's run before the present one is meant
-     * @param timestamps whether each line begins with its time
-     * @param sinceTime only lines from then on, or null
-     * @param since only lines as young as that, or null
-     * @param tailLines only so many last lines, or -1 for all
-     * @param limitBytes only so many bytes, or -1 for all
+     * @param follow whether to keep streaming new output
+     * @param previous whether to read the log of the previous container instance
+     * @param timestamps whether to prefix each line with its timestamp
+     * @param sinceTime the time of the oldest line to return, or null
+     * @param since the maximum age of a line, or null
+     * @param tailLines the number of lines from the end, or -1 for all
+     * @param limitBytes the maximum number of bytes, or -1 for all
      */
     record LogRequest(String namespace, String pod, String container, boolean follow, boolean previous,
             boolean timestamps,
@@ -111,42 +114,45 @@ public interface NodeStreams {
     record Target(String namespace, String pod, String container) {}
 
     /**
-     * Which streams somebody wants.
+     * The stream options of an exec or attach request.
      *
-     * @param input whether they will send something
-     * @param output whether they want to see the standard output
-     * @param error whether they want to see the standard error; never with a terminal, which has one output
-     * @param terminal whether the command gets a terminal
+     * @param input whether to connect stdin
+     * @param output whether to connect stdout
+     * @param error whether to connect stderr; false with a TTY, which has a single output
+     * @param terminal whether to allocate a TTY
      */
     record Wanted(boolean input, boolean output, boolean error, boolean terminal) {}
 
     /**
-     * A process whose streams are at hand. These may be pipes: reading and writing then holds up a whole thread of the machine, so only
-     * platform threads should do it.
+     * An exec or attach session. Its streams may be OS pipes, which pin a virtual thread's carrier, so use them only
+     * from platform threads.
      */
     interface Session extends AutoCloseable {
-        /** What the process reads; closing it says that there is no more. Goes nowhere if nobody wanted to send anything. */
+        /** The process's stdin. Closing it signals end of input. Discards data if stdin was not requested. */
         OutputStream input();
 
-        /** What the process writes; empty if nobody wanted it. */
+        /** The process's stdout. Empty if it was not requested. */
         InputStream output();
 
-        /** What the process writes to its standard error; empty if nobody wanted it. */
+        /** The process's stderr. Empty if it was not requested. */
         InputStream error();
 
-        /** Tells the terminal its size, in characters; does nothing without one. */
+        /** Resizes the TTY, if there is one. */
         void resize(int columns, int rows) throws IOException;
 
         /**
-         * Waits for the end.
+         * Waits for the process to exit.
          *
-         * @param timeout how long at most
-         * @return the exit code (128 + n after signal n; always 0 for somebody who had only joined); empty while it goes on
-         * @throws IOException if the node was lost on the way
+         * @param timeout the maximum wait
+         * @return the exit code (128 + n after signal n, always 0 for attach), or empty on timeout
+         * @throws IOException if the connection to the node was lost
          */
         Optional<Integer> await(Duration timeout) throws IOException, InterruptedException;
 
-        /** Lets go: a command ends, a container's main process goes on. Idempotent, from any thread. */
+        /**
+         * Ends the session. An exec command is terminated, while an attached process keeps running. Idempotent and
+         * thread-safe.
+         */
         @Override
         void close();
     }
@@ -155,17 +161,17 @@ public interface NodeStreams {
     final class NoSuchLogException extends IOException {
         private static final long serialVersionUID = 1;
 
-        /** With what to tell the user. */
+        /** Creates the exception with a message for the user. */
         public NoSuchLogException(String message) {
             super(message);
         }
     }
 
-    /** What somebody wants to speak to does not run. */
+    /** The target pod or container is not running. */
     final class NotRunningException extends IOException {
         private static final long serialVersionUID = 1;
 
-        /** With what to tell the user. */
+        /** Creates the exception with a message for the user. */
         public NotRunningException(String message) {
             super(message);
         }

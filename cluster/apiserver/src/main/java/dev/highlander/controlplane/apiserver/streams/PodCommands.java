@@ -24,11 +24,11 @@ public final class PodCommands {
     }
 
     /**
-     * Runs a command in a container of the pod until it or the client ends.
+     * Runs a command in a container until it exits or the client disconnects.
      *
      * @param query the options of {@code pods/exec}
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if the options make no sense, the client speaks no
-     *     protocol that is known here, or the container does not run; 500 if the node cannot be reached
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 for invalid options, an unsupported
+     *     protocol or a container that is not running; 500 if the node cannot be reached
      */
     public void exec(ObjectNode pod, Query query, Exchange exchange) throws IOException {
         List<String> command = query.all("command");
@@ -41,10 +41,10 @@ public final class PodCommands {
     }
 
     /**
-     * Joins the streams of a container's main process until it or the client ends.
+     * Attaches to a container's main process until it exits or the client disconnects.
      *
      * @param query the options of {@code pods/attach}
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException as {@link #exec}
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException as for {@link #exec}
      */
     public void attach(ObjectNode pod, Query query, Exchange exchange) throws IOException {
         Target target = target(pod, query);
@@ -59,7 +59,7 @@ public final class PodCommands {
 
     private static Wanted wanted(Query query) {
         boolean terminal = query.flag("tty");
-        // A terminal has one output for both.
+        // A TTY merges stderr into stdout.
         Wanted wanted = new Wanted(query.flag("stdin"), query.flag("stdout"), query.flag("stderr") && !terminal,
                 terminal);
         if (!wanted.input() && !wanted.output() && !wanted.error()) {
@@ -68,14 +68,14 @@ public final class PodCommands {
         return wanted;
     }
 
-    /** Begins a session on a node. */
+    /** Opens a session on a node. */
     private interface Beginning {
         Session on(String node) throws IOException;
     }
 
     private void relay(Exchange exchange, ObjectNode pod, Wanted wanted, Beginning beginning) throws IOException {
         String node = PodNode.of(pod);
-        // What can be refused is refused while the client still listens to HTTP.
+        // Do everything that can fail before the upgrade, while an HTTP error can still be sent.
         ChannelProtocol channels = exchange.wantsWebSocket() ? ChannelProtocol.choose(exchange) : null;
         String spdy = channels == null ? Upgrades.choose(exchange, SpdyClient.PROTOCOLS) : "";
         Session session = begin(beginning, node);
@@ -83,7 +83,8 @@ public final class PodCommands {
             CommandClient client = channels != null
                     ? ChannelClient.accept(exchange, channels, wanted)
                     : SpdyClient.accept(exchange, spdy, wanted);
-            // Not at once: the client's last messages may still be queued. This ends a relay that is stuck writing them.
+            // Closing the session unblocks a relay that is stuck writing stdin. Delay it, because the client's last
+            // messages may still be queued.
             exchange.onClose(() -> CompletableFuture
                     .delayedExecutor(CommandRelay.DRAIN.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
                     .execute(session::close));

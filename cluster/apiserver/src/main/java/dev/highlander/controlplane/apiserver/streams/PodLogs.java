@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the container whose log is meant, and opens it on the pod's node. */
+/** Implements {@code pods/log}: selects the container and opens its log on the pod's node. */
 public final class PodLogs {
     private static final Logger LOG = LoggerFactory.getLogger(PodLogs.class);
 
@@ -37,8 +37,8 @@ public final class PodLogs {
      *
      * @param pod the pod
      * @param query the options of {@code pods/log}
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if no container or an unknown one is named, or it has
-     *     not begun; 422 for options that make no sense; 500 if the node cannot be reached
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if the container is ambiguous, unknown
+     *     or not started; 422 for invalid options; 500 if the node cannot be reached
      */
     public InputStream open(ObjectNode pod, Query query) {
         String namespace = pod.path("metadata").path("namespace").asText();
@@ -84,16 +84,16 @@ public final class PodLogs {
         }
         return new LogRequest(namespace, pod, container, query.flag("follow"), query.flag("previous"),
                 query.flag("timestamps"), sinceTime,
-                // As long ago as that there were no logs; further back there is no time to reckon with.
+                // The cap of 68 years avoids overflow in time arithmetic.
                 sinceSeconds == null ? null : Duration.ofSeconds(Math.min(sinceSeconds, Integer.MAX_VALUE)),
                 tail == null ? -1 : tail, limit == null ? -1 : limit);
     }
 
-    /** Copies a log to a client as it comes. */
+    /** Streams a log to a client. */
     public static void copy(InputStream log, boolean follow, Exchange exchange, Exchange.Stream stream)
             throws IOException {
         if (follow) {
-            // Only a log that goes on keeps a reader waiting who may have gone.
+            // Reading a followed log can block forever, so close it when the client disconnects.
             exchange.onClose(() -> closeQuietly(log));
         }
         byte[] buffer = new byte[32 * 1024];

@@ -3,7 +3,7 @@ package dev.highlander.controlplane.apiserver.streams;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 
-/** Where a pod runs. */
+/** Finds the node that a pod is bound to. */
 final class PodNode {
     private PodNode() {}
 

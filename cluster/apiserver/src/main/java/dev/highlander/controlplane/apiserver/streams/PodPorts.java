@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * {@code pods/portforward}: connections of a client to ports of a pod.
+ * Implements {@code pods/portforward}.
  *
- * <p>Clients do it in three ways: SPDY as the connection's protocol, the same SPDY within a WebSocket (kubectl since 1.31), and a
- * WebSocket with two channels for each port (client libraries).
+ * <p>Three transports are supported: SPDY, SPDY tunnelled through a WebSocket (kubectl since 1.31), and a WebSocket
+ * with two channels per port (client libraries).
  */
 public final class PodPorts {
     private static final String PORT_FORWARD = "portforward.k8s.io";
@@ -32,11 +32,11 @@ public final class PodPorts {
     }
 
     /**
-     * Forwards until the client goes.
+     * Forwards until the client disconnects.
      *
      * @param query the options of {@code pods/portforward}
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if the client speaks no protocol that is known here, or
-     *     names no proper port
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 for an unsupported protocol or an
+     *     invalid port
      */
     public void forward(ObjectNode pod, Query query, Exchange exchange) throws IOException {
         String node = PodNode.of(pod);
@@ -86,9 +86,9 @@ public final class PodPorts {
     }
 
     /**
-     * Reads a port.
+     * Parses a port number.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is none
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if it is invalid
      */
     static int port(String text) {
         try {
@@ -97,7 +97,7 @@ public final class PodPorts {
                 return port;
             }
         } catch (NumberFormatException e) {
-            // Told below, as a number out of range.
+            // Reported below, like a number out of range.
         }
         throw ApiStatus.badRequest("port \"" + text + "\": expected a number from 1 to " + HIGHEST);
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Joins two connections. */
+/** Copies bytes between two connections. */
 public final class Relay {
     private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
     private static final Duration LAST_WORDS = Duration.ofSeconds(10);
@@ -19,8 +19,9 @@ public final class Relay {
     private Relay() {}
 
     /**
-     * Carries bytes both ways until both sides have ended, or one breaks off. An end of one direction is passed on, so that protocols
-     * which say "that was all" in this way work; but a client has little to say to a service that has ended. Closes both.
+     * Copies in both directions until both have ended or one fails, then closes both connections. A half-close is
+     * propagated, because some protocols depend on it. Once the service has finished sending, the client has ten
+     * seconds to finish.
      */
     public static void run(Duplex client, Duplex service) {
         CountDownLatch clientEnded = new CountDownLatch(1);
@@ -51,7 +52,7 @@ public final class Relay {
         }
     }
 
-    /** Copies to the end and passes it on; false if either side broke off. */
+    /** Copies until end of stream and closes the destination. Returns false on an I/O error. */
     private static boolean copy(InputStream from, OutputStream to) {
         byte[] buffer = new byte[BUFFER];
         try (to) {

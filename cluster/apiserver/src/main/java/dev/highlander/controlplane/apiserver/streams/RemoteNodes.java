@@ -24,7 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 
-/** The way to nodes on other machines, each of which has a {@link NodeDoor}. Thread-safe. */
+/** The client for the kubelet API ({@link NodeDoor}) of nodes on other machines. Thread-safe. */
 public final class RemoteNodes implements NodeStreams, AutoCloseable {
     private static final Duration CONNECT = Duration.ofSeconds(10);
     private static final int REFUSED = 409;
@@ -34,10 +34,10 @@ public final class RemoteNodes implements NodeStreams, AutoCloseable {
     private final HttpClient client;
 
     /**
-     * Finds nodes by their doors.
+     * Creates a client.
      *
-     * @param doors where a node of that name serves its door, for example {@code https://10.0.0.7:10250}; empty if nobody knows
-     * @param identity trusts the nodes' authority, and shows the API server's own certificate
+     * @param doors maps a node's name to its URL, such as {@code https://10.0.0.7:10250}, or to empty if it is unknown
+     * @param identity trusts the nodes' CA and presents the API server's client certificate
      */
     public RemoteNodes(Function<String, Optional<URI>> doors, SSLContext identity) {
         this.doors = doors;
@@ -47,7 +47,7 @@ public final class RemoteNodes implements NodeStreams, AutoCloseable {
                 .build();
     }
 
-    /** Ends all that is under way. */
+    /** Aborts all requests in flight. */
     @Override
     public void close() {
         client.shutdownNow();

@@ -16,7 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A process on another machine, over version 5 of the channels that clients use, too. */
+/** An exec or attach session on a remote node, over the {@code v5.channel.k8s.io} subprotocol. */
 final class RemoteSession implements Session {
     private static final ChannelProtocol PROTOCOL = ChannelProtocol.V5;
     private static final int INPUT = 0;
@@ -45,7 +45,7 @@ final class RemoteSession implements Session {
                     case ERROR -> error.put(content);
                     case STATUS -> settle(content);
                     default -> {
-                        // A newer node may have more to say.
+                        // Ignore channels that a newer node may add.
                     }
                 }
             }

@@ -24,9 +24,15 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A client that runs or joins a process over SPDY: one stream for each of the process's, one for the outcome, one for sizes. */
+/**
+ * The connection to an exec or attach client that uses SPDY. Stdin, stdout, stderr, the result and resize events each
+ * have a stream.
+ */
 final class SpdyClient implements CommandClient {
-    /** Newest first: the fourth tells the outcome as a {@code Status}, from the third on a terminal has a size. */
+    /**
+     * The supported protocols, newest first. Version 3 adds terminal resizing, and version 4 reports the result as a
+     * {@code Status}.
+     */
     static final List<String> PROTOCOLS = List.of("v4.channel.k8s.io", "v3.channel.k8s.io", "v2.channel.k8s.io",
             "channel.k8s.io");
 
@@ -62,9 +68,9 @@ final class SpdyClient implements CommandClient {
     }
 
     /**
-     * Accepts the connection and waits for the client's streams.
+     * Upgrades the connection and waits for the client to open its streams.
      *
-     * @throws IOException if they do not come
+     * @throws IOException on timeout
      */
     static SpdyClient accept(Exchange exchange, String protocol, Wanted wanted)
             throws IOException, InterruptedException {

@@ -13,14 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwarded connections over SPDY. Each has two streams with the same {@code requestID}: one for its bytes, one for what went wrong.
+ * Port forwarding over SPDY. Each forwarded connection has a data stream and an error stream with the same
+ * {@code requestID}.
  */
 final class SpdyPorts {
     private static final Logger LOG = LoggerFactory.getLogger(SpdyPorts.class);
 
     private final String pod;
     private final PortConnector connector;
-    /** Streams that wait for their other half; used by the session's reading thread alone. */
+    /** Unpaired streams by request ID. Accessed only by the session's reader thread. */
     private final Map<String, SpdyStream> halves = new HashMap<>();
 
     SpdyPorts(String pod, PortConnector connector) {
@@ -28,7 +29,7 @@ final class SpdyPorts {
         this.connector = connector;
     }
 
-    /** Takes a stream that the client has opened. */
+    /** Called when the client opens a stream. */
     void opened(SpdyStream stream) {
         String type = stream.headers().getOrDefault("streamtype", "");
         if (!type.equals("data") && !type.equals("error")) {

@@ -5,16 +5,18 @@ import dev.highlander.controlplane.apiserver.json.Json;
 import java.io.IOException;
 import java.util.Map;
 
-/** The size of a client's terminal as clients tell it: {@code {"Width":80,"Height":24}}, in some libraries in small letters. */
+/**
+ * Parses terminal resize messages such as {@code {"Width":80,"Height":24}}. Some client libraries send lowercase keys.
+ */
 final class TerminalSize {
     private static final int MOST = 0xffff;
 
     private TerminalSize() {}
 
     /**
-     * Reads a size and hands it on; one without sense is passed over.
+     * Passes the size to the listener. Invalid messages are ignored.
      *
-     * @throws IOException if the listener cannot take it
+     * @throws IOException if the listener fails
      */
     static void tell(byte[] message, CommandClient.Listener listener) throws IOException {
         JsonNode size;

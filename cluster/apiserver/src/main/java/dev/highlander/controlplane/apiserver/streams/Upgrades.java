@@ -5,20 +5,20 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How clients that speak SPDY say what they want to speak over it. */
+/** Negotiates the stream protocol of a SPDY upgrade. */
 final class Upgrades {
-    /** The protocol below. */
+    /** The value of the Upgrade header. */
     static final String SPDY = "SPDY/3.1";
-    /** The header that names what is spoken over it. */
+    /** The header that lists the stream protocols. */
     static final String VERSION = "X-Stream-Protocol-Version";
 
     private Upgrades() {}
 
     /**
-     * Chooses the first of the client's protocols that is spoken here.
+     * Chooses the first supported protocol that the client offers.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if the client does not want to change to SPDY, or none
-     *     of its protocols is spoken
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if the request is not a SPDY upgrade or
+     *     offers no supported protocol
      */
     static String choose(Exchange exchange, List<String> spoken) {
         if (!exchange.wants(SPDY)) {

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What containers use, on its way from a node to an API server. */
+/** The JSON format in which a node reports resource usage to an API server. */
 final class UsageDocument {
     private UsageDocument() {}
 

@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The kinds of {@code metrics.k8s.io/v1beta1}, which are made when they are asked for and kept nowhere. */
+/** The kinds of {@code metrics.k8s.io/v1beta1}. Their objects are computed on request and never stored. */
 public final class UsageKinds {
-    /** Their group. */
+    /** The API group. */
     public static final String GROUP = "metrics.k8s.io";
 
     private static final GroupVersion VERSION = new GroupVersion(GROUP, "v1beta1");
@@ -35,7 +35,7 @@ public final class UsageKinds {
 
     private UsageKinds() {}
 
-    /** Both kinds. */
+    /** Returns NodeMetrics and PodMetrics. */
     public static List<Kind> all(BuiltInSchemas schemas) {
         Schema schema = StructuralSchemas.compile(
                 Json.object().put("type", "object").put("x-kubernetes-preserve-unknown-fields", true), false, schemas);

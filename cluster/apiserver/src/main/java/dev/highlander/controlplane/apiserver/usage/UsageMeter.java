@@ -16,24 +16,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns what nodes have counted into what they use: the rate since the look before. Who looks for the first time after a while waits for a
- * second look. Thread-safe.
+ * Computes CPU usage rates from two consecutive samples of a node's cumulative counters. Without a recent sample, the
+ * caller waits about a second for the second one. Thread-safe.
  */
 final class UsageMeter {
     private static final Logger LOG = LoggerFactory.getLogger(UsageMeter.class);
-    /** Over less than that, a rate says little. */
+    /** The shortest window that gives a meaningful rate. */
     static final Duration SHORTEST = Duration.ofMillis(900);
-    /** A rate over more than that is history: autoscalers look every 15 s. */
+    /** Samples older than this are discarded. Autoscalers poll every 15 s. */
     static final Duration LONGEST = Duration.ofSeconds(60);
 
     private final NodeStreams nodes;
     private final Waiting waiting;
     private final Map<String, Looks> looks = new ConcurrentHashMap<>();
 
-    /** Lets time pass between two looks. */
+    /** Waits between two samples. */
     @FunctionalInterface
     interface Waiting {
-        /** Returns after that time. */
+        /** Blocks for the given time. */
         void pass(Duration time) throws InterruptedException;
     }
 
@@ -43,26 +43,26 @@ final class UsageMeter {
     }
 
     /**
-     * What something uses.
+     * Resource usage over a time window.
      *
-     * @param container what; the node itself if its names are empty
-     * @param at the end of the time that the rate is about
-     * @param window the length of that time
-     * @param cpuNanos nanoseconds of processor time a second
-     * @param memoryBytes bytes of memory at its end
+     * @param container the container, or empty names for the node
+     * @param at the end of the window
+     * @param window the length of the window
+     * @param cpuNanos the CPU usage in nanocores
+     * @param memoryBytes the memory usage at the end of the window
      */
     record Rate(Target container, Instant at, Duration window, long cpuNanos, long memoryBytes) {}
 
-    /** A look at a node: the counters by container. */
+    /** One sample of a node's counters, by container. */
     private record Look(Map<Target, Usage> usage, Instant at) {}
 
-    /** The last two looks at one node; one thread at a time takes another. */
+    /** The last two samples of a node. Its monitor serializes sampling. */
     private static final class Looks {
         private @Nullable Look before;
         private @Nullable Look last;
     }
 
-    /** What a node and its containers use; empty if it cannot be asked. */
+    /** The usage of a node and its containers, or an empty list if the node is unreachable. */
     List<Rate> rates(String node) throws InterruptedException {
         Looks known = looks.computeIfAbsent(node, _ -> new Looks());
         synchronized (known) {
@@ -92,7 +92,7 @@ final class UsageMeter {
         Look last = known.last;
         Duration age = last == null ? LONGEST.plusSeconds(1) : Duration.between(last.at, at);
         if (last != null && age.compareTo(SHORTEST) < 0 && known.before != null) {
-            return; // many ask at once: what was found a moment ago will do
+            return; // The previous rates are recent enough.
         }
         known.before = age.compareTo(LONGEST) > 0 ? null : last;
         known.last = now;
@@ -108,7 +108,7 @@ final class UsageMeter {
         last.usage.forEach((container, now) -> {
             Usage then = before.usage.get(container);
             Duration window = then == null ? Duration.ZERO : Duration.between(then.at(), now.at());
-            // A container that began in between, or began anew, has no rate yet.
+            // A container that started or restarted between the samples has no rate yet.
             if (then != null && !window.isZero() && !window.isNegative() && now.cpuNanos() >= then.cpuNanos()) {
                 long rate = Math.round((now.cpuNanos() - then.cpuNanos()) * 1e9 / window.toNanos());
                 rates.add(new Rate(container, now.at(), window, rate, now.memoryBytes()));

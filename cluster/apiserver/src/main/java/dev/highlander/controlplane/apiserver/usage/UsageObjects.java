@@ -29,7 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the objects of {@code metrics.k8s.io}: {@code NodeMetrics} and {@code PodMetrics}. */
+/** Computes the objects of {@code metrics.k8s.io}: {@code NodeMetrics} and {@code PodMetrics}. */
 public final class UsageObjects implements ComputedObjects {
     private static final Target WHOLE_NODE = new Target("", "", "");
 
@@ -37,11 +37,11 @@ public final class UsageObjects implements ComputedObjects {
     private final UsageMeter meter;
 
     /**
-     * Asks nodes.
+     * Creates the metrics source.
      *
-     * @param cluster which nodes and pods there are
-     * @param nodes the way to the nodes
-     * @param time lets time pass between two looks
+     * @param cluster reads nodes and pods
+     * @param nodes supplies the usage counters
+     * @param time times the wait between two samples
      */
     public UsageObjects(ClusterReader cluster, NodeStreams nodes, TimeSource time) {
         this.cluster = cluster;
@@ -92,7 +92,7 @@ public final class UsageObjects implements ComputedObjects {
         }).toList();
     }
 
-    /** All nodes are asked at the same time. */
+    /** Queries all nodes in parallel. */
     private Map<String, List<Rate>> rates(List<String> nodes) {
         Map<String, List<Rate>> rates = new HashMap<>();
         try (ExecutorService together = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -162,7 +162,7 @@ public final class UsageObjects implements ComputedObjects {
         return Json.object().put("cpu", cpuNanos == 0 ? "0" : cpuNanos + "n").put("memory", memoryBytes / 1024 + "Ki");
     }
 
-    /** What an object's containers use together, or the node. */
+    /** A node's usage, or the sum over a pod's containers. */
     static JsonNode total(ObjectNode metrics) {
         if (metrics.has("usage")) {
             return metrics.path("usage");

@@ -1,7 +1,6 @@
 /**
- * {@code metrics.k8s.io}: what nodes and pods use, for {@code kubectl top} and for autoscalers.
- *
- * <p>In: counters that the nodes tell when they are asked. Out: rates between two looks. Nothing is asked while nobody wants to know.
+ * The resource metrics API ({@code metrics.k8s.io}), for {@code kubectl top} and autoscalers. Nodes are sampled only on
+ * demand, and CPU usage is the rate between two samples.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.usage;

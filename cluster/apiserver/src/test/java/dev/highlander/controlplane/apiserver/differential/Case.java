@@ -17,7 +17,7 @@ import java.io.IOException;
 record Case(Write write, ObjectNode edits) {
     private static final int CONFLICT = 409;
 
-    /** Creations mutate the sample as it is written down; the others mutate what the server has stored of it. */
+    /** A create mutates the original sample. Other writes mutate the stored object. */
     enum Write {
         CREATE, UPDATE, STATUS
     }

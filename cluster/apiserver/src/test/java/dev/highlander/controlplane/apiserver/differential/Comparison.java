@@ -18,7 +18,7 @@ final class Comparison {
     private int seeds;
     private int schemas;
 
-    /** A step whose outcomes differ: a line of the report. */
+    /** A step whose outcomes differ. Each becomes a line of the report. */
     record Finding(long seed, int index, Difference difference, KnownDifference known, String step, Outcome real,
             Outcome ours) {}
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /** Records the seeds that a file lacks, if there is a real server, and replays all. {@code scripts/differential} runs it. */
 @EnabledIfSystemProperty(named = "differential.recording", matches = ".+")
 class CustomResourceDifferentialTest {
-    /** The share of requests that may differ for no {@link KnownDifference}. */
+    /** The share of requests that may differ without a matching {@link KnownDifference}. */
     private static final double TOLERATED = 0.001;
 
     private final long first = Long.getLong("differential.first", 1);

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/** How two outcomes of one step differ, from the gravest to the least. */
+/** How two outcomes of one step differ, most severe first. */
 enum Difference {
     /** The HTTP status. */
     VERDICT,
@@ -44,7 +44,7 @@ enum Difference {
                 .equals(warnings(ours.warnings())) ? NONE : WARNINGS;
     }
 
-    /** Whether the two servers may hold different objects from now on, so that later steps say nothing. */
+    /** Whether the two servers may now hold different objects, which makes later steps incomparable. */
     boolean diverges(Step step, Outcome real, Outcome ours) {
         return compareTo(OWNERS) <= 0 && (real.accepted() || ours.accepted()) && !step.query().contains("dryRun");
     }
@@ -55,7 +55,7 @@ enum Difference {
                 .readObject(owner.toString().replace("\\\\u003c", "<").getBytes(StandardCharsets.UTF_8))).toList();
     }
 
-    /** Ours may go on with a reason. A 500 lists some of the faults at random, and is not compared. */
+    /** Our message may append a reason. A 500 lists a random subset of the errors and is not compared. */
     private static boolean sameMessage(Outcome real, Outcome ours) {
         return real.status() == 500 || ours.message().equals(real.message())
                 || ours.message().startsWith(real.message() + ": ");

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
-/** Makes up edits of an object along its schema: odd values, values that other samples have in such a field, removals and repetitions. */
+/** Generates schema-guided edits of an object: unusual values, values from other samples, removals and duplications. */
 final class Mutator {
     private static final List<String> TEXTS = List.of("", "a", "b", "A", "a_b", "a.b", "-a", " a", "a/b",
             "example.com/a",
@@ -27,7 +27,7 @@ final class Mutator {
             "pods",
             "hugepages-1Gi", "requests.memory", "..a");
 
-    /** Set by the server, or deciding which request this is. */
+    /** Fields that the server sets or that identify the request. */
     private static final Pattern FIXED = Pattern.compile("/(apiVersion|kind|metadata/(uid|resourceVersion|managedFields"
             + "|creationTimestamp|deletionTimestamp|deletionGracePeriodSeconds|generation|selfLink|namespace))(/.*)?");
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares the responses of both servers, and counts the differences by their kind. */
 final class Report {
-    /** What each server makes up by itself. */
+    /** Fields that each server generates. */
     private static final Set<String> GENERATED = Set.of("uid", "resourceVersion", "creationTimestamp", "managedFields",
             "lastTransitionTime", "lastPhaseTransitionTime", "lastUpdateTime", "controller-uid",
             "batch.kubernetes.io/controller-uid");
@@ -32,7 +32,7 @@ final class Report {
     private int cases;
     private int accepted;
 
-    /** From the gravest to the slightest. */
+    /** The kinds of difference, most severe first. */
     enum Difference {
         /** Only the real server accepts. */
         STRICTER,
@@ -48,7 +48,7 @@ final class Report {
         UNDECIDED
     }
 
-    /** Notes a case, and tells whether the servers agree on it. */
+    /** Records a case and returns whether the servers agree on it. */
     boolean add(Sample sample, Case tried, Response real, Response ours) {
         Verdict expected = Verdict.of(real);
         Verdict actual = Verdict.of(ours);
@@ -132,7 +132,7 @@ final class Report {
                 .equals(ALLOCATED.matcher(ours.toString()).replaceAll("*")) ? null : pointer;
     }
 
-    /** Clients cannot tell these apart once they have decoded them. */
+    /** Whether the value is empty in a way that clients cannot distinguish from absent. */
     private static boolean isNothing(JsonNode value) {
         return value.isMissingNode() || value.isNull() || (value.isArray() && value.isEmpty())
                 || "".equals(value.textValue());
@@ -152,7 +152,7 @@ final class Report {
                 .map(difference -> difference + " " + count(difference)).collect(Collectors.joining(", "));
     }
 
-    /** The summary, and of each kind of difference the count and the shortest example. */
+    /** The summary, with a count and the shortest example for each kind of difference. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(summary()).append('\n');

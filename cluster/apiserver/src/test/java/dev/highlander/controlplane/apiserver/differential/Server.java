@@ -18,7 +18,7 @@ import java.security.cert.CertificateFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** An API server, asked as an administrator. */
+/** Sends requests to an API server as an administrator. */
 @FunctionalInterface
 interface Server {
     Response send(String method, String path, String mediaType, byte[] body) throws IOException;

@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A request that takes too long is interrupted, and nobody else is. */
+/** A request that times out is interrupted without affecting other requests. */
 class TimeLimitTest {
     private final ManualTime time = new ManualTime();
     private final TimeLimit limit = new TimeLimit(time, Duration.ofSeconds(60));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rules in definitions: which are refused, what they see, and what is said when an object breaks them. */
+/** Tests CEL validation rules in CRDs: compile errors, variables and violation messages. */
 class ValidationRulesTest {
     private static final String SPEC = """
             type: object
@@ -207,7 +207,7 @@ class ValidationRulesTest {
                 .containsAnyOf("compilation failed: ERROR: <input>:1:", "must evaluate to a bool");
     }
 
-    /** The threads that answer requests have small stacks. */
+    /** Request threads have small stacks. */
     private static void onASmallStack(Runnable action) throws InterruptedException {
         AtomicReference<Throwable> failure = new AtomicReference<>();
         Thread thread = new Thread(null, action, "small", 512 << 10);

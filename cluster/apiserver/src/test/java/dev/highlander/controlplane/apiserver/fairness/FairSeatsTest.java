@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** One seat, a client that storms, and one that asks once. */
+/** A flooding client and a client with one request compete for a single seat. */
 class FairSeatsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 

@@ -10,7 +10,7 @@ import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
-/** A bucket holds its burst, fills at its rate, and lets requests book what comes next. */
+/** Tests the burst, the refill rate and the reservation of future tokens. */
 class TokenBucketTest {
     private static final long SECOND = 1_000_000_000L;
 
@@ -44,7 +44,7 @@ class TokenBucketTest {
         assertThat(bucket.isFull(begin + SECOND)).isTrue();
     }
 
-    /** However requests come, no stretch of time sees more than the burst and what was filled meanwhile. */
+    /** No interval admits more requests than the burst plus the tokens refilled in it. */
     @Property(seed = "1", tries = 300)
     void noStretchOfTimeSeesMoreThanBurstAndRate(@ForAll @IntRange(min = 1, max = 20) int burst,
             @ForAll @IntRange(min = 1, max = 100) int rate,

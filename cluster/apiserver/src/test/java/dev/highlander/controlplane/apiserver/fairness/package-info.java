@@ -1,4 +1,4 @@
-/** Who waits for whom. */
+/** Tests of rate limiting and fair queuing. */
 @NullMarked
 package dev.highlander.controlplane.apiserver.fairness;
 

@@ -20,7 +20,7 @@ class ManagedFieldsCacheTest {
 
     private final ManagedFieldsCache owners = new ManagedFieldsCache();
 
-    /** Each recorded object is made known, and then comes with one value changed, emptied or left out: every value in turn. */
+    /** Caches each recorded object, then changes, empties or removes each of its values in turn. */
     @Test
     void whatIsRememberedIsWhatWouldBeWorkedOut() {
         int shared = 0;

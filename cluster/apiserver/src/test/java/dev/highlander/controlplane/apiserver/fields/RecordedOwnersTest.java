@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** The owners of fields, worked out for every recorded write, are those that the real server recorded. */
+/** The managedFields computed for each recorded write match those of the real server. */
 class RecordedOwnersTest {
     private static final String NOW = "2026-01-01T00:00:00Z";
 
@@ -93,7 +93,9 @@ class RecordedOwnersTest {
                 .apply(before, configuration, owner, path.contains("force=true"), NOW);
     }
 
-    /** Owners are worked out before admission and strategies add to an object, which a recorded answer cannot show. */
+    /**
+     * Ownership is computed before admission and strategies add fields, but a recorded response includes those fields.
+     */
     private static void compare(JsonNode actual, ObjectNode expected) {
         JsonNode recorded = expected.path("metadata").path("managedFields");
         boolean completedLater = List

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What must hold of every answer, whatever was asked. */
+/** Invariants of every response. */
 final class Checks {
     private static final Set<String> METHODS = Set.of("GET", "POST", "PUT", "PATCH", "DELETE");
 
@@ -26,12 +26,12 @@ final class Checks {
         }
     }
 
-    /** Kubernetes answers so when it is asked for a version that it has not reached: the only 5xx that a client can bring about. */
+    /** Whether this is the error for a future resourceVersion, the only 5xx that a client may cause. */
     private static boolean isFromTheFuture(WireAnswer answer) {
         return answer.status() == 504 && answer.text().contains("ResourceVersionTooLarge");
     }
 
-    /** Whether Kubernetes' part of the server answers: the request is in proper form and is about resources. */
+    /** Whether this is a well-formed resource request, which reaches the API handler. */
     private static boolean isForKubernetes(WireRequest request) {
         return request.isProper() && METHODS.contains(request.method())
                 && (request.target().startsWith("/api/v1/") || request.target().startsWith("/apis/"))

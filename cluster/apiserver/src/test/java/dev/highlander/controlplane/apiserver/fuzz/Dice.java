@@ -3,7 +3,7 @@ package dev.highlander.controlplane.apiserver.fuzz;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Chance that is the same for the same seed. */
+/** A seeded random generator. */
 final class Dice {
     private final SplittableRandom random;
 
@@ -16,7 +16,7 @@ final class Dice {
         return random.nextInt(bound);
     }
 
-    /** Once in so many times. */
+    /** Returns true with a probability of one in {@code times}. */
     boolean oneIn(int times) {
         return random.nextInt(times) == 0;
     }

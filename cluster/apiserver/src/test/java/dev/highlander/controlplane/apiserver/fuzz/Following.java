@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** A view of a collection as a client keeps it: a list once, then what its watch tells. */
+/** A minimal informer: lists a collection once, then applies watch events. */
 final class Following implements AutoCloseable {
     private final String path;
     private final WireClient client;
@@ -103,7 +103,7 @@ final class Following implements AutoCloseable {
 
     @Override
     public void close() {
-        // Its reader ends with it.
+        // Closing the client also ends the reader thread.
         client.close();
     }
 }

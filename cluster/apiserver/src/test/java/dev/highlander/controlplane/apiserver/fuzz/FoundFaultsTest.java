@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the fuzz test has found, each by its name. */
+/** Regression tests for bugs that the fuzz test found. */
 @Timeout(60)
 class FoundFaultsTest {
     private static FuzzedServer server;

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import javax.net.ssl.SSLContext;
 
-/** A whole API server over TLS with a namespace, its service account and a custom kind, and an administrator's way in. */
+/** A complete API server over TLS, with a namespace, its service account, a CRD and admin credentials. */
 final class FuzzedServer implements AutoCloseable {
     private final SystemTime time = new SystemTime("fuzz-timer");
     private final Store store;
@@ -64,7 +64,7 @@ final class FuzzedServer implements AutoCloseable {
         return new WireClient(tls, http.port());
     }
 
-    /** A new client of HTTP/2. */
+    /** A new HTTP/2 client. */
     Http2Client secondClient() {
         return new Http2Client(tls, http.port());
     }
@@ -77,7 +77,7 @@ final class FuzzedServer implements AutoCloseable {
         return store.statistics().watches();
     }
 
-    /** Every entry of the store is an object of a kind that is served, whole, under the name that it is kept under. */
+    /** Asserts that every store entry is a complete object of a served kind whose name matches its key. */
     void checkStore() {
         Set<String> collections = new TreeSet<>();
         api.registry().snapshot().kinds().forEach(kind -> collections.add(kind.storage().collection()));
@@ -98,7 +98,7 @@ final class FuzzedServer implements AutoCloseable {
         assertThat(store.statistics().entries()).isEqualTo(found);
     }
 
-    /** How many threads there are by the first word of their name, virtual ones included. */
+    /** Counts threads, including virtual ones, by the first word of their name. */
     static Map<String, Integer> threads() throws IOException {
         Path folder = Files.createTempDirectory("fuzz-threads");
         Path dump = folder.resolve("threads.json");

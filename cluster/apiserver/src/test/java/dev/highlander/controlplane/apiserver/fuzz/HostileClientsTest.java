@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients that are slow, half gone, silent or too many: they are told or cut off, and nobody else notices. */
+/** Slow, half-closed, idle or excess clients get an error or are disconnected, without affecting other clients. */
 @Timeout(120)
 @Tag("long")
 class HostileClientsTest {
@@ -47,7 +47,7 @@ class HostileClientsTest {
         watches = server.watches();
     }
 
-    /** Whatever a test's clients did, the server has nothing left of them and serves on. */
+    /** Asserts that the server leaked nothing and still serves requests. */
     @AfterEach
     void servesOn() throws IOException {
         assertThat(create("after").status()).isEqualTo(201);
@@ -67,7 +67,7 @@ class HostileClientsTest {
         return good.ask(WireRequest.of("GET", MAPS + "/" + name)).isSuccess();
     }
 
-    /** Waits until the server hangs up on a client that sends nothing more. */
+    /** Waits until the server closes an idle client's connection. */
     private static void awaitHangUp(WireClient client) throws IOException {
         client.open().setSoTimeout((int) PATIENCE.toMillis());
         try {
@@ -75,7 +75,7 @@ class HostileClientsTest {
         } catch (SocketTimeoutException e) {
             throw e;
         } catch (IOException e) {
-            // A reset is a way to hang up, too.
+            // A reset also counts as closing.
         }
     }
 

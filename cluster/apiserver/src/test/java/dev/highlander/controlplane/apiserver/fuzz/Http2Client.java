@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** A client of HTTP/2, as most programs are; it says only what can be said properly. */
+/** An HTTP/2 client. It can send only well-formed requests. */
 final class Http2Client implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Pattern NOT_ITS_OWN = Pattern
@@ -31,7 +31,10 @@ final class Http2Client implements AutoCloseable {
         this.port = port;
     }
 
-    /** Asks and reads the whole answer, of a watch the head only; null if the request cannot be said. */
+    /**
+     * Sends a request and reads the response (only the headers of a watch). Returns null if the request cannot be
+     * expressed.
+     */
     @Nullable
     WireAnswer ask(WireRequest request) throws IOException {
         HttpRequest sayable = sayable(request);

@@ -25,18 +25,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Mutated requests by the thousand, the same each time: whatever is asked, nothing fails on the server's side, an object is wholly as it
- * was or as the answer says, and nothing is left open.
+ * Sends thousands of reproducibly mutated requests. The server must not fail or leak, and each object must be either
+ * unchanged or as the response shows it.
  *
- * <p>{@code -Dfuzz.scale=50} runs fifty times as many, {@code -Dfuzz.from=9000} begins there, {@code -Dfuzz.seed=123} runs that one
- * only.
+ * <p>{@code -Dfuzz.scale=50} runs fifty times as many, {@code -Dfuzz.from=9000} sets the first seed, and
+ * {@code -Dfuzz.seed=123} runs a single seed.
  */
 @Timeout(3 * 60 * 60)
 @Tag("long")
 class HttpFuzzTest {
     private static final int CASES = 2_200;
     private static final int AUDIT_EVERY = 500;
-    /** As many are told at once. */
+    /** The maximum number of failures that one run reports. */
     private static final int FAILURES_AT_MOST = Integer.getInteger("fuzz.failures", 10);
 
     private static final Pattern JAVAS_OWN = Pattern
@@ -115,7 +115,7 @@ class HttpFuzzTest {
         }
     }
 
-    /** All views of the objects agree: the store's, a list's, and that of a client which followed the watch since the beginning. */
+    /** Asserts that the store, a list and a client that has watched from the start all agree. */
     private static void audit(FuzzedServer server, WireClient client, List<Following> views) throws IOException {
         assertThat(client.ask(WireRequest.of("GET", "/readyz")).status()).isEqualTo(200);
         server.checkStore();
@@ -126,7 +126,7 @@ class HttpFuzzTest {
         }
     }
 
-    /** Removes what was made by requests whose answers do not tell under which name. */
+    /** Deletes objects whose names the responses did not reveal. */
     private void sweep(WireClient client) throws IOException {
         for (String collection : new TreeSet<>(subjects.stream().map(Subject::collection).toList())) {
             if (collection.contains("/namespaces/")) {
@@ -151,7 +151,7 @@ class HttpFuzzTest {
         return leaks;
     }
 
-    /** One subject and what is done to it. */
+    /** One seed object and the requests against it. */
     private static final class FuzzCase {
         private final WireClient client;
         private final @Nullable Http2Client second;
@@ -211,7 +211,7 @@ class HttpFuzzTest {
             return answer == null ? client.ask(request) : answer;
         }
 
-        /** What was made along the way goes in the end, too. */
+        /** Records created objects for cleanup. */
         private void note(WireRequest request, WireAnswer answer) {
             if (answer.status() == 201 && answer.isJson()) {
                 String path = request.target().replaceAll("\\?.*", "");
@@ -222,7 +222,7 @@ class HttpFuzzTest {
             }
         }
 
-        /** The name as it stands in a path: that of a role may be nearly anything. */
+        /** Encodes the name as a path segment. Role names may contain almost any character. */
         private static String segment(JsonNode metadata) {
             return URLEncoder.encode(metadata.path("name").asText(), StandardCharsets.UTF_8).replace("+", "%20");
         }
@@ -239,7 +239,7 @@ class HttpFuzzTest {
             return cutOff || refused || reads || dry;
         }
 
-        /** What an answer shows as stored is what a client reads afterwards. */
+        /** Asserts that a later read returns the object that the write's response showed. */
         private void stored(WireRequest request, WireAnswer answer, WireAnswer after, String path, String story)
                 throws IOException {
             JsonNode shown = answer.json();
@@ -261,7 +261,10 @@ class HttpFuzzTest {
             }
         }
 
-        /** What is stored is valid: it can be put back as it is, in both forms, which changes nothing, and be shown in all others. */
+        /**
+         * Asserts that writing the stored object back in either encoding is a no-op, and that it can be read in all
+         * other representations.
+         */
         private void checkValid(String path, WireAnswer stored, String story) throws IOException {
             String target = path + "?fieldValidation=Strict";
             WireAnswer again = client.ask(WireRequest.json("PUT", target, stored.text()));
@@ -279,7 +282,7 @@ class HttpFuzzTest {
             }
         }
 
-        /** Removes what the case has made, against all finalizers. */
+        /** Deletes the objects that the case created, removing their finalizers. */
         void tidy() throws IOException {
             for (String path : made) {
                 client.ask(WireRequest.of("DELETE", path + "?gracePeriodSeconds=0&propagationPolicy=Background"));

@@ -11,9 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** What can go wrong with a valid document on its way from a head to a wire. */
+/** Random mutations of a valid document and of its bytes. */
 final class Mutations {
-    /** Marks a key that stands in its object already. */
+    /** Marks a key to be written as a duplicate. */
     static final String TWICE = "\u0001";
 
     private static final List<String> METADATA = List.of("resourceVersion", "uid", "generateName", "name", "namespace",
@@ -137,7 +137,7 @@ final class Mutations {
         }
     }
 
-    /** A document as it may arrive: mostly whole. */
+    /** Occasionally corrupts the bytes of a document. */
     static byte[] damage(byte[] whole, Dice dice) {
         if (whole.length == 0 || !dice.oneIn(7)) {
             return whole;

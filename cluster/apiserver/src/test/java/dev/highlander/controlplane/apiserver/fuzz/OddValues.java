@@ -9,7 +9,7 @@ import dev.highlander.controlplane.apiserver.json.Json;
 import java.util.List;
 import java.util.Map;
 
-/** Values where others are expected, and their form as text, which may be wrong. */
+/** Unexpected values, and a serializer that can emit invalid JSON. */
 final class OddValues {
     private static final List<String> TEXTS = List.of("", " ", "x", "-", ".", "..", "a/b", "/", "%2F", "true", "null",
             "0", "-1",
@@ -76,7 +76,10 @@ final class OddValues {
         return new POJONode((list ? "[" : "{\"a\":").repeat(depth) + "1" + (list ? "]" : "}").repeat(depth));
     }
 
-    /** The text of a tree; raw values stand as they are, and a key that begins with {@link Mutations#TWICE} stands twice. */
+    /**
+     * Serializes a tree. Raw values are written verbatim, and a key that begins with {@link Mutations#TWICE} becomes a
+     * duplicate.
+     */
     static String write(JsonNode tree) {
         StringBuilder out = new StringBuilder(1_024);
         write(tree, out);

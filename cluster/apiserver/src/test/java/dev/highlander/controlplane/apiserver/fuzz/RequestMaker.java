@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes requests that are nearly right. The same dice make the same request. */
+/** Generates almost valid requests, deterministically for a seed. */
 final class RequestMaker {
     private static final List<String> PARAMETERS = List.of("limit", "continue", "resourceVersion",
             "resourceVersionMatch",
@@ -90,10 +90,10 @@ final class RequestMaker {
     }
 
     /**
-     * The next request.
+     * Generates the next request.
      *
-     * @param name the subject's name
-     * @param object the subject as it stands
+     * @param name the target object's name
+     * @param object the target object's current state
      */
     WireRequest next(String name, ObjectNode object) {
         String path = subject.collection() + "/" + name;
@@ -120,7 +120,7 @@ final class RequestMaker {
                 "ephemeralcontainers", "resize", "nope", "approval");
     }
 
-    /** A whole object as a body, in one of the three forms. */
+    /** Sets the object as the body, in one of the three encodings. */
     private WireRequest document(WireRequest request, ObjectNode object) {
         ObjectNode copy = object.deepCopy();
         if (!dice.oneIn(8)) {
@@ -272,7 +272,7 @@ final class RequestMaker {
             if (dice.oneIn(3)) {
                 operation.put("from", dice.of(pointers));
             }
-            // Many operations are one thing, large values another: both at once only take time.
+            // Combining many operations with large values would only slow the test down.
             if (count < 100 && !dice.oneIn(5)) {
                 operation.set("value", dice.oneIn(2) ? OddValues.value(dice) : object.at("/metadata/labels"));
             }
@@ -333,7 +333,7 @@ final class RequestMaker {
                 return known.with(body(object));
             }
         } catch (IOException e) {
-            // YAML or broken on purpose: only its bytes are damaged.
+            // The body is YAML or deliberately malformed, so only its bytes are corrupted.
         }
         return known.with(Mutations.damage(known.body(), dice));
     }
@@ -395,7 +395,7 @@ final class RequestMaker {
         return encoded.toString();
     }
 
-    /** What would take the ground from under the other requests is only looked at. */
+    /** Prevents writes to objects that other requests depend on. */
     private static WireRequest guarded(WireRequest request) {
         String target = request.target();
         boolean ground = target.contains("%")

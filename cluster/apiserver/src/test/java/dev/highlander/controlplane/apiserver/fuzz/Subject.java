@@ -23,7 +23,7 @@ import java.util.Objects;
 record Subject(String collection, ObjectNode body) {
     static final String NAMESPACE = "fuzz";
     static final String CUSTOM = "/apis/fuzz.example.org/v1/namespaces/" + NAMESPACE + "/toys";
-    /** A definition with everything in it that a definition can say. */
+    /** A CRD that uses every feature. */
     static final String DEFINITION = """
             {"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition",
              "metadata":{"name":"toys.fuzz.example.org"},
@@ -58,7 +58,7 @@ record Subject(String collection, ObjectNode body) {
              "status":{"replicas":2}}
             """;
 
-    /** The smallest object of every kind as recorded, and one of a custom kind. */
+    /** The recorded minimal object of every kind, and one custom resource. */
     static List<Subject> all() {
         List<Subject> subjects = new ArrayList<>();
         for (String scenario : List.of("defaults", "patches")) {
@@ -68,7 +68,7 @@ record Subject(String collection, ObjectNode body) {
                         && request.path("body").isObject()) {
                     ObjectNode body = (ObjectNode) tree(renamed(request.path("body").toString()));
                     if (body.get("spec") instanceof ObjectNode spec) {
-                        // Only one service can have it.
+                        // Only one Service can have a given cluster IP.
                         spec.remove("clusterIP");
                     }
                     subjects.add(new Subject(renamed(request.path("path").asText()), body));
@@ -107,7 +107,7 @@ record Subject(String collection, ObjectNode body) {
         return requests;
     }
 
-    /** Bodies in the binary form as kubectl sends them. */
+    /** Protobuf bodies as kubectl sends them. */
     static List<byte[]> binaryBodies() {
         List<byte[]> bodies = new ArrayList<>();
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(open("/protobuf/kubectl.jsonl"),

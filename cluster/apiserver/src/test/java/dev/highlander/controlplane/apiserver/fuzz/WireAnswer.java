@@ -7,13 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * What came back.
+ * A raw HTTP response.
  *
- * @param status the status; 0 if the connection was closed without an answer
- * @param headers by name in lower case
- * @param body what came of the body
+ * @param status the status code, or 0 if the connection closed without a response
+ * @param headers by lowercase name
+ * @param body the bytes received
  */
-// Bytes as they came; nobody compares them as a value.
+// Instances are never compared.
 @SuppressWarnings("ArrayRecordComponent")
 record WireAnswer(int status, Map<String, String> headers, byte[] body) {
     static final WireAnswer NONE = new WireAnswer(0, Map.of(), new byte[0]);
@@ -30,7 +30,7 @@ record WireAnswer(int status, Map<String, String> headers, byte[] body) {
         return new String(body, StandardCharsets.UTF_8);
     }
 
-    /** The body as a tree; missing if it is no JSON. */
+    /** The parsed body, or a missing node if it is not JSON. */
     JsonNode json() {
         try {
             return Json.mapper().readTree(body);

@@ -18,7 +18,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** A client of HTTP/1.1 over TLS that sends exactly what it is told to, and connects anew when it has been hung up on. For one thread. */
+/** A raw HTTP/1.1 client over TLS that sends requests verbatim and reconnects as needed. Not thread-safe. */
 final class WireClient implements AutoCloseable {
     private static final int PATIENCE_MILLIS = 30_000;
 
@@ -32,7 +32,7 @@ final class WireClient implements AutoCloseable {
         this.port = port;
     }
 
-    /** Asks and reads the whole answer; of a watch the head only, after which the client hangs up. */
+    /** Sends a request and reads the response. For a watch, it reads only the headers and disconnects. */
     WireAnswer ask(WireRequest request) throws IOException {
         if (request.announced() > request.body().length) {
             return askCutOff(request);
@@ -42,7 +42,7 @@ final class WireClient implements AutoCloseable {
             return exchange(request);
         } catch (IOException e) {
             hangUp();
-            // A connection that the server closed after the last answer is no answer to this request.
+            // Retry if the server had already closed a reused connection.
             return fresh || e instanceof SocketTimeoutException ? lost(request, e) : ask(request);
         }
     }
@@ -54,7 +54,7 @@ final class WireClient implements AutoCloseable {
         return WireAnswer.NONE;
     }
 
-    /** Announces more than it sends, and says then that nothing more will come. */
+    /** Sends fewer bytes than the Content-Length, then half-closes the connection. */
     private WireAnswer askCutOff(WireRequest request) throws IOException {
         hangUp();
         connect();
@@ -123,10 +123,10 @@ final class WireClient implements AutoCloseable {
         return length == null ? input().readAllBytes() : exactly(Integer.parseInt(length));
     }
 
-    /** The next chunk of an answer that goes on; empty at its end. */
+    /** The next chunk of a streaming response, or an empty array at its end. */
     byte[] chunk() throws IOException {
         String size = line();
-        // What ends a chunk may come with the next one only.
+        // A chunk's trailing CRLF may arrive only with the next chunk.
         return exactly(Integer.parseInt(size.isEmpty() ? line() : size, 16));
     }
 
@@ -151,7 +151,7 @@ final class WireClient implements AutoCloseable {
         return line.toString(StandardCharsets.ISO_8859_1);
     }
 
-    /** Whether a new connection was made. */
+    /** Connects if necessary, and returns whether it did. */
     boolean connect() throws IOException {
         if (socket != null) {
             return false;
@@ -171,12 +171,12 @@ final class WireClient implements AutoCloseable {
         output().flush();
     }
 
-    /** Reads one answer to what was sent. */
+    /** Reads one response. */
     WireAnswer receive() throws IOException {
         return read(WireRequest.of("GET", "/"));
     }
 
-    /** Begins to read an answer that goes on, whose chunks come from {@link #chunk}. */
+    /** Reads the headers of a streaming response. Use {@link #chunk} for its body. */
     int receiveHead() throws IOException {
         int status = Integer.parseInt(line().substring(9, 12));
         skipHeaders();
@@ -213,7 +213,7 @@ final class WireClient implements AutoCloseable {
         hangUp();
     }
 
-    /** Leaves; asked again, it comes back. */
+    /** Disconnects. The next request reconnects. */
     void hangUp() {
         Socket present = socket;
         socket = null;
@@ -221,7 +221,7 @@ final class WireClient implements AutoCloseable {
             try {
                 present.close();
             } catch (IOException e) {
-                // It is gone either way.
+                // The socket is unusable either way.
             }
         }
     }

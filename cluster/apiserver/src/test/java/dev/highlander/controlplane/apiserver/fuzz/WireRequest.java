@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A request, which need not be a proper one.
+ * A raw HTTP request, possibly malformed.
  *
  * @param method the method
- * @param target path and query as sent
- * @param headers lines without their ends; {@code Host} and, unless {@link #announced} says otherwise, the length come by themselves
+ * @param target the path and query as sent
+ * @param headers header lines without CRLF; Host and Content-Length are added automatically
  * @param body the body as sent
- * @param announced the length that is announced in bytes; -1 for the body's own
+ * @param announced the Content-Length to send, or -1 for the body's length
  */
-// Bytes as they came; nobody compares them as a value.
+// Instances are never compared.
 @SuppressWarnings("ArrayRecordComponent")
 record WireRequest(String method, String target, List<String> headers, byte[] body, int announced) {
     private static final byte[] NOTHING = new byte[0];
@@ -57,7 +57,7 @@ record WireRequest(String method, String target, List<String> headers, byte[] bo
         return target.contains("watch") || target.contains("follow");
     }
 
-    /** Whether it is an HTTP request in proper form, so that it is Kubernetes' part that answers. */
+    /** Whether the request is well-formed HTTP, so that it reaches the API handler. */
     boolean isProper() {
         return announced < 0;
     }

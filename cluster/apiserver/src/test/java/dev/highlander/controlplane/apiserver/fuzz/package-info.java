@@ -1,8 +1,6 @@
 /**
- * Hostile clients against a whole API server over TLS: mutated requests by the thousand, and clients that are slow, half gone or
- * never read.
- *
- * <p>In: a seed. Out: the same requests each time, and what must hold of the answers, the objects and the server whatever is asked.
+ * Tests a complete API server over TLS with thousands of seeded, mutated requests, and with clients that are slow,
+ * half-closed or never read.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.fuzz;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** HTTP/1.1 as it is on the wire, over real sockets. */
+/** Tests HTTP/1.1 at the wire level, over real sockets. */
 @Timeout(30)
 class HttpServerTest {
     private static final int PIECES = 150;
@@ -136,7 +136,7 @@ class HttpServerTest {
         }
     }
 
-    /** Python's client hands a chunk on only when it has read the line end behind it. */
+    /** Python's client delivers a chunk only after reading its trailing CRLF. */
     @Test
     void whatHappensArrivesWholeBeforeTheNextThingDoes() throws Exception {
         try (RawClient client = new RawClient(server.port())) {
@@ -360,7 +360,7 @@ class HttpServerTest {
             await().until(() -> server.inProgress() == 0);
             assertThatThrownBy(() -> {
                 byte[] read = client.socket.getInputStream().readAllBytes();
-                // A proper end would be the empty chunk.
+                // A complete response would end with the empty chunk.
                 assertThat(new String(Arrays.copyOfRange(read, read.length - 5, read.length), UTF_8))
                         .isEqualTo("0\r\n\r\n");
             }).isInstanceOfAny(IOException.class, AssertionError.class);

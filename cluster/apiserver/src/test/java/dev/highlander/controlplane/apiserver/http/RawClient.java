@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** A client that says exactly what it is told to, well-formed or not. */
+/** A client that sends raw bytes, well-formed or not. */
 final class RawClient implements AutoCloseable {
     final Socket socket;
 
@@ -26,7 +26,7 @@ final class RawClient implements AutoCloseable {
         return this;
     }
 
-    /** Reads until the text has come, or the stream ends. */
+    /** Reads until the given string or the end of the stream. */
     String until(String end) throws IOException {
         ByteArrayOutputStream read = new ByteArrayOutputStream();
         InputStream in = socket.getInputStream();

@@ -126,7 +126,7 @@ class SecureHttpServerTest {
         }
     }
 
-    /** As Python's and curl's do, whereas the JDK's client then offers nothing. */
+    /** Python and curl behave this way, whereas the JDK's client would offer no certificate. */
     @Test
     void aClientThatOffersNothingButHttp1IsServed() throws Exception {
         try (SSLSocket socket = (SSLSocket) pki.client(null).getSocketFactory()
@@ -159,7 +159,7 @@ class SecureHttpServerTest {
     void aStrangersCertificateDoesNotBreakTheConnection() throws Exception {
         Credential stranger = CertificateAuthority.create("elsewhere", InstantSource.system()).client("admin",
                 List.of("system:masters"));
-        // A plain client would not even show it, for the server names whom it trusts.
+        // A normal client would not present the certificate, because the server lists the CAs that it accepts.
         SSLContext stubborn = SSLContext.getInstance("TLS");
         stubborn.init(new KeyManager[]{new Stubborn(stranger)}, trustOf(), null);
         try (HttpClient client = HttpClient.newBuilder().sslContext(stubborn).build()) {
@@ -235,7 +235,7 @@ class SecureHttpServerTest {
     void hundredsOfWatchesShareOneConnectionAndEndTogether() throws Exception {
         HttpClient client = client(null, HttpClient.Version.HTTP_2);
         List<CompletableFuture<HttpResponse<InputStream>>> watches = new ArrayList<>();
-        // The first opens the connection that the others share.
+        // The first request opens the connection that the others share.
         get(client);
         for (int i = 0; i < 400; i++) {
             watches.add(client.sendAsync(request("/watch").build(), HttpResponse.BodyHandlers.ofInputStream()));
@@ -245,7 +245,7 @@ class SecureHttpServerTest {
         }
         assertThat(server.inProgress()).isEqualTo(400);
         assertThat(get(client).statusCode()).isEqualTo(200);
-        // Half go one by one (stream resets), the rest with the connection.
+        // Half of the streams are reset individually, and the rest end with the connection.
         for (int i = 0; i < 200; i++) {
             watches.get(i).join().body().close();
         }
@@ -328,7 +328,7 @@ class SecureHttpServerTest {
         }
     }
 
-    /** Shows its certificate whether the server asked for its issuer or not. */
+    /** Presents its certificate even if the server does not list its issuer. */
     private static final class Stubborn extends X509ExtendedKeyManager {
         private final Credential shown;
 

@@ -10,7 +10,7 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** An authority, a server that it vouches for, and clients of all kinds. */
+/** A test CA, with server and client certificates. */
 public final class TestPki {
     public final CertificateAuthority authority;
     final Credential server;
@@ -24,7 +24,7 @@ public final class TestPki {
         return new Tls(server.key(), List.of(server.certificate()), List.of(authority.certificate()));
     }
 
-    /** A client's side: trusts the authority, and shows the credential if there is one. */
+    /** A client context that trusts the CA and presents the credential, if any. */
     public SSLContext client(@Nullable Credential shown) throws PkiException {
         return ClientContext.of(authority.certificate(), shown);
     }

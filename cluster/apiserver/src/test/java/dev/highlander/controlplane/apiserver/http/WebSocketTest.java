@@ -70,7 +70,7 @@ class WebSocketTest {
                 }
                 case "/silent" -> {
                     while (socket.receive() != null) {
-                        // Nothing to say.
+                        // Sends nothing.
                     }
                 }
                 case "/farewell" -> socket.close(4001, "enough");
@@ -97,7 +97,7 @@ class WebSocketTest {
         return builder.buildAsync(URI.create("wss://localhost:" + server.port() + path), listener).join();
     }
 
-    /** Notes all that comes. */
+    /** Records all received messages. */
     private static final class Notes implements WebSocket.Listener {
         final List<String> notes = Collections.synchronizedList(new ArrayList<>());
         private int bytes;
@@ -206,7 +206,7 @@ class WebSocketTest {
         open("/flood", new WebSocket.Listener() {
             @Override
             public void onOpen(WebSocket socket) {
-                // Asks for nothing.
+                // Requests no messages.
             }
         });
         await().untilAsserted(() -> assertThat(failure.get()).isInstanceOf(TooSlowException.class));

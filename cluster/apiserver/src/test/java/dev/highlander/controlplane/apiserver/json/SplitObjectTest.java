@@ -13,7 +13,7 @@ class SplitObjectTest {
         return Json.readObject(SplitObject.metadataOnly(split.head(), "42", split.tail()));
     }
 
-    /** Texts that look like the end of something, or of nothing. */
+    /** Uses strings that could be mistaken for JSON delimiters. */
     @ParameterizedTest
     @ValueSource(strings = {"plain", "}", "{\"a\":{}}", "\\", "\\\\", "\\\"}", "quote\" }} {", "größer }"})
     void cutsTheMetadataWhateverItHolds(String text) {

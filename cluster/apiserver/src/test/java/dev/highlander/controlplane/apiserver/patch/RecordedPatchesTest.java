@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Every recorded patch, applied to the object as it stood before, gives the object that the real server answered. */
+/** Applying each recorded patch to the previous object yields the object that the real server returned. */
 class RecordedPatchesTest {
     private ObjectNode state = Recordings.JSON.createObjectNode();
 

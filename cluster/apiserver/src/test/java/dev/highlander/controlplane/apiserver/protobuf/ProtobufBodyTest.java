@@ -37,11 +37,11 @@ class ProtobufBodyTest {
     private static final List<Kind> KINDS = BuiltInKinds.load();
 
     /**
-     * A body that kubectl sent, and the object as kubectl prints it.
+     * A Protobuf body from kubectl, with its JSON equivalent.
      *
-     * @param name which command it was
-     * @param wire what went over the wire, in base64
-     * @param object the same in JSON
+     * @param name the kubectl command
+     * @param wire the body in base64
+     * @param object the same object as JSON
      */
     record Sent(String name, String wire, ObjectNode object) {
         byte[] body() {
@@ -188,7 +188,7 @@ class ProtobufBodyTest {
     @Test
     void timesAreTextAndTheZeroTimeIsAbsent() {
         byte[] lease = hex("0a02 4200" // metadata.creationTimestamp, empty
-                + "1210 220e 0880e2cfaa06 10c0843d 18012001"); // spec.renewTime with fields of the future
+                + "1210 220e 0880e2cfaa06 10c0843d 18012001"); // spec.renewTime with unknown fields
 
         assertThat(ProtobufBody.read(envelope("coordination.k8s.io/v1", "Lease", lease)).toString()).isEqualTo(
                 "{\"kind\":\"Lease\",\"apiVersion\":\"coordination.k8s.io/v1\",\"metadata\":{},"

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who may do what: roles and bindings, nodes, and asking as somebody else. */
+/** Tests authorization: RBAC, the node authorizer and impersonation. */
 class AccessTest {
     private static final String CORE = "/api/v1/namespaces/default/";
     private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";

@@ -9,7 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The steps whose answers differ from the recording, and why: {@code allowed.txt}, a line each. The list must shrink. */
+/**
+ * Reads {@code allowed.txt}, which lists the steps that may differ from the recording, each with a reason. The list
+ * should only shrink.
+ */
 final class Allowed {
     static final Map<String, String> STEPS = read();
 

@@ -23,7 +23,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Server-side apply as clients meet it, beyond what the recordings show. */
+/** Tests server-side apply beyond what the recordings cover. */
 class AppliedRequestsTest {
     private static final String APPLY = "application/apply-patch+yaml";
     private static final String MAPS = "/api/v1/namespaces/default/configmaps/";
@@ -274,7 +274,7 @@ class AppliedRequestsTest {
                 "{\"apiVersion\":\"v1\",\"data\":{\"a\":\"z\"},\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"csa\"}}\n");
     }
 
-    /** The same thousands each time: a client may send anything, and is told what is wrong with it. */
+    /** Thousands of seeded random inputs must each succeed or get a client error. */
     @Test
     void mutatedConfigurationsAreNeverTheServersFault() throws Exception {
         Random random = new Random(7);

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What {@code kubectl get componentstatuses} shows. */
+/** Tests the API behind {@code kubectl get componentstatuses}. */
 class ComponentStatusesTest {
     private static final TrustedUser ADMIN = new TrustedUser("admin", List.of("system:masters"));
     private static final String PATH = "/api/v1/componentstatuses";

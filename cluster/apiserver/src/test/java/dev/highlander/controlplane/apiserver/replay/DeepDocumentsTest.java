@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 public class DeepDocumentsTest {
     private static final String JSON = "application/json";
     private static final String THINGS = "/apis/example.com/v1/namespaces/default/things";
-    /** With the object and its spec and a scalar at the bottom, the 200 levels that a document may have. */
+    /** Together with the root, the spec and the innermost scalar, this reaches the limit of 200 levels. */
     private static final int DEPTH = 197;
     private static final String RULE = "(1 + ".repeat(60) + "1" + ")".repeat(60) + " == 61 && self.free == self.free";
     /** From the second round on, the recursive methods are compiled. */

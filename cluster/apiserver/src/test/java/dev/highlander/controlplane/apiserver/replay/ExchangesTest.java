@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Every recorded step gets the recorded answer, but for the steps in {@link Allowed}, each of which still must differ. */
+/** Every recorded step gets the recorded response, except those in {@link Allowed}, which must still differ. */
 class ExchangesTest {
     private static final List<String> SCENARIOS = List.of("defaults", "patches", "server-side-apply", "updates",
             "lists",
@@ -26,7 +26,7 @@ class ExchangesTest {
     List<DynamicContainer> recordedExchanges() throws Exception {
         List<DynamicContainer> containers = new ArrayList<>();
         try (SystemTime time = new SystemTime("replay"); Store store = MemoryStore.open(StoreOptions.defaults())) {
-            // The recordings were made so fast that everything came about in one second, by which owners are sorted.
+            // The recorded writes happened within one second, and managedFields are sorted by time.
             InstantSource clock = InstantSource.fixed(Instant.parse("2026-01-01T00:00:00Z"));
             Replay replay = new Replay(
                     ApiServer.over(store, ApiServerOptions.defaults(time).withClock(clock)).handler());

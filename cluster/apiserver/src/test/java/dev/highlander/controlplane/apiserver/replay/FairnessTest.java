@@ -19,7 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A client that asks without end is told to wait, and nobody else notices. */
+/** A flooding client is throttled without affecting other clients. */
 class FairnessTest {
     private final ManualTime time = new ManualTime();
     private final Store store = MemoryStore.open(StoreOptions.defaults());
@@ -63,7 +63,7 @@ class FairnessTest {
         for (int i = 0; i < 20; i++) {
             assertThat(ask("probe", "10.0.0.1", "/livez").status()).isEqualTo(200);
             assertThat(ask("admin", "10.0.0.1", "/api", "system:masters").status()).isEqualTo(200);
-            // Not allowed, but not refused for asking often either.
+            // The request is forbidden, but not throttled.
             assertThat(ask("operator", "10.0.0.1",
                     "/apis/coordination.k8s.io/v1/namespaces/default/leases/leader").status()).isEqualTo(403);
         }

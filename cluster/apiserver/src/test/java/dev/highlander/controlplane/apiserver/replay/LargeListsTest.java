@@ -33,7 +33,7 @@ class LargeListsTest {
         }
     }
 
-    // Below and above the size from which a list is sent in pieces.
+    // Uses sizes below and above the threshold for chunked responses.
     @ParameterizedTest
     @ValueSource(ints = {3, 200})
     void aListIsWholeHoweverItIsSent(int maps) throws IOException {

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code <uid-1>}, {@code <rv-3>} and their like stand for in this run: bound when an answer shows them first, demanded from
- * then on, and put into later requests.
+ * Binds placeholders such as {@code <uid-1>} and {@code <rv-3>} to the first value seen in a response. Later responses
+ * must match it, and later requests use it.
  */
 final class Placeholders {
     private static final Pattern ANY = Pattern.compile("<(uid|rv|continue)-\\d+>|<token>");
@@ -24,12 +24,12 @@ final class Placeholders {
 
     private static final Pattern FINGERPRINT = Pattern.compile("X509SHA256=[0-9a-f]{64}");
 
-    /** Left out of the recordings: programs do not read them. */
+    /** Human-readable fields, which the recordings omit. */
     private static final Set<String> UNRECORDED = Set.of("message", "description");
 
     private final Map<String, String> bound = new HashMap<>();
 
-    /** A text of a request with what is bound put in; what nothing has shown yet becomes {@code otherwise}. */
+    /** Substitutes the placeholders in a request. */
     String fill(String text) {
         return ANY.matcher(text).replaceAll(match -> Matcher.quoteReplacement(
                 bound.getOrDefault(match.group(),

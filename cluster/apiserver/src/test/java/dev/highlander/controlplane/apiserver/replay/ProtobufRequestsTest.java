@@ -8,7 +8,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Requests as Kubernetes' own clients send them: binary bodies, and a preference for binary answers. */
+/** Tests requests as client-go sends them: with Protobuf bodies, and preferring Protobuf responses. */
 class ProtobufRequestsTest {
     private static final String MEDIA_TYPE = "application/vnd.kubernetes.protobuf";
     /** What {@code kubectl create namespace demo} sends. */

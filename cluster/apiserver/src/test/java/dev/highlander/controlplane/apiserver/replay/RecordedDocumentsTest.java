@@ -24,12 +24,12 @@ import java.util.Objects;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** What tells clients how to ask and kubectl how to print is what a real server tells: discovery, old and new, and tables. */
+/** Legacy discovery, aggregated discovery and tables match those of a real server. */
 class RecordedDocumentsTest {
     private static final Peer ADMIN = new Peer("test", null, new TrustedUser("admin", List.of("system:masters")));
     private static final String KINDS = "/dev/highlander/controlplane/apiserver/kinds/";
     private static final String AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
-    /** The recorded server keeps custom resource definitions in an old version, {@code v1beta1}; we keep them as they are served. */
+    /** The recorded server stores CRDs as {@code v1beta1}. We store the served version. */
     private static final String KEPT_OTHERWISE = "/resources/0/storageVersionHash: expected \"jfWCUB31mvA=\" but was \"M5uH+AlWATY=\"";
     private static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
@@ -57,7 +57,7 @@ class RecordedDocumentsTest {
         });
     }
 
-    /** What is left of an answer to be compared. */
+    /** Extracts the part of a response to compare. */
     private interface Part {
         JsonNode of(JsonNode answer);
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** An exchange without a transport: a request given as values, and the answer kept. */
+/** An in-memory exchange that captures the response. */
 final class RecordedExchange implements Exchange {
     private final String method;
     private final String target;
@@ -29,9 +29,9 @@ final class RecordedExchange implements Exchange {
     private @Nullable String certificateProblem;
 
     /**
-     * A request.
+     * Creates a request.
      *
-     * @param linesWanted after how many lines of a stream the client hangs up; less than 0 for never
+     * @param linesWanted the number of streamed lines after which the client disconnects; negative for never
      */
     RecordedExchange(String method, String target, Map<String, String> headers, byte[] body, Peer peer,
             int linesWanted) {
@@ -43,19 +43,19 @@ final class RecordedExchange implements Exchange {
         this.linesWanted = linesWanted;
     }
 
-    /** The same from a client whose certificate the transport does not believe. */
+    /** Simulates a client certificate that fails verification. */
     RecordedExchange showingABadCertificate(String problem) {
         certificateProblem = problem;
         return this;
     }
 
-    /** The same from a client who announces a body and does not send it. */
+    /** Simulates a client that announces a body but never sends it. */
     RecordedExchange neverSendingItsBody() {
         slow = true;
         return this;
     }
 
-    /** Whether somebody wanted to know when the client goes. */
+    /** Whether the handler registered a close listener. */
     boolean isLookedAfter() {
         return lookedAfter;
     }
@@ -177,7 +177,7 @@ final class RecordedExchange implements Exchange {
 
     @Override
     public void onClose(Runnable action) {
-        // A recorded client leaves only by refusing to read on.
+        // This client disconnects only by failing a write, so the listener is never called.
         lookedAfter = true;
     }
 }

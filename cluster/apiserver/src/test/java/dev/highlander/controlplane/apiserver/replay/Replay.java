@@ -34,12 +34,12 @@ final class Replay {
     }
 
     /**
-     * What came of one step.
+     * The result of one step.
      *
      * @param scenario the scenario
      * @param number the step's number, from 0
-     * @param title what it asked
-     * @param differences what differs from the recording
+     * @param title a description of the request
+     * @param differences the differences from the recording
      */
     record Step(String scenario, int number, String title, List<String> differences) {
         String id() {
@@ -57,7 +57,7 @@ final class Replay {
         return steps;
     }
 
-    /** Asks for something that a recording takes for granted. */
+    /** Creates an object that the recording assumes to exist. */
     void make(String path, String body) {
         RecordedExchange exchange = new RecordedExchange("POST", path, Map.of("Content-Type", "application/json"),
                 body.getBytes(StandardCharsets.UTF_8), admin, -1);
@@ -131,7 +131,7 @@ final class Replay {
         return placeholders.fill(text).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Every server tells its own version; which Kubernetes it behaves like is the same. */
+    /** The expected body. Build versions differ between servers, but the Kubernetes version must match. */
     private static JsonNode expected(JsonNode step) {
         JsonNode expected = step.path("response");
         if (!expected.has("gitVersion")) {

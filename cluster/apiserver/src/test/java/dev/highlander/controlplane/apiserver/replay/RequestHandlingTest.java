@@ -42,7 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What clients meet around the objects themselves: who they are taken for, what selectors see, warnings, and failing nodes. */
+/** Tests authentication, selectors, warnings and unreachable nodes. */
 class RequestHandlingTest {
     private static final Peer ADMIN = new Peer("test", null, new TrustedUser("admin", List.of("system:masters")));
     private static final String PODS = "/api/v1/namespaces/default/pods";
@@ -159,7 +159,7 @@ class RequestHandlingTest {
         String parts = PODS + "/p/ephemeralcontainers";
         JsonNode added = tree(ask("PUT", parts, pod.formatted("p", "[{name: look, image: i}]"))).path("spec");
         assertThat(added.path("ephemeralContainers").path(0).path("name").asText()).isEqualTo("look");
-        // Nothing else changes by this way.
+        // The subresource changes no other field.
         assertThat(added.path("containers").path(0).path("image").asText()).isEqualTo("i");
 
         assertThat(ask("PUT", parts, pod.formatted("p", "[{name: look, image: j}]")).answer())

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
-/** An API server over a store in memory, asked by an administrator and without a network. */
+/** An API server on an in-memory store, called in-process as an administrator. */
 public final class ServerInMemory implements AutoCloseable {
     private static final Peer ADMIN = new Peer("test", null, new TrustedUser("admin", List.of("system:masters")));
 
@@ -29,12 +29,12 @@ public final class ServerInMemory implements AutoCloseable {
     private final Store store = MemoryStore.open(StoreOptions.defaults());
     private final ApiServer server;
 
-    /** One with the usual options. */
+    /** Starts a server with the default options. */
     public ServerInMemory() {
         this(usual -> usual);
     }
 
-    /** One with other options than the usual ones. */
+    /** Starts a server with modified options. */
     ServerInMemory(UnaryOperator<ApiServerOptions> options) {
         server = ApiServer.over(store, options.apply(ApiServerOptions.defaults(time)));
     }
@@ -46,12 +46,12 @@ public final class ServerInMemory implements AutoCloseable {
      */
     public record Response(int status, ObjectNode body, String warnings) {}
 
-    /** Sends a request in JSON, whatever comes of it. */
+    /** Sends a JSON request without checking the status. */
     public Response send(String method, String path, byte[] body) throws IOException {
         return send(method, path, "application/json", body);
     }
 
-    /** Sends a request with a body of this media type, whatever comes of it. */
+    /** Sends a request with the given media type without checking the status. */
     public Response send(String method, String path, String mediaType, byte[] body) throws IOException {
         RecordedExchange exchange = ask(method, path, mediaType, "application/json", body);
         return new Response(exchange.status(), Json.readObject(exchange.answerBytes()),
@@ -63,12 +63,12 @@ public final class ServerInMemory implements AutoCloseable {
         return server.registry().snapshot();
     }
 
-    /** What it knows of itself. */
+    /** The server's health checks. */
     HealthChecks health() {
         return server.health();
     }
 
-    /** Sends a request in JSON and returns its answer, which must have this status. */
+    /** Sends a JSON request, asserts the status and returns the response body. */
     ObjectNode ask(TrustedUser user, String method, String path, String body, int expected) throws IOException {
         String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
         RecordedExchange exchange = new RecordedExchange(method, path,
@@ -79,13 +79,13 @@ public final class ServerInMemory implements AutoCloseable {
         return Json.readObject(exchange.answerBytes());
     }
 
-    /** Sends a request and returns it with its answer. */
+    /** Sends a request and returns the completed exchange. */
     RecordedExchange ask(String method, String path, String contentType, String accept, byte[] body)
             throws IOException {
         return ask(method, path, Map.of("Content-Type", contentType, "Accept", accept), body);
     }
 
-    /** Sends a request with these headers and returns it with its answer. */
+    /** Sends a request with these headers and returns the completed exchange. */
     RecordedExchange ask(String method, String path, Map<String, String> headers, byte[] body) throws IOException {
         RecordedExchange exchange = new RecordedExchange(method, path, headers, body, ADMIN, -1);
         server.handler().handle(exchange);

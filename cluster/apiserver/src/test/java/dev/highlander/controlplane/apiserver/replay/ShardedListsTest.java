@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Many clients share a collection by ranges of hashes: each gets its own part, and nothing is left out. */
+/** Shard selectors partition a collection without gaps or overlaps. */
 class ShardedListsTest {
     private static final String MAPS = "/api/v1/namespaces/shared/configmaps";
     private static final String LOWER = "shardRange(object.metadata.uid, '0x0000000000000000', '0x8000000000000000')";

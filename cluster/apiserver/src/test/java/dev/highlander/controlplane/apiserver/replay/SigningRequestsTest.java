@@ -23,7 +23,7 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Certificates for those who ask, once somebody has approved it. */
+/** Approved CertificateSigningRequests are signed. */
 class SigningRequestsTest {
     private static final TrustedUser ADMIN = new TrustedUser("admin", List.of("system:masters"));
     private static final TrustedUser JOE = new TrustedUser("joe", List.of("team"));

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A full store takes no more data, and does everything else. */
+/** A store over its quota rejects new data but serves all other requests. */
 class StorageQuotaTest {
     private static final TrustedUser ADMIN = new TrustedUser("admin", List.of("system:masters"));
     private static final TrustedUser CONTROLLER = new TrustedUser("controller", List.of(GroupAuthorizer.COMPONENTS));

@@ -58,8 +58,8 @@ class QuantityTest {
     }
 
     /**
-     * A binary amount that is no multiple of 1,024 is written without a suffix and read back as a decimal one ({@code 1093.75Ki},
-     * {@code 1120000}, {@code 1120k}); from then on it stays itself. So it is in Kubernetes.
+     * As in Kubernetes, a binary quantity that is not a multiple of 1,024 is written without a suffix and parsed back
+     * as decimal ({@code 1093.75Ki}, {@code 1120000}, {@code 1120k}). After that it is stable.
      */
     @Property(seed = "1")
     void theCanonicalFormMeansTheSameAndSettles(@ForAll("amounts") String text) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a real server wrote must come out of decoding as it went in: nothing dropped, nothing added, nothing reworded. */
+/** Decoding leaves objects from a real server unchanged. */
 class RecordedShapesTest {
     @ParameterizedTest
     @ValueSource(strings = {"defaults", "patches", "updates", "lists", "watches", "deletes", "errors",

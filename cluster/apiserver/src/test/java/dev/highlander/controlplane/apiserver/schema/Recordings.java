@@ -80,12 +80,12 @@ public final class Recordings {
         return (ObjectNode) parse(object.toString().replace("\"<time>\"", "\"2026-01-01T00:00:00Z\""));
     }
 
-    /** A tree, written with single quotes for reading. */
+    /** Parses a JSON object written with single quotes. */
     public static ObjectNode object(String text) {
         return (ObjectNode) parse(text.replace('\'', '"'));
     }
 
-    /** A tree. */
+    /** Parses JSON. */
     public static JsonNode parse(String text) {
         try {
             return JSON.readTree(text);

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.function.IntConsumer;
 
 /**
- * What the pure steps of a write cost, by hand: run this class's main method. Not a test, because a busy machine would fail it;
- * the figures and their meaning are in the page about performance.
+ * A manual benchmark of the CPU-only steps of a write. Run its main method. It is not a test, because it would fail on
+ * a busy machine.
  */
 final class WritePathSpeed {
     private static final Duration MEASURED = Duration.ofSeconds(2);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The WebSocket protocols of clients old and new, message by message. */
+/** Tests each WebSocket subprotocol message by message. */
 @Timeout(60)
 class CommandProtocolsTest {
     private final EchoingNode node = new EchoingNode();
@@ -78,7 +78,7 @@ class CommandProtocolsTest {
         server.close();
     }
 
-    /** Notes messages until the server closes. */
+    /** Records messages until the server closes. */
     private static final class Notes implements WebSocket.Listener {
         private final List<String> binary = Collections.synchronizedList(new ArrayList<>());
         private final List<String> text = Collections.synchronizedList(new ArrayList<>());
@@ -104,7 +104,7 @@ class CommandProtocolsTest {
             return null;
         }
 
-        /** Everything on a channel. */
+        /** All data received on a channel. */
         private String on(int channel) {
             StringBuilder all = new StringBuilder();
             binary.stream().filter(message -> message.charAt(0) == channel)
@@ -186,7 +186,7 @@ class CommandProtocolsTest {
         WebSocket socket = open("/portforward?ports=80,1", notes, "v4.channel.k8s.io");
         socket.sendBinary(message(0, "get"), true).join();
         await().until(() -> notes.on(0).endsWith("GET"));
-        // Both channels of a port begin with its number, the lower byte first.
+        // Both channels of a port begin with the port number in little-endian order.
         assertThat(notes.on(0)).startsWith("P\0");
         assertThat(notes.on(3)).isEqualTo("\1\0error forwarding port 1: connection refused");
         socket.abort();

@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A node whose every command gives back what it reads, and then ends with the number that is its first word. */
+/** A fake node whose commands echo their input. The command's first word is its exit code. */
 final class EchoingNode implements NodeStreams {
     /** Completed when a session is closed before its command has ended. */
     final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
@@ -72,7 +72,7 @@ final class EchoingNode implements NodeStreams {
         };
     }
 
-    /** What came in, in capitals; sizes and farewells go to the standard error. */
+    /** Echoes stdin in upper case. Resize events and the closing message go to stderr. */
     private final class Echo implements Session {
         private final int code;
         private final BytePipe output = new BytePipe();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node on another machine gives what one in the same JVM gives, over mutual TLS. */
+/** A remote node, reached over mutual TLS, behaves like an in-process one. */
 @Timeout(60)
 class RemoteNodesTest {
     private static final Target WEB = new Target("default", "web", "main");

@@ -11,11 +11,11 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Rates are made of two looks, and of no more than are needed. */
+/** Rates are computed from two samples, and no unnecessary samples are taken. */
 class UsageMeterTest {
     private static final NodeStreams.Target MAIN = new NodeStreams.Target("default", "p", "main");
 
-    /** A node whose container uses half a core, in a time of its own. */
+    /** A fake node with its own clock, whose container uses half a core. */
     private static final class Node implements NodeStreams {
         private Instant now = Instant.parse("2026-01-01T00:00:00Z");
         private long counted = 5_000_000_000L;

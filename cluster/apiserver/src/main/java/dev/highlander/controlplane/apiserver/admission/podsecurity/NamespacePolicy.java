@@ -14,12 +14,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The standards that a namespace's labels ask for.
+ * The Pod Security Standards that a namespace's labels select.
  *
  * @param enforce pods that violate it are rejected
  * @param audit violations are logged
- * @param warn violations are told to the client
- * @param problems the labels that are malformed
+ * @param warn violations are returned as warnings
+ * @param problems the errors in malformed labels
  */
 record NamespacePolicy(Standard enforce, Standard audit, Standard warn, List<FieldProblem> problems) {
     private static final String PREFIX = "pod-security.kubernetes.io/";
@@ -28,7 +28,7 @@ record NamespacePolicy(Standard enforce, Standard audit, Standard warn, List<Fie
     static NamespacePolicy of(@Nullable JsonNode namespace) {
         ObjectNode labels = Tree.view(Tree.view(namespace, "metadata"), "labels");
         Problems problems = new Problems();
-        // A mistyped level must not open the namespace.
+        // Fail closed: a mistyped level is enforced as restricted.
         Standard enforce = read(labels, "enforce", Level.RESTRICTED, problems);
         Standard audit = read(labels, "audit", Level.PRIVILEGED, problems);
         Standard warn = read(labels, "warn", Level.PRIVILEGED, problems);

@@ -21,7 +21,7 @@ final class PodChecks {
     private static final Set<String> CONFINED = Set.of("RuntimeDefault", "Localhost");
     private static final String APP_ARMOR = "container.apparmor.security.beta.kubernetes.io/";
 
-    /** Each with the minor version that first allowed it. */
+    /** Maps each allowed value to the minor version that first allowed it. */
     private static final Map<String, Integer> SELINUX_TYPES = Map.of("", 0, "container_t", 0, "container_init_t", 0,
             "container_kvm_t", 0, "container_engine_t", 31);
     private static final Map<String, Integer> SAFE_SYSCTLS = Map.ofEntries(Map.entry("kernel.shm_rmid_forced", 0),

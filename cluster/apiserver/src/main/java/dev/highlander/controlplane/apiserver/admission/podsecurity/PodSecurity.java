@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Kubernetes' {@code PodSecurity} admission plugin, with its default configuration: no exemptions, and no standard without a label. */
 public final class PodSecurity implements AdmissionStep {
-    /** Where the kinds that make pods have their template, by collection. */
+    /** The JSON pointer to the pod template of each workload resource. */
     private static final Map<String, String> TEMPLATES = Map.of("podtemplates", "/template",
             "replicationcontrollers", "/spec/template", "replicasets.apps", "/spec/template",
             "deployments.apps", "/spec/template", "statefulsets.apps", "/spec/template",

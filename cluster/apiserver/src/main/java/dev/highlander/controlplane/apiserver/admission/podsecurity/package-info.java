@@ -1,7 +1,6 @@
 /**
- * Pod Security admission: the Pod Security Standards, applied as a namespace's labels ask.
- *
- * <p>In: a write of a pod, of a pod template or of a namespace. Out: a rejection, warnings, or an audit annotation.
+ * Pod Security admission. Checks pods, pod templates and namespaces against the Pod Security Standards that the
+ * namespace's labels select, and reports violations as rejections, warnings or audit annotations.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.admission.podsecurity;

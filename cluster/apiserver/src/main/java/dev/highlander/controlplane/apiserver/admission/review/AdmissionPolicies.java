@@ -22,10 +22,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses what policies forbid ({@code ValidatingAdmissionPolicy} and its bindings). All are evaluated; the first refusal is told. */
+/**
+ * The {@code ValidatingAdmissionPolicy} admission plugin. Evaluates all matching policies and bindings, and returns the
+ * first denial.
+ */
 public final class AdmissionPolicies implements AdmissionStep {
     private static final String GROUP = "admissionregistration.k8s.io";
-    /** A policy that refused these could never be taken away. */
+    /** Exempt from policies, so that a broken policy can always be removed. */
     private static final Set<String> EXEMPT = Set.of("validatingadmissionpolicies",
             "validatingadmissionpolicybindings");
 
@@ -34,10 +37,10 @@ public final class AdmissionPolicies implements AdmissionStep {
     private final Authorizer authorizer;
 
     /**
-     * A step that asks policies.
+     * Creates the plugin.
      *
-     * @param store where they are
-     * @param authorizer knows what users may do, for expressions that ask
+     * @param store holds the policies and bindings
+     * @param authorizer backs the CEL variable {@code authorizer}
      */
     public AdmissionPolicies(Store store, Authorizer authorizer) {
         this.bindings = new Compiled<>(store, "validatingadmissionpolicybindings." + GROUP, Binding::read);
@@ -73,7 +76,7 @@ public final class AdmissionPolicies implements AdmissionStep {
         }
     }
 
-    /** The refusal that follows from a policy under one of its bindings, or null. */
+    /** Evaluates a policy for one of its bindings, and returns the denial or null. */
     private static @Nullable StatusException check(Policy policy, Binding binding, ReviewedWrite write,
             WriteFacts facts, ClusterReader cluster) {
         if (policy.fault() != null) {

@@ -6,15 +6,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What webhooks and policies want noted about a request. Kubernetes writes it into its audit log; here each note is a line of the server's
- * log under a name of its own, {@code highlander.audit}.
+ * Logs the audit annotations of webhooks and policies. Kubernetes writes them to its audit log; here they go to the
+ * logger {@code highlander.audit}.
  */
 public final class AuditNotes {
     private static final Logger LOG = LoggerFactory.getLogger("highlander.audit");
 
     private AuditNotes() {}
 
-    /** Notes a value under a key; who writes and what is noted along with it, the object is not. */
+    /** Logs an annotation with the request's user and target, but not the object's contents. */
     public static void add(AdmissionRequest request, String key, String value) {
         if (LOG.isInfoEnabled()) {
             String part = request.subresource().isEmpty() ? "" : "/" + request.subresource();

@@ -13,13 +13,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code ValidatingAdmissionPolicyBinding}: where a policy holds, with which parameters, and what follows from a failure.
+ * A parsed {@code ValidatingAdmissionPolicyBinding}.
  *
  * @param name its name
  * @param policy the policy's name
- * @param criteria which of the policy's writes it is about
- * @param params refers to the parameters, or null
- * @param actions {@code Deny}, {@code Warn}, {@code Audit}
+ * @param criteria its {@code matchResources}
+ * @param params its {@code paramRef}, or null
+ * @param actions its {@code validationActions}: {@code Deny}, {@code Warn} or {@code Audit}
  */
 record Binding(String name, String policy, Criteria criteria, @Nullable JsonNode params, List<String> actions) {
     static Binding read(ObjectNode binding) {
@@ -30,7 +30,7 @@ record Binding(String name, String policy, Criteria criteria, @Nullable JsonNode
                 spec.path("validationActions").valueStream().map(JsonNode::asText).toList());
     }
 
-    /** Parameters cannot be had; the message is in Kubernetes' words. */
+    /** The binding's parameters cannot be resolved. The message has Kubernetes' wording. */
     static final class MisconfiguredException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -40,9 +40,10 @@ record Binding(String name, String policy, Criteria criteria, @Nullable JsonNode
     }
 
     /**
-     * The parameters with which a policy is to look at a write, each for itself; null stands for none.
+     * Resolves the parameter objects, for each of which the policy is evaluated once. A single null means no
+     * parameters.
      *
-     * @param kind the kind that the policy names, or null if it has no parameters
+     * @param kind the policy's {@code paramKind}, or null
      */
     List<@Nullable ObjectNode> parameters(@Nullable JsonNode kind, ReviewedWrite write, ClusterReader cluster)
             throws MisconfiguredException {

@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What must be true of a write besides its resource ({@code matchConditions}): one that is false outweighs any that fail.
+ * The compiled {@code matchConditions} of a webhook or policy. A false condition takes precedence over errors in
+ * others.
  *
  * @param all the conditions in order
  */
@@ -28,9 +29,9 @@ record Conditions(List<WriteExpression> all) {
     }
 
     /**
-     * Whether a write is meant.
+     * Whether the request matches all conditions.
      *
-     * @throws FailedException if that cannot be told
+     * @throws FailedException if none is false and one cannot be evaluated
      */
     boolean hold(WriteFacts facts) throws FailedException {
         List<String> failures = new ArrayList<>();
@@ -50,7 +51,7 @@ record Conditions(List<WriteExpression> all) {
         return true;
     }
 
-    /** Nobody can tell whether the write is meant. */
+    /** A match condition could not be evaluated. */
     static final class FailedException extends Exception {
         private static final long serialVersionUID = 1;
 

@@ -11,25 +11,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which writes a webhook, a policy or a binding wants to see, and in which version of the objects.
+ * Selects the requests that a webhook, policy or binding applies to, and the API version in which it sees them.
  *
- * @param rules the writes; empty for all, if {@code open}
- * @param excluded writes that are not wanted all the same
- * @param open whether no rules mean everything rather than nothing
- * @param equivalent whether a write by another version of the same objects is meant, too
- * @param namespaces selects by the labels of the object's namespace; null for all
- * @param objects selects by the labels of the object, old or new; null for all
+ * @param rules the resource rules
+ * @param excluded the {@code excludeResourceRules}, which take precedence
+ * @param open whether an empty rule list matches everything instead of nothing
+ * @param equivalent whether the {@code matchPolicy} is {@code Equivalent}
+ * @param namespaces the {@code namespaceSelector}; null for all
+ * @param objects the {@code objectSelector}, which may match the old or the new object; null for all
  */
 record Criteria(List<ResourceRule> rules, List<ResourceRule> excluded, boolean open, boolean equivalent,
         @Nullable ObjectNode namespaces, @Nullable ObjectNode objects) {
     private static final ObjectNode NO_LABELS = Json.object();
 
-    /** Those of a webhook. */
     static Criteria ofWebhook(JsonNode webhook) {
         return read(webhook, webhook.path("rules"), false);
     }
 
-    /** Those of a policy's {@code matchConstraints} or a binding's {@code matchResources}; may be missing, which matches everything. */
+    /**
+     * Parses a policy's {@code matchConstraints} or a binding's {@code matchResources}. A missing node matches
+     * everything.
+     */
     static Criteria ofPolicy(JsonNode resources) {
         return read(resources, resources.path("resourceRules"), true);
     }
@@ -46,9 +48,10 @@ record Criteria(List<ResourceRule> rules, List<ResourceRule> excluded, boolean o
     }
 
     /**
-     * The write in the version that is wanted, or null if it is not meant.
+     * Returns the request converted to the matching version, or null if it does not match.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 404 if it depends on a namespace that is not there
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 404 if the selector needs a namespace that
+     *     does not exist
      */
     @Nullable
     ReviewedWrite match(ReviewedWrite write, ClusterReader cluster) {
@@ -59,7 +62,7 @@ record Criteria(List<ResourceRule> rules, List<ResourceRule> excluded, boolean o
         return kind == null || !selectsNamespace(write, cluster) ? null : write.as(kind);
     }
 
-    /** The request's own version before others, and then earlier rules before later ones. */
+    /** Finds the matching version. Prefers the request's own, and then earlier rules. */
     private @Nullable Kind find(List<ResourceRule> from, ReviewedWrite write) {
         Kind own = write.request().kind();
         for (ResourceRule rule : from) {
@@ -90,7 +93,7 @@ record Criteria(List<ResourceRule> rules, List<ResourceRule> excluded, boolean o
         return object != null && LabelMatch.matches(selector, labels(object));
     }
 
-    /** What is in no namespace is always selected, but a namespace is selected by its own labels. */
+    /** Cluster-scoped objects always match, except that a Namespace is matched by its own labels. */
     private boolean selectsNamespace(ReviewedWrite write, ClusterReader cluster) {
         ObjectNode selector = namespaces;
         String name = write.namespace();

@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Lets webhooks change objects ({@code MutatingWebhookConfiguration}), one after the other: by the names of their configurations, and there
- * in order.
+ * The {@code MutatingAdmissionWebhook} plugin. Calls webhooks sequentially, ordered by configuration name and then by
+ * position.
  *
- * <p>If one has changed the object, the server's own steps before this one get to see it again. Then those webhooks are asked once more that
- * want to be ({@code reinvocationPolicy: IfNeeded}) and after which something was changed. There is no third round.
+ * <p>If a webhook changes the object, the preceding built-in plugins run again. Then each webhook with
+ * {@code reinvocationPolicy: IfNeeded} is called once more if the object changed after its first call. There is no
+ * third pass.
  */
 public final class MutatingWebhooks implements AdmissionStep {
     private final Compiled<List<Webhook>> configurations;
@@ -29,12 +30,12 @@ public final class MutatingWebhooks implements AdmissionStep {
     private final Authorizer authorizer;
 
     /**
-     * A step after others.
+     * Creates the plugin.
      *
-     * @param store where the configurations are
-     * @param reviewers asks webhooks
-     * @param before the steps before this one that may change objects
-     * @param authorizer knows what users may do, for match conditions that ask
+     * @param store holds the webhook configurations
+     * @param reviewers the client that calls webhooks
+     * @param before the mutating plugins that precede this one
+     * @param authorizer backs the CEL variable {@code authorizer} in match conditions
      */
     public MutatingWebhooks(Store store, Reviewers reviewers, List<AdmissionStep> before, Authorizer authorizer) {
         this.configurations = new Compiled<>(store, "mutatingwebhookconfigurations.admissionregistration.k8s.io",
@@ -73,9 +74,9 @@ public final class MutatingWebhooks implements AdmissionStep {
         private final ClusterReader cluster;
         private final Set<String> only;
         private final boolean all;
-        /** Those that want to be asked again if something changes from now on. */
+        /** The webhooks to reinvoke if the object changes from now on. */
         private final Set<String> asked = new HashSet<>();
-        /** Those after which something was changed. */
+        /** The webhooks to reinvoke because the object changed after their call. */
         private final Set<String> again = new HashSet<>();
         private boolean changed;
 

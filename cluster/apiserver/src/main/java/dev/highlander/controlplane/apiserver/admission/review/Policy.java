@@ -15,37 +15,37 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code ValidatingAdmissionPolicy}, compiled.
+ * A compiled {@code ValidatingAdmissionPolicy}.
  *
  * @param name its name
- * @param criteria which writes it is about
- * @param conditions what must be true of them
- * @param failsClosed whether a write is refused if an expression fails
- * @param paramKind the kind of its parameters ({@code apiVersion}, {@code kind}), or null if it has none
- * @param variables what its expressions share, by name
- * @param validations what must hold
- * @param notes what is noted about each write that it sees, by key
- * @param fault why it cannot be used, or null; a stored policy has none
+ * @param criteria its {@code matchConstraints}
+ * @param conditions its {@code matchConditions}
+ * @param failsClosed whether its {@code failurePolicy} is {@code Fail}
+ * @param paramKind the {@code apiVersion} and {@code kind} of its parameters, or null
+ * @param variables its variables, by name
+ * @param validations its validations
+ * @param notes its audit annotations, by key
+ * @param fault the compilation error, or null; a stored policy has none
  */
 record Policy(String name, Criteria criteria, Conditions conditions, boolean failsClosed, @Nullable JsonNode paramKind,
         Map<String, WriteExpression> variables, List<Validation> validations, Map<String, WriteExpression> notes,
         @Nullable String fault) {
     /**
-     * What must hold.
+     * One entry of {@code spec.validations}.
      *
-     * @param expression must be true
-     * @param message what is said otherwise; empty for none
-     * @param made makes that up, or null
-     * @param reason what programs read
+     * @param expression must evaluate to true
+     * @param message the static failure message, or empty
+     * @param made the {@code messageExpression}, or null
+     * @param reason the Status reason of a failure
      */
     record Validation(WriteExpression expression, String message, @Nullable WriteExpression made, String reason) {}
 
     /**
-     * Something that does not hold.
+     * A failed validation or an evaluation error.
      *
-     * @param index of the validation, or -1 if it is about the policy as a whole
-     * @param reason what programs read
-     * @param message what people read
+     * @param index the validation's index, or -1 for the policy as a whole
+     * @param reason the Status reason
+     * @param message the human-readable message
      */
     record Failure(int index, String reason, String message) {}
 
@@ -60,7 +60,7 @@ record Policy(String name, Criteria criteria, Conditions conditions, boolean fai
         JsonNode paramKind = spec.path("paramKind").isObject() ? spec.path("paramKind") : null;
         try {
             WriteExpressions compiler = new WriteExpressions(paramKind != null);
-            // Conditions are asked before there are any variables.
+            // Compile match conditions first: they cannot use variables.
             Conditions conditions = Conditions.compile(spec.path("matchConditions"), compiler);
             for (JsonNode variable : spec.path("variables")) {
                 compiler.define(variable.path("name").asText(), variable.path("expression").asText());
@@ -86,10 +86,10 @@ record Policy(String name, Criteria criteria, Conditions conditions, boolean fai
     }
 
     /**
-     * Everything that does not hold of a write.
+     * Evaluates the policy and returns all failures.
      *
-     * @param facts the write with this policy's parameters and variables
-     * @param noted takes what is to be noted, by key
+     * @param facts the request, with this policy's parameters and variables
+     * @param noted collects audit annotations by key
      */
     List<Failure> check(WriteFacts facts, Map<String, List<String>> noted) {
         List<Failure> failures = new ArrayList<>();
@@ -130,7 +130,10 @@ record Policy(String name, Criteria criteria, Conditions conditions, boolean fai
         }
     }
 
-    /** A message that cannot be made up, or that is none, gives way to the one that is written down. */
+    /**
+     * Evaluates the {@code messageExpression}, and falls back to the static message if it fails or its result is
+     * unusable.
+     */
     private static String message(Validation validation, WriteFacts facts) {
         if (validation.made != null) {
             try {

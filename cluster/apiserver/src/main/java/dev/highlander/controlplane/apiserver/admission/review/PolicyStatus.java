@@ -29,22 +29,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the expressions of each admission policy against the kinds that it names, and says in its status what cannot be right: a field that
- * the kind does not have, for example. The policy holds all the same.
+ * Type-checks each ValidatingAdmissionPolicy against the kinds that it matches, and reports errors such as unknown
+ * fields in {@code status.typeChecking}. The warnings do not affect enforcement.
  */
 public final class PolicyStatus {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyStatus.class);
     private static final String GROUP = "admissionregistration.k8s.io";
     private static final String PLURAL = "validatingadmissionpolicies";
     private static final Duration NOT_BY_ITSELF = Duration.ofHours(10);
-    /** As many as Kubernetes looks at. */
+    /** The same limit as in Kubernetes. */
     private static final int MOST_KINDS = 10;
     private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
             Map.of());
 
     private PolicyStatus() {}
 
-    /** Keeps the status of all policies, until the result is closed. */
+    /** Keeps the status of all policies up to date until the result is closed. */
     public static AutoCloseable follow(Store store, Registry registry, ObjectVerbs verbs) {
         return ChangeLoop.start("policy-status", store, PLURAL + "." + GROUP, () -> {
             for (Entry entry : store.view().range(Range.collection(PLURAL + "." + GROUP))) {
@@ -77,12 +77,12 @@ public final class PolicyStatus {
                         return now;
                     });
         } catch (StatusException e) {
-            // It has just been deleted; a newer one is another change.
+            // The policy was just deleted. Recreating it triggers another run.
             LOG.debug("event=policy-status-not-told name={} why={}", name, e.getMessage());
         }
     }
 
-    /** What is wrong with a policy's expressions for the kinds that it names, as {@code expressionWarnings}. */
+    /** Returns the type errors in a policy's expressions as {@code expressionWarnings}. */
     static ArrayNode warnings(JsonNode spec, Registry.Snapshot registry) {
         Map<String, StringBuilder> found = new LinkedHashMap<>();
         for (Kind kind : kinds(spec.path("matchConstraints").path("resourceRules"), registry)) {
@@ -91,7 +91,7 @@ public final class PolicyStatus {
                 try {
                     compiler.define(variable.path("name").asText(), variable.path("expression").asText());
                 } catch (MalformedExpressionException e) {
-                    // Told of by those that use it: then it is not there.
+                    // The expressions that use the variable report it as undefined.
                     LOG.debug("event=variable-not-typed name={} why={}", variable.path("name"), e.getMessage());
                 }
             }
@@ -120,7 +120,7 @@ public final class PolicyStatus {
         }
     }
 
-    /** The kinds that rules name one by one; a star names nothing that could be checked. */
+    /** The kinds that the rules name explicitly. Wildcards are not type-checked. */
     private static List<Kind> kinds(JsonNode rules, Registry.Snapshot registry) {
         List<Kind> kinds = new ArrayList<>();
         for (JsonNode rule : rules) {
@@ -128,7 +128,7 @@ public final class PolicyStatus {
                 for (JsonNode version : rule.path("apiVersions")) {
                     for (JsonNode resource : rule.path("resources")) {
                         Kind kind = registry.find(group.asText(), version.asText(), resource.asText());
-                        // The schema of a definition's schema has no end.
+                        // Skip CRDs, whose schema is recursive.
                         if (kind != null && !kind.group().equals("apiextensions.k8s.io") && !kinds.contains(kind)) {
                             kinds.add(kind);
                         }

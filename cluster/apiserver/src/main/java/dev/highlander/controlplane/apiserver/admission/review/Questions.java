@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks one webhook about one write. */
+/** Sends an AdmissionReview to one webhook and applies its failure policy. */
 final class Questions {
     private static final Logger LOG = LoggerFactory.getLogger(Questions.class);
     private static final String GROUP = "admissionregistration.k8s.io";
-    /** Nobody is asked about these, so that a webhook can always be taken away. */
+    /** Exempt from webhooks, so that a broken webhook can always be removed. */
     private static final Set<String> EXEMPT = Set.of("mutatingwebhookconfigurations",
             "validatingwebhookconfigurations", "validatingadmissionpolicies", "validatingadmissionpolicybindings");
 
@@ -31,10 +31,10 @@ final class Questions {
     }
 
     /**
-     * The webhook's verdict, or null if it could not be asked and that does not matter.
+     * Returns the webhook's response, or null if the call failed and the failure policy is {@code Ignore}.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if this is a dry run and it does not know how to take
-     *     part, 500 if it cannot be asked and fails closed
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 for a dry run that the webhook does not
+     *     support, 500 if the call failed and the policy is {@code Fail}
      */
     @Nullable
     Verdict ask(Webhook webhook, ReviewedWrite write, boolean mutates) {

@@ -5,14 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One rule of a webhook or policy: which writes it is about. In each list a star stands for all.
+ * A resource rule of a webhook or policy. {@code *} is a wildcard.
  *
  * @param operations for example {@code CREATE}
- * @param groups groups of the API
- * @param versions their versions
- * @param resources {@code pods}, {@code pods/status}, {@code pods/*}, {@code *}{@code /scale}; a star alone stands for no subresource
- * @param scope {@code Namespaced}, {@code Cluster} or a star
- * @param names names of objects; empty for all
+ * @param groups the API groups
+ * @param versions the API versions
+ * @param resources {@code pods}, {@code pods/status}, {@code pods/*} or {@code *}{@code /scale}; {@code *} alone
+ *     excludes subresources
+ * @param scope {@code Namespaced}, {@code Cluster} or {@code *}
+ * @param names the resource names; empty for all
  */
 record ResourceRule(List<String> operations, List<String> groups, List<String> versions, List<String> resources,
         String scope, List<String> names) {
@@ -31,7 +32,7 @@ record ResourceRule(List<String> operations, List<String> groups, List<String> v
         return rule.path(field).valueStream().map(JsonNode::asText).toList();
     }
 
-    /** Whether a write is meant, if it were one of this group and version. */
+    /** Whether the rule would match the request in the given group and version. */
     boolean matches(ReviewedWrite write, String group, String version) {
         return holds(operations, write.operation()) && holds(groups, group) && holds(versions, version)
                 && isResource(write.request().kind().plural(), write.request().subresource()) && isInScope(write)

@@ -25,8 +25,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write in the terms in which Kubernetes asks about it: in a version of its objects that may not be the request's own; a change of scale
- * is an update of a {@code Scale}, and a binding the creation of a {@code Binding}. For one thread.
+ * An admission request as webhooks and policies see it, possibly converted to another API version. A scale request
+ * appears as an update of a {@code Scale}, and a binding as the creation of a {@code Binding}. Not thread-safe.
  */
 final class ReviewedWrite {
     private static final String BINDING = "binding";
@@ -36,7 +36,7 @@ final class ReviewedWrite {
     private @Nullable ObjectNode object;
     private @Nullable ObjectNode old;
 
-    /** A write in its own version. */
+    /** Presents the request in its original version. */
     ReviewedWrite(AdmissionRequest request) {
         this(request, request.kind());
     }
@@ -55,7 +55,7 @@ final class ReviewedWrite {
     }
 
     /** The same write in another version. */
-    // There is one object for each kind in a registry.
+    // A registry has one instance per kind.
     @SuppressWarnings("ReferenceEquality")
     ReviewedWrite as(Kind version) {
         return version == kind ? this : new ReviewedWrite(request, version);
@@ -71,18 +71,18 @@ final class ReviewedWrite {
                 .toList();
     }
 
-    /** Kubernetes' word for what is done. */
+    /** The AdmissionReview's {@code operation}. */
     String operation() {
         return request.subresource().equals(BINDING) ? Operation.CREATE.name() : request.operation().name();
     }
 
-    /** The namespace; that of a namespace which is there already is itself. */
+    /** The request's namespace. For an existing Namespace, this is its own name. */
     String namespace() {
         boolean namespace = request.kind().group().isEmpty() && request.kind().plural().equals("namespaces");
         return namespace && request.operation() != Operation.CREATE ? request.name() : request.namespace();
     }
 
-    /** The new object; null for a deletion. Not to be changed. */
+    /** The new object, or null for a deletion. Must not be modified. */
     @Nullable
     ObjectNode object() {
         if (object == null && request.object() != null) {
@@ -91,7 +91,7 @@ final class ReviewedWrite {
         return object;
     }
 
-    /** The object as it stands; null for a creation. Not to be changed. */
+    /** The stored object, or null for a creation. Must not be modified. */
     @Nullable
     ObjectNode old() {
         if (old == null && request.old() != null && !request.subresource().equals(BINDING)) {
@@ -108,7 +108,7 @@ final class ReviewedWrite {
         return isWhole(own) ? convert(own, request.kind(), kind) : own;
     }
 
-    /** Whether this is an object of the request's kind, and not what is said about one: an eviction, options of a conversation. */
+    /** Whether the object has the resource's own kind, unlike an Eviction or connect options. */
     private boolean isWhole(ObjectNode shown) {
         return shown.path("kind").asText().equals(request.kind().names().kind());
     }
@@ -183,7 +183,7 @@ final class ReviewedWrite {
         return info;
     }
 
-    /** What expressions may ask of this write. */
+    /** The request's variables for CEL expressions. */
     WriteFacts facts(ClusterReader cluster, Authorizer authorizer) {
         boolean inNamespace = request.kind().namespaced() && !request.namespace().isEmpty();
         return WriteFacts.of(this::object, this::old, this::document,
@@ -192,12 +192,12 @@ final class ReviewedWrite {
     }
 
     /**
-     * Puts a changed object in the place of the new one, in the version of the request: without unknown fields, with defaults, and with
-     * what nobody but the server may say as it was.
+     * Replaces the request's object with a mutated one. Converts it to the request's version, prunes unknown fields,
+     * applies defaults and restores the server-managed fields.
      *
-     * @param changed the object in the version of this write
-     * @return whether anything has changed
-     * @throws dev.highlander.controlplane.apiserver.schema.DocumentException if it is no object of the kind any more
+     * @param changed the mutated object, in this view's version
+     * @return whether the object changed
+     * @throws dev.highlander.controlplane.apiserver.schema.DocumentException if it no longer fits the kind's schema
      */
     boolean replace(ObjectNode changed) {
         ObjectNode target = request.object();
@@ -238,7 +238,7 @@ final class ReviewedWrite {
         }
     }
 
-    /** In place, down to the metadata: others hold both. */
+    /** Overwrites the object and its metadata node in place, because callers hold references to both. */
     private static void take(ObjectNode target, ObjectNode next) {
         ObjectNode metadata = Metadata.of(target).node();
         ObjectNode changed = Metadata.of(next).node();

@@ -17,18 +17,21 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Lets webhooks refuse objects ({@code ValidatingWebhookConfiguration}), all at the same time; the first refusal in their order is told. */
+/**
+ * The {@code ValidatingAdmissionWebhook} plugin. Calls all matching webhooks in parallel, and returns the first denial
+ * in configuration order.
+ */
 public final class ValidatingWebhooks implements AdmissionStep {
     private final Compiled<List<Webhook>> configurations;
     private final Questions questions;
     private final Authorizer authorizer;
 
     /**
-     * A step that asks webhooks.
+     * Creates the plugin.
      *
-     * @param store where the configurations are
-     * @param reviewers asks webhooks
-     * @param authorizer knows what users may do, for match conditions that ask
+     * @param store holds the webhook configurations
+     * @param reviewers the client that calls webhooks
+     * @param authorizer backs the CEL variable {@code authorizer} in match conditions
      */
     public ValidatingWebhooks(Store store, Reviewers reviewers, Authorizer authorizer) {
         this.configurations = new Compiled<>(store, "validatingwebhookconfigurations.admissionregistration.k8s.io",
@@ -49,7 +52,7 @@ public final class ValidatingWebhooks implements AdmissionStep {
             for (Webhook webhook : webhooks) {
                 ReviewedWrite meant = webhook.match(write, cluster, authorizer);
                 if (meant != null) {
-                    // Each has its own: what it makes of the objects is for one thread.
+                    // One instance per call, because it is not thread-safe.
                     ReviewedWrite own = new ReviewedWrite(request).as(meant.kind());
                     asking.add(() -> questions.ask(webhook, own, false));
                 }

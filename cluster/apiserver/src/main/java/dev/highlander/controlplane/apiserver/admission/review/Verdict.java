@@ -18,24 +18,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a webhook has answered.
+ * A webhook's parsed {@code AdmissionResponse}.
  *
- * @param refusal why the write may not be, or null if it may
- * @param patch how the object is to change, or null
- * @param warnings what the client should hear
- * @param annotations what is to be noted about the request
+ * @param refusal the denial, or null if the request is allowed
+ * @param patch the patch to apply, or null
+ * @param warnings the warnings for the client
+ * @param annotations the audit annotations
  */
 record Verdict(@Nullable StatusException refusal, @Nullable JsonPatch patch, List<String> warnings,
         Map<String, String> annotations) {
     private static final int LOWEST_FAULT = 400;
 
     /**
-     * Reads a review's {@code response}.
+     * Parses an AdmissionReview's {@code response}.
      *
      * @param webhook the webhook's name
      * @param version the version of the review that was sent
-     * @param mutates whether it may answer with a patch
-     * @throws RemoteFailedException if the answer is none to what was asked
+     * @param mutates whether the webhook may return a patch
+     * @throws RemoteFailedException if the response is invalid or does not match the request
      */
     static Verdict read(String webhook, String version, String uid, boolean mutates, ObjectNode review)
             throws RemoteFailedException {

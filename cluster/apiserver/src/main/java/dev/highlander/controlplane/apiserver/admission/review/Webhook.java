@@ -13,18 +13,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A webhook of a configuration.
+ * One parsed webhook of a mutating or validating webhook configuration.
  *
- * @param id names it among all
+ * @param id the unique {@code configuration/name}
  * @param name its name
- * @param criteria which writes it is asked about
- * @param conditions what must be true of them; null if they do not compile, which a stored one never does
- * @param failsClosed whether a write is refused if it cannot be asked
- * @param timeout how long it may take
- * @param dryRun whether it may be asked about a write that will not be
- * @param again whether it is asked again if others change the object after it
- * @param client how to reach it ({@code clientConfig})
- * @param version the version of {@code AdmissionReview} that it understands
+ * @param criteria its rules and selectors
+ * @param conditions its {@code matchConditions}; null if they do not compile, which validation prevents
+ * @param failsClosed whether its {@code failurePolicy} is {@code Fail}
+ * @param timeout the timeout of a call
+ * @param dryRun whether its {@code sideEffects} allow dry runs
+ * @param again whether its {@code reinvocationPolicy} is {@code IfNeeded}
+ * @param client its {@code clientConfig}
+ * @param version the {@code AdmissionReview} version to send
  */
 record Webhook(String id, String name, Criteria criteria, @Nullable Conditions conditions, boolean failsClosed,
         Duration timeout, boolean dryRun, boolean again, JsonNode client, String version) {
@@ -68,9 +68,10 @@ record Webhook(String id, String name, Criteria criteria, @Nullable Conditions c
     }
 
     /**
-     * The write as it is to be asked about it, or null if it is not.
+     * Returns the request in the version to send to this webhook, or null if it does not match.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 403 if it fails closed and its conditions cannot be evaluated
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 403 if the webhook fails closed and its
+     *     conditions cannot be evaluated
      */
     @Nullable
     ReviewedWrite match(ReviewedWrite write, ClusterReader cluster, Authorizer authorizer) {

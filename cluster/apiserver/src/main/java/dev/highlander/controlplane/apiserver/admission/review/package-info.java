@@ -1,9 +1,8 @@
 /**
- * Asks others about writes: webhooks, and policies written in CEL.
+ * Dynamic admission control: admission webhooks and ValidatingAdmissionPolicies.
  *
- * <p>In: configurations, webhooks and policies as they are stored, compiled once for each of their versions; a write on its way. Out: the
- * object as webhooks changed it, warnings, or a refusal in Kubernetes' words. Where none is configured, a write costs one look into the
- * store's index for each of the three collections.
+ * <p>Each stored configuration is compiled once per resourceVersion. If none exists, a write costs one index lookup in
+ * each of three collections.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.admission.review;

@@ -7,12 +7,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One frame, as section 2.2 of the SPDY/3.1 draft lays it out: eight bytes of head, then the payload.
+ * A SPDY frame: an eight-byte header and a payload (SPDY/3.1 draft, section 2.2).
  *
- * @param type which control frame, or {@link #DATA}
- * @param stream the stream that a data frame belongs to; 0 for control frames, which name it in their payload
- * @param flags the flags, of which only {@link #FIN} matters here
- * @param payload the rest
+ * @param type the control frame type, or {@link #DATA}
+ * @param stream a data frame's stream id; 0 for control frames, which carry it in their payload
+ * @param flags the flags, of which only {@link #FIN} is used
+ * @param payload the payload
  */
 // Frames are read and sent, never compared.
 @SuppressWarnings("ArrayRecordComponent")
@@ -23,10 +23,10 @@ record Frame(int type, int stream, int flags, byte[] payload) {
     static final int RST_STREAM = 3;
     static final int PING = 6;
     static final int GOAWAY = 7;
-    /** The sender says nothing more on the stream. */
+    /** The flag that half-closes the sender's side of the stream. */
     static final int FIN = 1;
 
-    /** Larger ones are an attack or an error; clients send 32 KiB at most. */
+    /** The maximum payload size. Real clients send at most 32 KiB. */
     static final int LONGEST = 1 << 20;
 
     private static final int HEAD = 8;
@@ -34,12 +34,11 @@ record Frame(int type, int stream, int flags, byte[] payload) {
     private static final int VERSION = 3;
     private static final int NUMBER = 0x7fffffff;
 
-    /** A control frame. */
     static Frame control(int type, int flags, byte[] payload) {
         return new Frame(type, 0, flags, payload);
     }
 
-    /** A control frame whose payload are whole numbers. */
+    /** Creates a control frame whose payload is a sequence of 32-bit integers. */
     static Frame control(int type, int... numbers) {
         ByteBuffer payload = ByteBuffer.allocate(4 * numbers.length);
         for (int number : numbers) {
@@ -48,7 +47,7 @@ record Frame(int type, int stream, int flags, byte[] payload) {
         return new Frame(type, 0, 0, payload.array());
     }
 
-    /** The payload's first number, most often a stream's. */
+    /** The payload's first integer, which is usually a stream id. */
     int number() {
         return payload.length < 4 ? 0 : ByteBuffer.wrap(payload).getInt() & NUMBER;
     }
@@ -84,12 +83,12 @@ record Frame(int type, int stream, int flags, byte[] payload) {
                 : new Frame(DATA, first << 16 | second, flagsAndLength >>> 24, payload);
     }
 
-    /** The frame as it is sent. */
+    /** Encodes the frame. */
     byte[] bytes() {
         return bytes(type, stream, flags, payload, 0, payload.length);
     }
 
-    /** A data frame as it is sent, made from a piece of an array. */
+    /** Encodes a data frame from a range of an array. */
     static byte[] data(int stream, int flags, byte[] bytes, int from, int length) {
         return bytes(DATA, stream, flags, bytes, from, length);
     }

@@ -13,11 +13,11 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * The headers of streams, compressed as section 2.6.10 of the SPDY/3.1 draft says: one zlib stream for all of a connection's headers in
- * one direction, which begins with a dictionary that both sides know. Not thread-safe: the order of headers is part of the format.
+ * Compresses and decompresses SPDY header blocks (SPDY/3.1 draft, section 2.6.10). Each direction of a connection is
+ * one zlib stream with a preset dictionary, so blocks must be processed in order. Not thread-safe.
  */
 final class HeaderBlock implements AutoCloseable {
-    /** Unpacked, in bytes; a stream of kubectl has three short headers. */
+    /** The limit on decompressed bytes. kubectl sends three short headers per stream. */
     private static final int LONGEST = 64 << 10;
     private static final byte[] DICTIONARY = dictionary();
 
@@ -28,7 +28,7 @@ final class HeaderBlock implements AutoCloseable {
         deflater.setDictionary(DICTIONARY);
     }
 
-    /** Unpacks and reads headers; of those that come several times the first counts. */
+    /** Decodes a header block, keeping the first value of each header. */
     Map<String, String> read(byte[] packed, int from) throws IOException {
         ByteBuffer block = ByteBuffer.wrap(unpack(packed, from));
         Map<String, String> headers = new LinkedHashMap<>();
@@ -46,7 +46,7 @@ final class HeaderBlock implements AutoCloseable {
         return headers;
     }
 
-    /** Writes and packs headers. */
+    /** Encodes a header block. */
     byte[] write(Map<String, String> headers) {
         ByteArrayOutputStream plain = new ByteArrayOutputStream();
         plain.writeBytes(number(headers.size()));
@@ -112,7 +112,10 @@ final class HeaderBlock implements AutoCloseable {
         return ByteBuffer.allocate(4 + bytes.length).putInt(bytes.length).put(bytes).array();
     }
 
-    /** The draft's dictionary: words with their lengths, then text. Zlib compares its checksum, so a slip here would show at once. */
+    /**
+     * Builds the draft's dictionary: length-prefixed words, then plain text. zlib verifies its checksum, so a typo
+     * would fail immediately.
+     */
     private static byte[] dictionary() {
         String words = """
                 options head post put delete trace accept accept-charset accept-encoding accept-language accept-ranges age allow \

@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's side of a SPDY connection. A thread of its own reads what comes and sorts it into the streams.
+ * The server side of a SPDY connection. A reader thread demultiplexes incoming frames into streams.
  *
- * <p>As the protocol is spoken here it has no flow control: when more than {@link #UNREAD} bytes of all streams together wait for their
- * readers, the whole connection waits. A client that does not read its answers thus harms itself alone.
+ * <p>There is no per-stream flow control. When the streams hold more than {@link #UNREAD} unread bytes in total, the
+ * whole connection stalls, which affects only that client.
  */
 public final class SpdySession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SpdySession.class);
@@ -29,14 +29,14 @@ public final class SpdySession implements AutoCloseable {
     private static final int REFUSED = 3;
     /** The server's pings have even numbers. */
     private static final int PING = 2;
-    /** How long the client may take to go after it was told that all is over. */
+    /** How long to wait for the client to disconnect after GOAWAY. */
     private static final Duration FAREWELL = Duration.ofSeconds(3);
 
     private final Duplex transport;
     private final Consumer<SpdyStream> opened;
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Object writing = new Object();
-    /** Written with {@code writing} held, read by the reading thread alone. */
+    /** Encoding requires the lock {@code writing}. Only the reader thread decodes. */
     private final HeaderBlock headers = new HeaderBlock();
     // Guarded by this: all that follows, and the unread bytes of all streams.
     private final Map<Integer, SpdyStream> streams = new HashMap<>();
@@ -50,11 +50,11 @@ public final class SpdySession implements AutoCloseable {
     }
 
     /**
-     * Begins to listen.
+     * Starts a session.
      *
      * @param transport the connection; closed with the session
-     * @param opened told of each stream that the client opens, after it was accepted; must not wait for anything that comes by this
-     *     session
+     * @param opened called with each accepted stream; it runs on the reader thread, so it must not wait for this
+     *     session's data
      */
     public static SpdySession start(Duplex transport, Consumer<SpdyStream> opened) {
         SpdySession session = new SpdySession(transport, opened);
@@ -62,21 +62,21 @@ public final class SpdySession implements AutoCloseable {
         return session;
     }
 
-    /** Waits until the client has gone. */
+    /** Waits until the client disconnects. */
     public void awaitEnd() throws InterruptedException {
         ended.await();
     }
 
     /**
-     * Asks the client for a sign of life, without waiting for it.
+     * Sends a PING without waiting for the reply.
      *
-     * @throws IOException if the client has gone
+     * @throws IOException if the client has disconnected
      */
     public void ping() throws IOException {
         send(Frame.control(Frame.PING, PING).bytes());
     }
 
-    /** Says that all is over, gives the client a moment to take what is under way, and closes the connection. Idempotent. */
+    /** Sends GOAWAY, waits briefly for the client to read the remaining data, and closes the connection. Idempotent. */
     @Override
     public void close() {
         try {
@@ -142,20 +142,20 @@ public final class SpdySession implements AutoCloseable {
                     stream.otherSideResets();
                 }
             }
-            // Answered with the same number; only the client's own pings are odd.
+            // Echo the client's pings, which have odd ids.
             case Frame.PING -> {
                 if (frame.number() % 2 == 1) {
                     send(frame.bytes());
                 }
             }
             default -> {
-                // Settings, windows and a farewell change nothing here.
+                // Ignore SETTINGS, WINDOW_UPDATE and GOAWAY.
             }
         }
     }
 
     private void open(Frame frame) throws IOException {
-        // The number, the number of another stream, two bytes of priority; then the headers.
+        // The header block follows the stream id, the associated stream id and two priority bytes.
         Map<String, String> said = headers.read(frame.payload(), Math.min(10, frame.payload().length));
         int number = frame.number();
         SpdyStream stream = new SpdyStream(this, number, said);
@@ -199,13 +199,13 @@ public final class SpdySession implements AutoCloseable {
         return streams.get(number);
     }
 
-    /** A stream's reader has taken so many bytes, or does not want them any more; called with this held. */
+    /** Records that buffered bytes were read or discarded. The caller holds this object's monitor. */
     void taken(long bytes) {
         unread -= bytes;
         notifyAll();
     }
 
-    /** Both sides have ended the stream. */
+    /** Removes a stream that both sides have closed. */
     synchronized void forget(SpdyStream stream) {
         streams.remove(stream.number(), stream);
     }

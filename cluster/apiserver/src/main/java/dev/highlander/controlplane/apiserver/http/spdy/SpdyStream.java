@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 
-/** A stream that the client has opened. Closing its output ends our side; closing the stream ends both. */
+/** A SPDY stream opened by the client. Closing its output half-closes it. */
 public final class SpdyStream implements Duplex {
     private static final int LONGEST_DATA = 32 << 10;
     private static final byte[] NOTHING = new byte[0];
@@ -35,12 +35,12 @@ public final class SpdyStream implements Duplex {
         this.headers = Map.copyOf(headers);
     }
 
-    /** The stream's number, higher than that of every stream opened before. */
+    /** The stream id, which is higher than those of all earlier streams. */
     public int number() {
         return number;
     }
 
-    /** What the client said of the stream; names in lower case. */
+    /** The headers of the client's SYN_STREAM, with lowercase names. */
     public Map<String, String> headers() {
         return headers;
     }
@@ -69,7 +69,7 @@ public final class SpdyStream implements Duplex {
         session.forget(this);
     }
 
-    /** Keeps what has come; called with the session held. Gives the number of bytes kept. */
+    /** Buffers received data, and returns the number of bytes kept. The caller holds the session's monitor. */
     int add(byte[] bytes) {
         if (inputUnwanted || inputEnded || bytes.length == 0) {
             return 0;
@@ -79,7 +79,7 @@ public final class SpdyStream implements Duplex {
         return bytes.length;
     }
 
-    /** The client says nothing more. */
+    /** Handles the client's FIN. */
     void otherSideEnds() {
         boolean over;
         synchronized (session) {
@@ -92,7 +92,7 @@ public final class SpdyStream implements Duplex {
         }
     }
 
-    /** The client wants no more of this stream. */
+    /** Handles the client's RST_STREAM. */
     void otherSideResets() {
         synchronized (session) {
             outputEnded = true;

@@ -1,8 +1,8 @@
 /**
- * SPDY/3.1, the ancestor of HTTP/2 that {@code kubectl port-forward} and older clients still speak: several streams over one connection.
+ * A minimal SPDY/3.1 server, for {@code kubectl port-forward} and older streaming clients.
  *
- * <p>In: a connection that has agreed to it. Out: the streams that the client opens. Only what those clients use is here: no pushed
- * streams, no priorities, and no flow control, which they do not have either.
+ * <p>It multiplexes client-opened streams over an upgraded connection. Like those clients, it has no server push,
+ * priorities or flow control.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.http.spdy;

@@ -61,9 +61,9 @@ public final class AddressClaims {
     private final Function<CompletableFuture<Outcome>, Outcome> await;
 
     /**
-     * Over a store.
+     * Keeps claims in the given store.
      *
-     * @param await waits for a commit, and throws what the client is to see if it fails
+     * @param await waits for a commit, and translates its failure into an API error
      */
     public AddressClaims(Store store, InstantSource clock, Function<CompletableFuture<Outcome>, Outcome> await) {
         this.store = store;
@@ -75,7 +75,8 @@ public final class AddressClaims {
     /**
      * Creates or updates a Service.
      *
-     * @return a conflict without an entry if another writer was first to a value; the request must then pass admission again
+     * @return a conflict without an entry if another writer claimed one of its values first; the request must then pass
+     *     admission again
      */
     public Outcome commit(Change change, @Nullable Entry current) {
         Entry next = new Entry(change.key(), Revision.ZERO, Revision.ZERO, Objects.requireNonNull(change.next()));
@@ -100,7 +101,8 @@ public final class AddressClaims {
                 && clock.instant().isBefore(deadline);
         Outcome outcome = granted ? await.apply(store.commit(change)) : new Outcome.Conflict(null);
         release(own);
-        // Admission avoids the claims of other Services, but a repeated request must learn what became of the first.
+        // Admission avoids other Services' claims. A retry for the same Service must wait for the first attempt's
+        // outcome.
         rivals.stream().filter(rival -> service(Json.readObject(rival.bytes())).equals(wanted.service())).findFirst()
                 .ifPresent(this::awaitRelease);
         return outcome;

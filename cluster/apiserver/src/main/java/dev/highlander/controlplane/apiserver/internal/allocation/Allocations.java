@@ -30,12 +30,12 @@ public record Allocations(String service, Set<String> values) {
                 Set.copyOf(values));
     }
 
-    /** Of all stored Services. */
+    /** Returns the allocations of all stored Services. */
     public static List<Allocations> stored(ClusterReader cluster) {
         return cluster.summaries(SERVICES, OF);
     }
 
-    /** What other Services have or are about to get. */
+    /** Returns the values that other Services hold or have claimed. */
     public static Set<String> takenByOthers(String service, ClusterReader cluster) {
         Set<String> taken = new HashSet<>();
         for (ObjectNode claim : cluster.list(AddressClaims.COLLECTION, "")) {

@@ -32,10 +32,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every kind that Kubernetes has built in, in discovery's order; after them, without verbs, the kinds that appear only as bodies
- * of subresources ({@code Scale}, {@code Eviction}, {@code TokenRequest}).
+ * Loads Kubernetes' built-in kinds in discovery order, followed by the kinds that are only bodies of subresources
+ * ({@code Scale}, {@code Eviction}, {@code TokenRequest}).
  *
- * <p>{@code discovery.json} says what is served, {@code tables.json} how it is listed, {@code kinds.json} what those leave open.
+ * <p>{@code discovery.json} lists the resources, {@code tables.json} their printer columns, and {@code kinds.json}
+ * their remaining properties.
  */
 public final class BuiltInKinds {
     private final JsonNode rows;
@@ -50,16 +51,16 @@ public final class BuiltInKinds {
     }
 
     /**
-     * Reads the data files, schemas and defaults among them.
+     * Loads the kinds with their schemas and defaults.
      *
-     * @return all kinds; each call reads the files anew
-     * @throws IllegalStateException if a data file is missing or names what does not exist
+     * @return all kinds; the result is not cached
+     * @throws IllegalStateException if a data file is missing or has a dangling reference
      */
     public static List<Kind> load() {
         return load(schemas()::schema);
     }
 
-    /** The schemas of the built-in types, with their defaults and behaviours; each call reads the files anew. */
+    /** Loads the schemas of the built-in types, with their defaults and behaviours. The result is not cached. */
     public static BuiltInSchemas schemas() {
         Map<String, TypeBehavior> behaviors = new HashMap<>(Behaviors.all());
         behaviors.putAll(DefinitionDefaults.behaviors());
@@ -67,11 +68,11 @@ public final class BuiltInKinds {
     }
 
     /**
-     * Reads the data files but takes the schemas from elsewhere.
+     * Loads the kinds with the given schemas.
      *
-     * @param schemas the compiled schema of a definition by its name, for example {@code io.k8s.api.core.v1.Pod}
-     * @return all kinds; each call reads the files anew
-     * @throws IllegalStateException if a data file is missing or names what does not exist
+     * @param schemas looks up a schema by its OpenAPI name, for example {@code io.k8s.api.core.v1.Pod}
+     * @return all kinds; the result is not cached
+     * @throws IllegalStateException if a data file is missing or has a dangling reference
      */
     public static List<Kind> load(Function<String, Schema> schemas) {
         Printers printers = Printers.of(DataFiles.read("tables.json"));

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** The data files beside {@link Kind}, as documents. */
+/** Reads the JSON resources in the package of {@link Kind}. */
 final class DataFiles {
     private static final ObjectMapper JSON = new ObjectMapper();
 

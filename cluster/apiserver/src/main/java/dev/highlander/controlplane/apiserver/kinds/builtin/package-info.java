@@ -1,9 +1,7 @@
 /**
- * The built-in kinds, read from data files.
- *
- * <p>In: discovery, columns, compiled schemas and a file of rows with what those leave open. Out: one
- * {@link dev.highlander.controlplane.apiserver.kinds.Kind} for every resource and version. Behaviour that data cannot say comes
- * from {@code kinds.rules} and {@code kinds.print}; requests and storage are unknown here.
+ * Builds a {@link dev.highlander.controlplane.apiserver.kinds.Kind} for every built-in resource and version from JSON
+ * data files. Validation and defaulting code comes from {@code kinds.rules}, and table printers from
+ * {@code kinds.print}.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.kinds.builtin;

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Turns custom resource definitions into kinds, one for each version that is served. */
+/** Converts a CRD into one {@link Kind} per served version. */
 public final class CustomKinds {
     private static final GroupVersion AUTOSCALING = new GroupVersion("autoscaling", "v1");
     /** In the order in which Kubernetes lists them in discovery. */
@@ -38,23 +38,23 @@ public final class CustomKinds {
     private final BuiltInSchemas builtIn;
     private final Function<ObjectNode, VersionConverter> converters;
 
-    /** With the schemas of the built-in types, of which metadata is needed; objects are carried from version to version as they are. */
+    /** Uses the conversion strategy {@code None} for all CRDs. The built-in schemas supply ObjectMeta. */
     public CustomKinds(BuiltInSchemas builtIn) {
         this(builtIn, _ -> VersionConverter.RENAMING);
     }
 
     /**
-     * With a way to carry objects from version to version.
+     * Uses the given version converters.
      *
-     * @param builtIn the schemas of the built-in types, of which metadata is needed
-     * @param converters finds the converter that a definition asks for
+     * @param builtIn the built-in schemas, which supply ObjectMeta
+     * @param converters returns the converter for a CRD
      */
     public CustomKinds(BuiltInSchemas builtIn, Function<ObjectNode, VersionConverter> converters) {
         this.builtIn = builtIn;
         this.converters = converters;
     }
 
-    /** Whether a definition's names have been accepted, so that its kinds can be served. */
+    /** Whether the CRD's {@code Established} condition is true, so that its kinds can be served. */
     public static boolean isEstablished(ObjectNode definition) {
         for (JsonNode condition : definition.path("status").path("conditions")) {
             if (condition.path("type").asText().equals("Established")) {
@@ -65,10 +65,9 @@ public final class CustomKinds {
     }
 
     /**
-     * The kinds of a valid definition, in the order of discovery: stable versions first, newer before older.
+     * Returns a valid CRD's kinds in discovery order: stable versions first, then newest first.
      *
-     * @param definition the whole object; its {@code status.acceptedNames} do not matter, whoever calls knows that it is
-     *        established
+     * @param definition an established CRD; its {@code status.acceptedNames} are not consulted
      */
     public List<Kind> of(ObjectNode definition) {
         JsonNode spec = definition.path("spec");
@@ -85,7 +84,7 @@ public final class CustomKinds {
         }
         versions.sort((one, other) -> VersionOrder.compare(one.path("name").asText(), other.path("name").asText()));
         GroupVersion storage = new GroupVersion(group, stored);
-        // What was kept in another version is still there until somebody writes it again.
+        // Objects stay in a former storage version until they are rewritten.
         boolean mixed = definition.path("status").path("storedVersions").size() > 1;
         VersionConverter converter = converters.apply(definition);
         return versions.stream().map(version -> kind(spec, version, storage, mixed, converter)).toList();
@@ -154,7 +153,7 @@ public final class CustomKinds {
                         new To(own.apiVersion(), converter));
     }
 
-    /** Converts what is not in a version yet. */
+    /** Converts objects to a version, skipping those that already have it. */
     private record To(String apiVersion, VersionConverter converter) implements Storage.Together {
         @Override
         public ObjectNode apply(ObjectNode object) {

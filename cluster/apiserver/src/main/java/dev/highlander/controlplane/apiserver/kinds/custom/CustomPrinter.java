@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The table of a custom kind: the name, and what its definition's columns find; without columns, the age. */
+/**
+ * Prints a custom resource's name and its {@code additionalPrinterColumns}, or its age if the CRD defines no columns.
+ */
 final class CustomPrinter implements Printer {
     private static final Column NAME = new Column("Name", "string", "name",
             "Name must be unique within a namespace. Is required when creating resources, although some resources may allow a "
@@ -72,7 +74,7 @@ final class CustomPrinter implements Printer {
         return cells;
     }
 
-    /** A value of another type than the column's is not shown, but for texts, which show anything. */
+    /** Returns null for a value of the wrong type, except that a string column shows any value. */
     private static JsonNode cell(String type, JsonNode value, Instant now) {
         return switch (type) {
             case "string" -> value.isNull()

@@ -13,12 +13,12 @@ import dev.highlander.controlplane.apiserver.schema.Validator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every custom resource has: the rules of metadata and of its definition, and a generation.
+ * The strategy of all custom resources: metadata validation, scale validation, CEL rules and a generation.
  *
- * @param namespaced whether its objects live in namespaces
- * @param rules what its definition demands besides its schema
- * @param scale where its scale subresource reads, or null
- * @param deprecation what to tell users of a deprecated version, or null
+ * @param namespaced whether the resource is namespaced
+ * @param rules the CRD's CEL validation rules
+ * @param scale the paths of the scale subresource, or null
+ * @param deprecation the warning for a deprecated version, or null
  */
 record CustomStrategy(boolean namespaced, ValidationRules rules, @Nullable ScalePaths scale,
         @Nullable String deprecation)

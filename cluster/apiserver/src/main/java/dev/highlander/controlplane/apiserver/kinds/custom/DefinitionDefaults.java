@@ -6,13 +6,13 @@ import dev.highlander.controlplane.apiserver.schema.TypeBehavior;
 import java.util.Locale;
 import java.util.Map;
 
-/** The defaults of definitions that depend on other fields: singular and list kind follow from the kind. */
+/** Defaulting for CRDs: the conversion strategy, and the singular name and list kind, which derive from the kind. */
 public final class DefinitionDefaults {
     private static final String PREFIX = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.";
 
     private DefinitionDefaults() {}
 
-    /** The behaviours of the built-in types that definitions are made of, by the names of their schema definitions. */
+    /** Returns the behaviours of the CRD types, by OpenAPI definition name. */
     public static Map<String, TypeBehavior> behaviors() {
         return Map.of(PREFIX + "CustomResourceDefinitionSpec", new TypeBehavior() {
             @Override

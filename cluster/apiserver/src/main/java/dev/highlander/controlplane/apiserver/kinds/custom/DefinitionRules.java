@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a definition must be like: its name, names, versions and conversion. */
+/** Validates a CRD's name, group, names, versions and conversion. */
 final class DefinitionRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final FieldPath VERSIONS = SPEC.field("versions");
@@ -52,7 +52,7 @@ final class DefinitionRules {
         checkStoredVersions(definition, problems);
     }
 
-    /** Checks the CEL rules of the schemas that are new. Rules can only be compiled where it is known what they speak of. */
+    /** Checks the CEL rules of new or changed schemas. Rules can be compiled only against a structural schema. */
     void checkExpressions(@Nullable ObjectNode old) {
         JsonNode versions = spec.path("versions");
         boolean alike = alike(versions, "schema");
@@ -127,7 +127,7 @@ final class DefinitionRules {
         }
     }
 
-    /** What all versions share stands once for all of them in Kubernetes' paths. */
+    /** Whether all versions share the field's value. Kubernetes then reports its errors once, under {@code spec}. */
     private static boolean alike(JsonNode versions, String field) {
         JsonNode first = versions.path(0).path(field);
         for (JsonNode version : versions) {
@@ -215,7 +215,7 @@ final class DefinitionRules {
         WebhookRules.reviewVersions(webhook, "conversionReviewVersions", path, problems);
     }
 
-    /** Versions in which objects may be kept must stay in the definition. */
+    /** Every version in {@code status.storedVersions} must remain in {@code spec.versions}. */
     private static void checkStoredVersions(ObjectNode definition, Problems problems) {
         FieldPath path = FieldPath.of("status", "storedVersions");
         JsonNode stored = definition.path("status").path("storedVersions");
@@ -238,7 +238,7 @@ final class DefinitionRules {
         }
     }
 
-    /** Once objects may exist, what their place depends on stays. */
+    /** Checks the fields that are immutable once the CRD is established, because stored objects depend on them. */
     static void checkUnchanged(ObjectNode updated, ObjectNode old, Problems problems) {
         unchanged(updated, old, problems, "scope");
         unchanged(updated, old, problems, "group");

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What is observed of a definition: whether its names are free, whether it is served, whether it is going away. */
+/** Computes a CRD's {@code acceptedNames} and its conditions NamesAccepted, Established and Terminating. */
 public final class DefinitionStatus {
-    /** What keeps a definition until its objects are gone. */
+    /** The finalizer that keeps a CRD until its custom resources are deleted. */
     public static final String CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
 
     private static final String NAMES_ACCEPTED = "NamesAccepted";
@@ -21,12 +21,12 @@ public final class DefinitionStatus {
     private DefinitionStatus() {}
 
     /**
-     * Accepts a definition's names if no other of its group has them, and establishes it the first time.
+     * Accepts the CRD's names unless another CRD in the group uses them, and establishes the CRD once all are accepted.
      *
-     * @param definition the whole object; it is not changed
-     * @param others all other definitions, or their heads
-     * @param now the time for conditions that change, in seconds as Kubernetes writes times
-     * @return the definition with its new status, equal to the given one if nothing changes
+     * @param definition the CRD, which is not modified
+     * @param others the other CRDs, or their {@link #head} summaries
+     * @param now the transition time for conditions, in RFC 3339 with whole seconds
+     * @return a copy with the new status, equal to the argument if nothing changes
      */
     public static ObjectNode accept(ObjectNode definition, Collection<ObjectNode> others, String now) {
         ObjectNode result = definition.deepCopy();
@@ -67,7 +67,7 @@ public final class DefinitionStatus {
         return result;
     }
 
-    /** What {@link #accept} must know of a definition to compare others with it: its name, its group and its accepted names. */
+    /** Reduces a CRD to the fields that {@link #accept} compares: its name, group and accepted names. */
     public static ObjectNode head(ObjectNode definition) {
         ObjectNode head = definition.objectNode();
         head.putObject("metadata").set("name", definition.at("/metadata/name"));
@@ -80,7 +80,7 @@ public final class DefinitionStatus {
         return status.get("acceptedNames") instanceof ObjectNode names ? names : status.putObject("acceptedNames");
     }
 
-    /** Says that a definition waits for its objects to go, in place; the time is that of its deletion. */
+    /** Adds the cleanup finalizer and the Terminating condition in place, with the deletionTimestamp as its time. */
     static void terminating(ObjectNode definition) {
         ObjectNode metadata = definition.withObject("/metadata");
         ArrayNode finalizers = metadata.get("finalizers") instanceof ArrayNode list
@@ -108,7 +108,7 @@ public final class DefinitionStatus {
         return null;
     }
 
-    /** The time of a condition is that of its last change of status. */
+    /** Sets a condition. Its {@code lastTransitionTime} changes only with its status. */
     private static void condition(ObjectNode status, String type, String value, String reason, String message,
             String now) {
         ObjectNode condition = find(status, type);
@@ -128,7 +128,7 @@ public final class DefinitionStatus {
 
     private record Conflict(String reason, String message) {}
 
-    /** The names that others have: resources and kinds are two name spaces. */
+    /** The names that other CRDs use. Resource names and kind names do not conflict with each other. */
     private static final class Taken {
         private final Set<String> resources = new HashSet<>();
         private final Set<String> kinds = new HashSet<>();

@@ -11,7 +11,7 @@ import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of definitions, behind what every built-in kind has. */
+/** The strategy for CRDs, which adds their validation and status handling to the common built-in strategy. */
 public final class DefinitionStrategy extends WrappedStrategy {
     private static final String RESOURCE = "customresourcedefinitions";
     private static final String GROUP = "apiextensions.k8s.io";
@@ -24,11 +24,11 @@ public final class DefinitionStrategy extends WrappedStrategy {
     }
 
     /**
-     * Gives the kind of definitions its rules.
+     * Installs this strategy in the CustomResourceDefinition kind.
      *
      * @param kinds the built-in kinds
-     * @param schemas the built-in schemas, which default values of custom resources are checked with
-     * @return the same kinds, definitions with their rules
+     * @param schemas the built-in schemas, needed to validate default values
+     * @return the same kinds, with that one replaced
      */
     public static List<Kind> installIn(List<Kind> kinds, BuiltInSchemas schemas) {
         return kinds.stream().map(kind -> {
@@ -64,7 +64,7 @@ public final class DefinitionStrategy extends WrappedStrategy {
         }
     }
 
-    /** Objects may be kept in every version that ever was the storage version. */
+    /** Adds the current storage version to {@code status.storedVersions}. */
     private static void rememberStoredVersion(ObjectNode definition) {
         ObjectNode status = definition.withObject("/status");
         ArrayNode stored = status.get("storedVersions") instanceof ArrayNode known

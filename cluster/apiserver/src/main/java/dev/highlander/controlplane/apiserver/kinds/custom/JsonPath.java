@@ -20,7 +20,7 @@ public final class JsonPath {
         this.steps = List.copyOf(steps);
     }
 
-    /** One step down. */
+    /** One segment of a path. */
     sealed interface Step {
         record Field(String name) implements Step {}
 
@@ -55,7 +55,7 @@ public final class JsonPath {
         return new JsonPath(source, new JsonPathParser(source).steps());
     }
 
-    /** Everything the path leads to, in the order of the document. */
+    /** Returns all matches in document order. */
     public List<JsonNode> find(JsonNode document) {
         List<JsonNode> at = List.of(document);
         for (Step step : steps) {
@@ -190,7 +190,6 @@ public final class JsonPath {
                 : left.asText().compareTo(right.asText());
     }
 
-    /** As it was given. */
     @Override
     public String toString() {
         return source;

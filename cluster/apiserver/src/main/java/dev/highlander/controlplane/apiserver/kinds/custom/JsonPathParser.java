@@ -11,7 +11,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads one path from left to right. */
+/** Parses a JSONPath expression into the steps of a {@link JsonPath}. */
 final class JsonPathParser {
     private static final int MAX_LENGTH = 1000;
 
@@ -66,7 +66,7 @@ final class JsonPathParser {
         }
     }
 
-    /** A name up to one of the given characters; a backslash takes the meaning from the next character. */
+    /** Reads a name up to one of the given delimiters. A backslash escapes the next character. */
     private String name(String ends) {
         StringBuilder name = new StringBuilder();
         while (at < text.length() && ends.indexOf(text.charAt(at)) < 0) {

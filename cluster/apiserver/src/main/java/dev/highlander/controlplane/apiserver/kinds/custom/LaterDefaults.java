@@ -10,15 +10,14 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Applies a definition's later changes to the objects that were stored before: when they are read, new defaults are filled in, and
- * fields that the schema has lost are pruned.
+ * Applies a CRD's current schema to stored custom resources on read: fills in new defaults and prunes removed fields.
  *
- * <p>Objects of a definition that was never changed already have that form, and are sent as they are stored.
+ * <p>If the CRD has never changed, its objects already conform and are served as stored.
  */
 public final class LaterDefaults {
     private LaterDefaults() {}
 
-    /** The kinds of a definition, with a way out of the store that applies the present schema. */
+    /** Returns the CRD's kinds with defaulting and pruning added to their conversion from storage. */
     public static List<Kind> in(ObjectNode definition, List<Kind> kinds) {
         if (Metadata.of(definition).generation() <= 1) {
             return kinds;
@@ -35,7 +34,7 @@ public final class LaterDefaults {
                 storage, kind.custom());
     }
 
-    /** Keeps a conversion webhook's batches. */
+    /** Converts and then applies the schema, preserving batching for conversion webhooks. */
     private record Conforming(UnaryOperator<ObjectNode> converter, Schema schema) implements Storage.Together {
         @Override
         public ObjectNode apply(ObjectNode object) {

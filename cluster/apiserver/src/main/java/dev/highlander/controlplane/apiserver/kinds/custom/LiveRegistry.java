@@ -14,16 +14,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry of a running server: the built-in kinds, which never change, and the custom ones, which come and go as a whole
- * per definition. For any number of threads.
+ * The server's mutable {@link Registry}. Built-in kinds are fixed, and each CRD's kinds are added or removed
+ * atomically. Thread-safe.
  */
 public final class LiveRegistry implements Registry {
     private final List<Kind> builtIn;
-    // Guarded by this; by the definition's name, so that the order does not depend on who came first.
+    // Guarded by this. Sorted by CRD name, so that the order does not depend on creation order.
     private final Map<String, List<Kind>> custom = new TreeMap<>();
     private volatile View view;
 
-    /** With the built-in kinds in discovery's order. */
+    /** Starts with the built-in kinds, which must be in discovery order. */
     public LiveRegistry(List<Kind> builtIn) {
         this.builtIn = List.copyOf(builtIn);
         this.view = new View(1, this.builtIn);
@@ -34,13 +34,13 @@ public final class LiveRegistry implements Registry {
         return view;
     }
 
-    /** Serves the kinds of a definition from now on, in place of those that it had before. */
+    /** Adds or replaces the kinds of a CRD. */
     public synchronized void put(String definition, List<Kind> kinds) {
         custom.put(definition, List.copyOf(kinds));
         publish();
     }
 
-    /** Stops serving the kinds of a definition; nothing happens if there are none. */
+    /** Removes the kinds of a CRD, if there are any. */
     public synchronized void remove(String definition) {
         if (custom.remove(definition) != null) {
             publish();

@@ -10,7 +10,10 @@ import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import dev.highlander.controlplane.apiserver.schema.internal.GoSyntax;
 
-/** The fields of a custom resource that its scale subresource shows must fit into a {@code Scale}. This is not ratcheted. */
+/**
+ * Validates the replica counts and the selector that a custom resource's scale subresource exposes. These checks are
+ * not ratcheted.
+ */
 final class ScaleRules {
     private ScaleRules() {}
 
@@ -35,7 +38,10 @@ final class ScaleRules {
         }
     }
 
-    /** The value, which must have the type of {@code zero}; missing if there is none or it has another. */
+    /**
+     * Returns the value at the pointer, or a missing node if it is absent or its type differs from that of
+     * {@code zero}.
+     */
     private static JsonNode read(ObjectNode object, String pointer, JsonNode zero, Problems problems) {
         JsonNode value = object;
         String expected = GoSyntax.type(zero);

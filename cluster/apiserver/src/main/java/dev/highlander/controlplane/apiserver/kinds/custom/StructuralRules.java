@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Whether a schema is structural: every value has a known type, and what constrains values is apart from what types them. */
+/**
+ * Validates that a CRD schema is structural: every node has a type, and {@code allOf}, {@code anyOf}, {@code oneOf} and
+ * {@code not} contain only value validations.
+ */
 final class StructuralRules {
     private static final List<String> TYPES = List.of("array", "boolean", "integer", "number", "object", "string");
     private static final List<String> LIST_TYPES = List.of("atomic", "map", "set");
@@ -29,7 +32,7 @@ final class StructuralRules {
     private static final List<String> NOT_SUPPORTED_HERE = List.of("$ref", "definitions", "dependencies",
             "patternProperties",
             "additionalItems", "$schema", "id");
-    /** What types values, and so may not stand within allOf, anyOf, oneOf and not. */
+    /** The keywords that are forbidden within allOf, anyOf, oneOf and not. */
     private static final List<String> TYPING = List.of("type", "title", "description", "default", "nullable",
             "additionalProperties", "x-kubernetes-int-or-string", "x-kubernetes-preserve-unknown-fields",
             "x-kubernetes-embedded-resource",
@@ -72,8 +75,8 @@ final class StructuralRules {
     }
 
     /**
-     * {@code role} is how the value is held: as a field, an item or a value of a map; empty at the root. Kubernetes checks
-     * no default {@code inMap}, that is anywhere below {@code additionalProperties}.
+     * Checks a schema node. {@code role} names its position in messages, and is empty at the root. As in Kubernetes,
+     * defaults below {@code additionalProperties} ({@code inMap}) are not checked.
      */
     private void node(JsonNode schema, FieldPath path, int depth, String role, boolean inMap) {
         if (depth > MAX_DEPTH) {
@@ -286,7 +289,7 @@ final class StructuralRules {
         try {
             compiled = StructuralSchemas.compile(holder, false, schemas);
         } catch (IllegalArgumentException e) {
-            // A malformed pattern, which is reported where it stands.
+            // A malformed pattern, which values() reports.
             return;
         }
         try {
@@ -301,7 +304,10 @@ final class StructuralRules {
                 problems);
     }
 
-    /** Within junctors values are constrained, not typed; fields named there must be known outside. */
+    /**
+     * Checks a schema within allOf, anyOf, oneOf or not. It may not declare types, and its properties must also be
+     * declared outside.
+     */
     private void nested(JsonNode part, JsonNode outside, FieldPath path, int depth) {
         if (depth > MAX_DEPTH) {
             problems.forbidden(path, "is nested too deeply");

@@ -3,10 +3,10 @@ package dev.highlander.controlplane.apiserver.kinds.custom;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
-/** Carries custom resources from one version of their definition to another. For any number of threads. */
+/** Converts custom resources between the versions of their CRD. Implementations must be thread-safe. */
 @FunctionalInterface
 public interface VersionConverter {
-    /** Changes the name of the version and nothing else ({@code strategy: None}). */
+    /** Changes only the apiVersion ({@code strategy: None}). */
     VersionConverter RENAMING = (objects, apiVersion) -> objects.stream().map(object -> {
         ObjectNode other = object.objectNode();
         other.setAll(object);
@@ -14,11 +14,11 @@ public interface VersionConverter {
     }).toList();
 
     /**
-     * The objects in another version, in their order; the given ones are not changed.
+     * Returns converted copies in the same order.
      *
-     * @param objects at least one, each in any version but the wanted one
-     * @param apiVersion the wanted version, for example {@code example.com/v2}
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 500 if they cannot be converted
+     * @param objects at least one object, none of them in the target version
+     * @param apiVersion the target version, for example {@code example.com/v2}
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 500 if the conversion fails
      */
     List<ObjectNode> convert(List<ObjectNode> objects, String apiVersion);
 }

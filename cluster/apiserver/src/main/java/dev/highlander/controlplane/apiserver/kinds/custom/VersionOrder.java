@@ -1,15 +1,15 @@
 package dev.highlander.controlplane.apiserver.kinds.custom;
 
 /**
- * Kubernetes' order of versions: {@code v2, v1, v2beta2, v2beta1, v1beta1, v1alpha1}, then whatever looks otherwise by its
- * letters.
+ * Kubernetes' version priority: {@code v2, v1, v2beta2, v2beta1, v1beta1, v1alpha1}, then all other names
+ * alphabetically.
  */
 final class VersionOrder {
     private VersionOrder() {}
 
     private record Parsed(int major, int stability, int minor) {}
 
-    /** Less than zero if the first comes first. */
+    /** Returns a negative number if {@code one} has the higher priority. */
     static int compare(String one, String other) {
         Parsed a = parse(one);
         Parsed b = parse(other);

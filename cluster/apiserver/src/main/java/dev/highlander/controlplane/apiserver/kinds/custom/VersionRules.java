@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What one version of a definition must be like: its schema, columns, subresources and selectable fields. */
+/** Validates one version of a CRD: its schema, printer columns, subresources and selectable fields. */
 final class VersionRules {
     private static final List<String> COLUMN_TYPES = List.of("boolean", "date", "integer", "number", "string");
     private static final List<String> COLUMN_FORMATS = List.of("byte", "date", "date-time", "double", "float", "int32",
@@ -25,13 +25,13 @@ final class VersionRules {
     private final Problems problems;
 
     /**
-     * For one version.
+     * Creates a validator for one version.
      *
-     * @param version the version
-     * @param path where it stands
-     * @param shared where its schema stands: {@code spec} if all versions share it
-     * @param schemas what default values are checked with
-     * @param problems takes what is found
+     * @param version an item of {@code spec.versions}
+     * @param path its field path
+     * @param shared the path under which to report schema errors: {@code spec} if all versions share the schema
+     * @param schemas the built-in schemas, needed to validate default values
+     * @param problems collects the errors
      */
     VersionRules(JsonNode version, FieldPath path, FieldPath shared, BuiltInSchemas schemas, Problems problems) {
         this.version = version;

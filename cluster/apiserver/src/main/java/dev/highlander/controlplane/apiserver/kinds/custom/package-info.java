@@ -1,8 +1,6 @@
 /**
- * Custom resources: what definitions may say, what they become, and the registry in which their kinds come and go.
- *
- * <p>In: CustomResourceDefinition objects. Out: problems, defaults, conditions, and rows of the registry like those of built-in
- * kinds. Who converts objects between versions is given from outside.
+ * CRDs: their defaulting, validation and status, their conversion into served kinds, and the registry that holds those
+ * kinds. Webhook conversion is supplied by the caller.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.kinds.custom;

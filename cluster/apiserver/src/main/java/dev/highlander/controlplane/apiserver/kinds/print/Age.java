@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import org.jspecify.annotations.Nullable;
 
-/** Tells durations as kubectl does: {@code 5s}, {@code 2m30s}, {@code 3h5m}, {@code 2d4h}, {@code 45d}, {@code 2y10d}. */
+/**
+ * Formats durations as kubectl does: {@code 5s}, {@code 2m30s}, {@code 3h5m}, {@code 2d4h}, {@code 45d}, {@code 2y10d}.
+ */
 public final class Age {
     private static final String UNKNOWN = "<unknown>";
 
@@ -18,7 +20,7 @@ public final class Age {
         return then == null ? UNKNOWN : human(Duration.between(then, now));
     }
 
-    /** A timestamp, or null if it is missing or no timestamp. */
+    /** Parses a timestamp, or returns null if it is missing or malformed. */
     static @Nullable Instant parse(@Nullable JsonNode timestamp) {
         if (timestamp == null || !timestamp.isTextual()) {
             return null;
@@ -31,11 +33,11 @@ public final class Age {
     }
 
     /**
-     * A duration in at most two units; the smaller one goes as the larger one grows. A future of more than two seconds, which
-     * clocks that disagree do not explain, is {@code <invalid>}.
+     * Formats a duration in at most two units, with less precision as it grows. A time two or more seconds in the
+     * future is beyond clock skew, and gives {@code <invalid>}.
      */
     public static String human(Duration duration) {
-        // Towards zero, as the original counts: a second and a half in the future is one second.
+        // Truncate towards zero, as Kubernetes does: -1.5 s becomes -1 s.
         long seconds = duration.toMillis() / 1000;
         if (seconds < -1) {
             return "<invalid>";

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The rows of roles, classes, webhooks, policies and the other things that a cluster is set up with. */
+/** Table rows for cluster configuration kinds, such as RBAC bindings, classes, webhooks and policies. */
 final class ClusterRows {
     private ClusterRows() {}
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The rows of the core group besides pods and services. */
+/** Table rows for the core API group, except for pods, workloads and networking. */
 final class CoreRows {
     private static final String ROLE_PREFIX = "node-role.kubernetes.io/";
 
@@ -149,7 +149,7 @@ final class CoreRows {
         cells.add(Texts.name(component)).add(status).add(message).add(error);
     }
 
-    /** For kinds that only tell when they were made. */
+    /** The row for kinds that show only a name and a creation time. */
     static void createdAt(ObjectNode object, Instant now, Cells cells) {
         cells.add(Texts.name(object)).add(Tree.text(Tree.view(object, "metadata"), "creationTimestamp"));
     }

@@ -2,7 +2,7 @@ package dev.highlander.controlplane.apiserver.kinds.print;
 
 import java.util.Map;
 
-/** What columns mean, in a few words. */
+/** The descriptions of the built-in table columns. */
 final class Descriptions {
     private static final Map<String, String> WORDS = Map.ofEntries(
             Map.entry("Name", "The object's name, unique within its namespace."),
@@ -43,7 +43,7 @@ final class Descriptions {
 
     private Descriptions() {}
 
-    /** What a column means, or nothing if its name says enough. */
+    /** Returns a column's description, or empty if it has none. */
     static String of(String column) {
         return WORDS.getOrDefault(column, "");
     }

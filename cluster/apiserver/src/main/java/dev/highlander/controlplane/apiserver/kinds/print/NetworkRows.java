@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The rows of services, endpoints, ingresses and network policies. */
+/** Table rows for Services, endpoints, Ingresses and NetworkPolicies. */
 final class NetworkRows {
     private static final int FEW = 3;
 

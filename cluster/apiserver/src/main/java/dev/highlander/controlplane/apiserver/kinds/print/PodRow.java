@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** The row of a pod: one word that says what it is doing, gathered from all its containers. */
+/** The table row of a pod. Derives READY, STATUS and RESTARTS from its container statuses, as Kubernetes does. */
 final class PodRow {
     private final ObjectNode pod;
     private final ObjectNode spec;
@@ -67,7 +67,7 @@ final class PodRow {
                 .add(readinessGates());
     }
 
-    /** Walks the containers that run before; whether one of them is not done. */
+    /** Processes the init containers' statuses, and returns whether the pod is still initializing. */
     private boolean initContainers() {
         ArrayNode statuses = Tree.list(status, "initContainerStatuses");
         for (int i = 0; i < statuses.size(); i++) {

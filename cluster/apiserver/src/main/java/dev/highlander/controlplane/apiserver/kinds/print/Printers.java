@@ -21,9 +21,9 @@ public final class Printers {
     }
 
     /**
-     * Reads the columns.
+     * Parses the column definitions.
      *
-     * @param tables by path of the resource, a list of columns
+     * @param tables maps each resource's URL path to its columns
      */
     public static Printers of(JsonNode tables) {
         Map<String, List<Column>> columns = new HashMap<>();

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Columns from data, cells from a function.
+ * A {@link Printer} made of column definitions and a row function.
  *
  * @param columns the columns
  * @param row writes the cells of an object
@@ -18,7 +18,7 @@ import java.util.List;
 record RowPrinter(List<Column> columns, Row row) implements Printer {
     /** Writes the cells of one kind. */
     interface Row {
-        /** Appends one cell a column. */
+        /** Appends one cell per column. */
         void write(ObjectNode object, Instant now, Cells cells);
     }
 
@@ -29,7 +29,7 @@ record RowPrinter(List<Column> columns, Row row) implements Printer {
         return cells.all();
     }
 
-    /** The cells of one row as they are written. */
+    /** Collects the cells of one row. */
     static final class Cells {
         private final List<JsonNode> all;
 

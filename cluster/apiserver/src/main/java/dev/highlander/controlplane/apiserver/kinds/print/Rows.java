@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** Which function writes the cells of which kind. */
+/** Maps each built-in resource to the function that writes its table row. */
 final class Rows {
     private static final Map<String, Row> ROWS = Map.ofEntries(
             Map.entry("v1/pods", PodRow::write),
@@ -73,7 +73,7 @@ final class Rows {
         return ROWS.getOrDefault(groupVersion.apiVersion() + "/" + plural, plain(columns));
     }
 
-    /** Name and age, and nothing in the columns between. */
+    /** The fallback row: name and age, with placeholders in all other columns. */
     private static Row plain(List<Column> columns) {
         return (object, now, cells) -> {
             for (Column column : columns) {

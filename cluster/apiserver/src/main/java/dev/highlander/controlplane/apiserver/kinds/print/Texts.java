@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The texts of which many cells consist. */
+/** Formatting shared by the table rows. */
 final class Texts {
     static final String NONE = "<none>";
     static final String UNSET = "<unset>";
@@ -33,7 +33,6 @@ final class Texts {
         return text.isEmpty() ? otherwise : text;
     }
 
-    /** One text of each item. */
     static String join(Iterable<JsonNode> items, String between, Function<JsonNode, String> text) {
         List<String> texts = new ArrayList<>();
         for (JsonNode item : items) {
@@ -81,7 +80,7 @@ final class Texts {
         return or(String.join(",", sorted.values()), NONE);
     }
 
-    /** The first few of many: {@code a,b,c + 2 more...}. */
+    /** Joins a list, truncated like {@code a,b,c + 2 more...}. */
     static String few(List<String> texts, int most) {
         return texts.size() <= most
                 ? String.join(",", texts)

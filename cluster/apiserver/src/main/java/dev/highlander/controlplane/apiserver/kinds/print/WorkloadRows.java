@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The rows of what makes pods, and of what scales and guards them. */
+/** Table rows for workloads, HorizontalPodAutoscalers and PodDisruptionBudgets. */
 final class WorkloadRows {
     private static final int MOST_METRICS = 2;
 

@@ -1,7 +1,6 @@
 /**
- * The tables that {@code kubectl get} shows: one printer a kind, with Kubernetes' own columns and cells.
- *
- * <p>In: an object and the time. Out: its cells. Pure; columns come from a data file.
+ * Server-side printing for {@code kubectl get}: one printer per built-in kind, with Kubernetes' columns and cell
+ * formats. The column definitions come from a data file.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.kinds.print;

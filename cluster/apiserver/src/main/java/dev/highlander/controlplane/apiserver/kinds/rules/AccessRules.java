@@ -8,7 +8,7 @@ import dev.highlander.controlplane.apiserver.schema.NameFormats;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 
-/** Roles and bindings. */
+/** Validates RBAC roles and bindings. */
 final class AccessRules {
     private static final String GROUP = "rbac.authorization.k8s.io";
 

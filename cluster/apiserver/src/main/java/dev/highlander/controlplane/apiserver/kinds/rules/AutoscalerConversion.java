@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Autoscalers of {@code autoscaling/v1} and {@code v2}. The older version knows only the use of processors; what else a newer
- * object says travels in annotations, so that reading and writing back through the older version loses nothing.
+ * Converts HorizontalPodAutoscalers between {@code autoscaling/v1} and {@code v2}. v1 supports only CPU utilization, so
+ * all other v2 fields are kept in annotations to make a round trip lossless.
  */
 final class AutoscalerConversion {
     private static final String PREFIX = "autoscaling.alpha.kubernetes.io/";
@@ -141,7 +141,7 @@ final class AutoscalerConversion {
         try {
             return text == null ? null : JSON.readTree(text.asText());
         } catch (JsonProcessingException e) {
-            // The user wrote something else under this name; the object stands without it, as in Kubernetes.
+            // As in Kubernetes, a malformed annotation is ignored.
             return null;
         }
     }
@@ -152,7 +152,7 @@ final class AutoscalerConversion {
         }
     }
 
-    /** The fields that carry an amount, and how the two versions call them. */
+    /** Maps the v2 names of a metric's value fields to their v1 names. */
     static Map<String, String> amounts(String when) {
         return when.equals("target")
                 ? Map.of("value", "targetValue", "averageValue", "targetAverageValue", "averageUtilization",

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 
-/** One metric of an autoscaler in the nested form of {@code v2} and in the flat form of {@code v1}'s annotations. */
+/** Converts an HPA metric between the nested form of {@code v2} and the flat form in {@code v1}'s annotations. */
 final class AutoscalerMetrics {
     private static final List<String> SOURCES = List.of("object", "pods", "resource", "containerResource", "external");
 
@@ -68,7 +68,7 @@ final class AutoscalerMetrics {
         return nested;
     }
 
-    /** Metrics of objects alone call their average by its plain name. */
+    /** In v1, only object metrics use the unprefixed name {@code averageValue}. */
     private static String flatName(String source, String nested, String flat) {
         return source.equals("object") && nested.equals("averageValue") ? "averageValue" : flat;
     }

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The defaults that depend on other fields, by the name of the definition that they belong to. */
+/** Registers the defaulting functions of built-in types, for defaults that depend on other fields. */
 public final class Behaviors {
     private static final String CORE = "io.k8s.api.core.v1.";
     private static final String APPS = "io.k8s.api.apps.v1.";
@@ -19,7 +19,7 @@ public final class Behaviors {
 
     private Behaviors() {}
 
-    /** All behaviours; a type that is not among them has none. */
+    /** Returns the behaviours by OpenAPI definition name. Unlisted types have none. */
     public static Map<String, TypeBehavior> all() {
         Map<String, TypeBehavior> all = new HashMap<>();
         add(all, CORE + "Pod", PodDefaults::pod);

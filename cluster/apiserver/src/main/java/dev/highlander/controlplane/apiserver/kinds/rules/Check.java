@@ -15,13 +15,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The checks that rules are made of: one field, one demand. Each tells whether the field was fine. */
+/** Single-field validators, from which the kinds' rules are built. A boolean result is true if the field is valid. */
 final class Check {
     private static final long LARGEST_ID = Integer.MAX_VALUE;
 
     private Check() {}
 
-    /** A text must be there. */
+    /** Requires a non-empty string. */
     static boolean required(JsonNode object, String field, FieldPath path, Problems problems) {
         if (Tree.text(object, field).isEmpty()) {
             problems.required(path.field(field), "");
@@ -30,12 +30,12 @@ final class Check {
         return true;
     }
 
-    /** A text must be there and one of these. */
+    /** Requires one of the allowed strings. */
     static boolean oneOf(JsonNode object, String field, FieldPath path, Problems problems, List<String> allowed) {
         return required(object, field, path, problems) && oneOfIfGiven(object, field, path, problems, allowed);
     }
 
-    /** A text must be one of these if it is there. */
+    /** Requires one of the allowed strings if the field is set. */
     static boolean oneOfIfGiven(JsonNode object, String field, FieldPath path, Problems problems,
             List<String> allowed) {
         String text = Tree.text(object, field);
@@ -46,20 +46,20 @@ final class Check {
         return true;
     }
 
-    /** A text must be there and follow a format. */
+    /** Requires a non-empty string in the given format. */
     static boolean format(JsonNode object, String field, FieldPath path, Problems problems,
             Function<String, List<String>> format) {
         return required(object, field, path, problems) && formatIfGiven(object, field, path, problems, format);
     }
 
-    /** A text must follow a format if it is there. */
+    /** Checks a string's format unless it is missing or empty. */
     static boolean formatIfGiven(JsonNode object, String field, FieldPath path, Problems problems,
             Function<String, List<String>> format) {
         String text = Tree.text(object, field);
         return text.isEmpty() || format(text, path.field(field), problems, format);
     }
 
-    /** An optional text must follow a format, even if it is empty. */
+    /** Checks a string's format if the field is set, even to an empty string. */
     static boolean formatIfPresent(JsonNode object, String field, FieldPath path, Problems problems,
             Function<String, List<String>> format) {
         return !Tree.has(object, field) || format(Tree.text(object, field), path.field(field), problems, format);
@@ -73,7 +73,7 @@ final class Check {
         }
     }
 
-    /** No item of a list may stand twice. */
+    /** Rejects duplicate list items. */
     static void distinct(JsonNode object, String field, FieldPath path, Problems problems) {
         Set<JsonNode> seen = new HashSet<>();
         each(object, field, path, (item, at) -> {
@@ -83,7 +83,7 @@ final class Check {
         });
     }
 
-    /** A list must have an item, and {@code *} only as its one item. */
+    /** Requires a non-empty list, in which {@code *} may appear only on its own. */
     static void wildcardAlone(JsonNode object, String field, FieldPath path, Problems problems) {
         List<String> items = Tree.texts(object, field);
         notEmpty(object, field, path, problems);
@@ -91,7 +91,7 @@ final class Check {
                 "if '*' is present, must not specify other " + field);
     }
 
-    /** A list must have an item. */
+    /** Requires a non-empty list. */
     static boolean notEmpty(JsonNode object, String field, FieldPath path, Problems problems) {
         if (Tree.list(object, field).isEmpty()) {
             problems.required(path.field(field), "must contain at least one value");
@@ -100,7 +100,7 @@ final class Check {
         return true;
     }
 
-    /** A text must not have more than so many bytes. */
+    /** Limits a string's length in UTF-8 bytes. */
     static boolean atMostBytes(JsonNode object, String field, int limit, FieldPath path, Problems problems) {
         if (Tree.text(object, field).getBytes(StandardCharsets.UTF_8).length > limit) {
             problems.tooLong(path.field(field), limit);
@@ -109,21 +109,21 @@ final class Check {
         return true;
     }
 
-    /** A list must not have more than so many items. */
+    /** Limits a list's length. */
     static void atMostItems(JsonNode object, String field, int limit, FieldPath path, Problems problems) {
         if (Tree.list(object, field).size() > limit) {
             problems.tooMany(path.field(field), Tree.list(object, field).size(), limit);
         }
     }
 
-    /** A field must not be there. */
+    /** Forbids the field. */
     static void absent(JsonNode object, String field, FieldPath path, Problems problems, String why) {
         if (Tree.has(object, field)) {
             problems.forbidden(path.field(field), why);
         }
     }
 
-    /** A field's value is invalid if the condition holds. */
+    /** Reports the field as invalid if the condition is true. */
     static void invalidIf(boolean condition, JsonNode object, String field, FieldPath path, Problems problems,
             String why) {
         if (condition) {
@@ -131,19 +131,19 @@ final class Check {
         }
     }
 
-    /** A text must follow a format. */
+    /** Checks a string's format. */
     static boolean format(String text, FieldPath path, Problems problems, Function<String, List<String>> format) {
         List<String> messages = format.apply(text);
         MetadataRules.report(problems, path, text, messages);
         return messages.isEmpty();
     }
 
-    /** A number must not be negative, if it is there. */
+    /** Rejects a negative number. */
     static boolean notNegative(JsonNode object, String field, FieldPath path, Problems problems) {
         return atLeast(object, field, 0, path, problems, "must be greater than or equal to 0");
     }
 
-    /** A number must be so large, if it is there. */
+    /** Checks an optional number's minimum. */
     static boolean atLeast(JsonNode object, String field, long least, FieldPath path, Problems problems,
             String message) {
         JsonNode value = Tree.value(object, field);
@@ -154,7 +154,7 @@ final class Check {
         return true;
     }
 
-    /** A number must be within bounds, if it is there. */
+    /** Checks an optional number's range, with inclusive bounds. */
     static boolean within(JsonNode object, String field, long least, long most, FieldPath path, Problems problems) {
         JsonNode value = Tree.value(object, field);
         if (value != null && value.isNumber() && (value.longValue() < least || value.longValue() > most)) {
@@ -164,12 +164,12 @@ final class Check {
         return true;
     }
 
-    /** A number of a user or group, if it is there. */
+    /** Checks an optional UID or GID. */
     static boolean identity(JsonNode object, String field, FieldPath path, Problems problems) {
         return within(object, field, 0, LARGEST_ID, path, problems);
     }
 
-    /** A number or name of a port. */
+    /** Checks a port number or port name. */
     static void portNumberOrName(JsonNode object, String field, FieldPath path, Problems problems) {
         JsonNode port = object.get(field);
         if (port != null && port.isTextual()) {
@@ -182,7 +182,7 @@ final class Check {
         }
     }
 
-    /** A field that may not change. */
+    /** Rejects a change to an immutable field. */
     static boolean unchanged(ObjectNode updated, ObjectNode old, String field, FieldPath path, Problems problems) {
         if (Tree.same(updated.get(field), old.get(field))) {
             return true;

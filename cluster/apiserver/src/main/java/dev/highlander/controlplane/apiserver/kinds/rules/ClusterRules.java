@@ -8,7 +8,7 @@ import dev.highlander.controlplane.apiserver.schema.NameFormats;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 
-/** What a cluster is set up with: classes, webhooks, policies, fairness, certificates, API services. */
+/** Validates PriorityClasses, RuntimeClasses, APIServices and CertificateSigningRequests. */
 final class ClusterRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final long HIGHEST_PRIORITY = 1_000_000_000;

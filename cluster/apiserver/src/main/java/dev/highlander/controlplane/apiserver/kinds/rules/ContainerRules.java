@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** The containers of a pod, in Kubernetes' order of questions. */
+/** Validates a pod's containers, reporting errors in the same order as Kubernetes. */
 final class ContainerRules {
     static final List<String> PROTOCOLS = List.of("SCTP", "TCP", "UDP");
 
@@ -29,7 +29,7 @@ final class ContainerRules {
 
     private ContainerRules() {}
 
-    /** The containers proper: at least one, each with a name of its own. */
+    /** Validates the regular containers. There must be at least one, and names must be unique. */
     static void containers(ArrayNode containers, List<String> volumes, FieldPath path, Problems problems) {
         if (containers.isEmpty()) {
             problems.required(path, "");
@@ -49,7 +49,10 @@ final class ContainerRules {
         hostPorts(containers, 0, containers.size(), path, problems);
     }
 
-    /** The containers that run before: names differ from the others', probes only where they go on running. */
+    /**
+     * Validates init containers. Their names must be unique within the pod, and only sidecars may have probes and
+     * hooks.
+     */
     static void initContainers(ArrayNode containers, ArrayNode regular, List<String> volumes, FieldPath path,
             Problems problems) {
         List<String> names = containers.isEmpty() ? List.of() : names(regular);
@@ -76,7 +79,6 @@ final class ContainerRules {
         }
     }
 
-    /** The containers that are added to a running pod to look into it. */
     static void ephemeralContainers(ObjectNode spec, List<String> volumes, FieldPath path, Problems problems) {
         ArrayNode containers = Tree.list(spec, "ephemeralContainers");
         List<String> names = new ArrayList<>();
@@ -107,17 +109,17 @@ final class ContainerRules {
         }
     }
 
-    /** The containers of all three lists. */
+    /** Returns the init, regular and ephemeral containers. */
     static Stream<JsonNode> all(JsonNode spec) {
         return LISTS.stream().flatMap(list -> Tree.list(spec, list).valueStream());
     }
 
-    /** Checks each container of all three lists at its path. */
+    /** Calls {@code check} with each init, regular and ephemeral container and its path. */
     static void each(JsonNode spec, FieldPath path, BiConsumer<JsonNode, FieldPath> check) {
         LISTS.forEach(list -> Check.each(spec, list, path, check));
     }
 
-    /** What a container must be like in view of the rest of its pod. */
+    /** Validates the container fields that depend on the rest of the pod: volume devices and sleep hooks. */
     static void inPod(ObjectNode spec, List<String> volumes, FieldPath path, Problems problems) {
         long grace = Tree.number(spec, "terminationGracePeriodSeconds");
         each(spec, path, (container, here) -> {
@@ -183,7 +185,7 @@ final class ContainerRules {
         }
     }
 
-    /** A port of the host can be had only once. */
+    /** Rejects duplicate host ports. */
     private static void hostPorts(ArrayNode containers, int from, int to, FieldPath path, Problems problems) {
         List<String> taken = List.of();
         for (int i = from; i < to; i++) {

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.kinds.GroupVersion;
 import java.util.function.UnaryOperator;
 
-/** Between the versions of kinds that share a collection. */
+/** Looks up the converters for built-in kinds that are served in two versions: Events and HorizontalPodAutoscalers. */
 public final class Conversions {
     private Conversions() {}
 
-    /** From a version that is served to the one that is kept. */
+    /** Returns the converter from a served version to the storage version. */
     public static UnaryOperator<ObjectNode> toStorage(GroupVersion served, String plural) {
         return switch (served.apiVersion() + "/" + plural) {
             case "events.k8s.io/v1/events" -> EventConversion::toCore;
@@ -17,7 +17,7 @@ public final class Conversions {
         };
     }
 
-    /** From the version that is kept to one that is served. */
+    /** Returns the converter from the storage version to a served version. */
     public static UnaryOperator<ObjectNode> fromStorage(GroupVersion served, String plural) {
         return switch (served.apiVersion() + "/" + plural) {
             case "events.k8s.io/v1/events" -> EventConversion::fromCore;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 
-/** Defaults of the core group besides pods. */
+/** Defaulting for the core API group, except for pods. */
 final class CoreDefaults {
     /** The label by which selectors find a namespace by its name. */
     static final String NAME_LABEL = "kubernetes.io/metadata.name";
@@ -77,7 +77,10 @@ final class CoreDefaults {
         }
     }
 
-    /** A field for one value and the list that succeeded it agree; where they do not, the older field wins. */
+    /**
+     * Syncs a singular field with the first item of its plural successor, such as podIP and podIPs. The singular one
+     * wins.
+     */
     static void firstOfList(ObjectNode object, String single, String list, String key) {
         String own = Tree.text(object, single);
         JsonNode item = object.path(list).path(0);

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/** Config maps, secrets, nodes, leases, events. */
+/** Validates ConfigMaps, Secrets, Nodes and Leases. */
 final class CoreRules {
     private static final int LARGEST_DATA = 1024 * 1024;
     private static final String FROZEN = "field is immutable when `immutable` is set";
@@ -65,7 +65,7 @@ final class CoreRules {
                 }
             }
             default -> {
-                // Opaque, or a type that only its makers know.
+                // Opaque and custom types have no required keys.
             }
         }
     }
@@ -155,7 +155,7 @@ final class CoreRules {
         return base64.length() / 4L * 3L - padding;
     }
 
-    /** Encoding is only worth its while near the limit. */
+    /** Counts exact UTF-8 bytes only for large strings, and otherwise uses the character count. */
     private static long textSize(String text) {
         return text.length() < LARGEST_DATA / 4 ? text.length() : text.getBytes(StandardCharsets.UTF_8).length;
     }

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** The volume sources of storage systems, as far as there is more to check than that their names are given. */
+/**
+ * Validates the volume sources of storage systems such as iSCSI, Fibre Channel and CSI, beyond their required fields.
+ */
 final class DiskRules {
     private static final int MAX_LUN = 255;
     private static final Pattern ISCSI_NAME = Pattern
@@ -62,12 +64,12 @@ final class DiskRules {
                 }
             }
             default -> {
-                // What it needs is all.
+                // The other sources have only required fields.
             }
         }
     }
 
-    /** The name of a CSI driver. */
+    /** Validates a CSI driver name. */
     static void driverName(JsonNode object, String field, FieldPath path, Problems problems) {
         Check.required(object, field, path, problems);
         Check.atMostBytes(object, field, 63, path, problems);

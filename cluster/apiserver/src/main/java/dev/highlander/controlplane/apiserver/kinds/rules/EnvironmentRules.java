@@ -10,13 +10,13 @@ import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 import java.util.Locale;
 
-/** Environment variables and the references that fill them; the same references fill files of volumes. */
+/** Validates {@code env}, {@code envFrom} and the downward API references, which volumes use too. */
 final class EnvironmentRules {
-    /** The fields of a pod that a variable may show. */
+    /** The {@code fieldRef} paths that environment variables support. */
     private static final List<String> FOR_VARIABLES = List.of("metadata.name", "metadata.namespace", "metadata.uid",
             "spec.nodeName", "spec.serviceAccountName", "status.hostIP", "status.hostIPs", "status.podIP",
             "status.podIPs");
-    /** The fields of a pod that a file may show. */
+    /** The {@code fieldRef} paths that downward API volumes support. */
     static final List<String> FOR_FILES = List.of("metadata.annotations", "metadata.labels", "metadata.name",
             "metadata.namespace", "metadata.uid");
 

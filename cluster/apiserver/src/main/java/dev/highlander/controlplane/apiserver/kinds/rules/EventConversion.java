@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 
-/** Events of {@code v1} and of {@code events.k8s.io/v1}: one collection, two sets of names for the same fields. */
+/** Converts Events between {@code v1} and {@code events.k8s.io/v1}, which share storage and differ in field names. */
 final class EventConversion {
     private static final Map<String, String> TO_CORE = Map.of("regarding", "involvedObject", "note", "message",
             "deprecatedSource", "source", "deprecatedFirstTimestamp", "firstTimestamp", "deprecatedLastTimestamp",

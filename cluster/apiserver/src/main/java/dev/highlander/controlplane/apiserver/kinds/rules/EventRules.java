@@ -6,7 +6,7 @@ import dev.highlander.controlplane.apiserver.schema.NameFormats;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 
-/** Events, in both groups. The older group is lenient towards events that do not say when they happened exactly. */
+/** Validates Events of both API groups. Core {@code v1} Events without an {@code eventTime} get fewer checks. */
 final class EventRules {
     private static final int LARGEST_NAME = 128;
     private static final int LARGEST_NOTE = 1024;
@@ -44,7 +44,7 @@ final class EventRules {
         reporter(event, "reportingController", "note", problems);
     }
 
-    /** Only the count of a series may grow. */
+    /** Checks the immutable fields. Only the series can be updated. */
     static void eventsChange(ObjectNode updated, ObjectNode old, Problems problems) {
         for (String field : List.of("regarding", "reason", "reportingController", "reportingInstance", "action", "note",
                 "related", "type", "eventTime")) {
@@ -52,7 +52,7 @@ final class EventRules {
         }
     }
 
-    /** An event stands in the namespace of what it is about; what has none is told of in the default one. */
+    /** An Event must be in its object's namespace, or in default or kube-system if the object is cluster-scoped. */
     private static void about(ObjectNode event, String field, Problems problems) {
         String own = Tree.text(Tree.view(event, "metadata"), "namespace");
         String other = Tree.text(Tree.view(event, field), "namespace");

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The expressions of webhooks and admission policies: each must make sense, and come to what is needed where it stands. */
+/** Validates that the CEL expressions of webhooks and admission policies compile and have the required result types. */
 final class ExpressionRules {
     private static final int MOST_CONDITIONS = 64;
     private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
@@ -24,7 +24,7 @@ final class ExpressionRules {
 
     private ExpressionRules() {}
 
-    /** Reports what is wrong with a webhook's conditions. */
+    /** Validates a webhook's {@code matchConditions}. */
     static void conditions(JsonNode webhook, FieldPath path, Problems problems) {
         ArrayNode conditions = Tree.list(webhook, "matchConditions");
         if (!conditions.isEmpty()) {
@@ -49,7 +49,7 @@ final class ExpressionRules {
         }
     }
 
-    /** Reports what is wrong with a policy's expressions. */
+    /** Validates a policy's {@code paramKind} and all its expressions. */
     static void policy(ObjectNode spec, FieldPath path, Problems problems) {
         boolean parameters = spec.get("paramKind") instanceof ObjectNode;
         if (parameters) {
@@ -133,7 +133,7 @@ final class ExpressionRules {
         }
     }
 
-    /** Reports what is wrong with a binding's reference to parameters. */
+    /** Validates a binding's {@code paramRef}. */
     static void parameters(ObjectNode reference, FieldPath path, Problems problems) {
         boolean name = !Tree.text(reference, "name").isEmpty();
         boolean selector = Tree.has(reference, "selector");

@@ -8,7 +8,7 @@ import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 import java.util.Map;
 
-/** Flow schemas and priority levels. */
+/** Validates FlowSchemas and PriorityLevelConfigurations. */
 final class FlowRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final Map<String, String> SUBJECTS = Map.of("User", "user", "Group", "group", "ServiceAccount",

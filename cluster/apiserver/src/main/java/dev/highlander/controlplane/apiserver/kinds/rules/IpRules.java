@@ -8,7 +8,7 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.List;
 
-/** Addresses of the Internet Protocol. */
+/** Validates IP addresses and CIDRs. */
 final class IpRules {
     private IpRules() {}
 
@@ -16,7 +16,7 @@ final class IpRules {
         return Addresses.isLenient(text);
     }
 
-    /** Whether the first range lies within the second and is smaller; both are valid. */
+    /** Whether the first CIDR is a strict subset of the second. Both must be valid. */
     static boolean isStrictSubset(String inner, String outer) {
         byte[] small = address(inner).getAddress();
         byte[] large = address(outer).getAddress();
@@ -33,7 +33,7 @@ final class IpRules {
         return Integer.parseInt(range.substring(range.indexOf('/') + 1));
     }
 
-    /** A list of addresses or ranges may have one of each family. */
+    /** Allows at most one address or CIDR per IP family. */
     static void onePerFamily(List<String> addresses, JsonNode list, FieldPath path, Problems problems) {
         if (addresses.stream().map(address -> address.contains(":")).distinct().count() < addresses.size()) {
             problems.invalid(path, list, "may specify no more than one for each IP family");
@@ -53,8 +53,8 @@ final class IpRules {
     }
 
     /**
-     * The address of an endpoint: as {@link #hostAddress}, but one that says on which node it is may be on loopback. Kubernetes refuses
-     * that, since its pods have a network of their own; where they share the machine's, it is where they are.
+     * Like {@link #hostAddress}, but allows loopback for an endpoint with a {@code nodeName}. Kubernetes rejects that,
+     * but pods here may share the host's network and have loopback addresses.
      */
     static void endpointAddress(String text, JsonNode endpoint, FieldPath path, Problems problems) {
         if (!(text.startsWith("127.") && !endpoint.path("nodeName").asText().isEmpty())) {
@@ -62,7 +62,7 @@ final class IpRules {
         }
     }
 
-    /** An address of some host: neither unspecified, nor this host itself, nor many. */
+    /** Rejects unspecified, loopback, link-local and link-local multicast addresses. */
     static void hostAddress(String text, FieldPath path, Problems problems) {
         address(text, path, problems);
         if (text.equals("0.0.0.0") || text.equals("::")) {

@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Jobs and cron jobs. */
+/** Validates Jobs and CronJobs, and generates a Job's selector. */
 final class JobRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final List<String> NUMBERS = List.of("parallelism", "completions", "activeDeadlineSeconds",
@@ -30,7 +30,7 @@ final class JobRules {
 
     private JobRules() {}
 
-    /** A job finds its pods by its own uid, unless its maker wants to choose the selector. */
+    /** Generates the selector and pod labels from the Job's UID, unless {@code manualSelector} is set. */
     static void created(ObjectNode job) {
         ObjectNode spec = Tree.make(job, "spec");
         job.putObject("status");
@@ -42,7 +42,7 @@ final class JobRules {
         String name = Tree.text(metadata, "name");
         ObjectNode template = Tree.make(spec, "template");
         ObjectNode pods = Tree.make(template, "metadata");
-        // A job without labels of its own has been given those of its pods, and goes on sharing them.
+        // If the Job's labels were defaulted from its template, keep the two equal.
         boolean shared = Tree.view(metadata, "labels").isEmpty()
                 || Tree.same(metadata.get("labels"), pods.get("labels"));
         for (ObjectNode labelled : shared ? List.of(metadata, pods) : List.of(pods)) {
@@ -78,7 +78,9 @@ final class JobRules {
         }
     }
 
-    /** Without {@code manualSelector}, a job's pods are told by the job's uid, and by nothing that they might not have. */
+    /**
+     * Without {@code manualSelector}, the template must have the generated labels, and the selector must match them.
+     */
     private static void generatedLabels(ObjectNode job, ObjectNode selector, Problems problems) {
         JsonNode labels = job.at("/spec/template/metadata/labels");
         ObjectNode generated = job.objectNode();
@@ -120,7 +122,7 @@ final class JobRules {
         }
     }
 
-    /** A job's template without what may change until it first starts. */
+    /** Returns the pod template without the fields that are mutable until a suspended Job first starts. */
     private static ObjectNode withoutScheduling(ObjectNode spec) {
         ObjectNode template = Tree.view(spec, "template").deepCopy();
         Tree.make(template, "metadata").remove(List.of("labels", "annotations"));

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** What holds for the metadata of every object, built in or custom. */
+/** Validates ObjectMeta, for both built-in kinds and custom resources. */
 public final class MetadataRules {
     private static final FieldPath METADATA = FieldPath.of("metadata");
     private static final int ANNOTATION_BYTES = 256 * 1024;
@@ -27,12 +27,12 @@ public final class MetadataRules {
     private MetadataRules() {}
 
     /**
-     * Reports what is wrong with an object's metadata.
+     * Validates a built-in object's metadata.
      *
      * @param object the whole object
      * @param namespaced whether it must have a namespace
-     * @param names the rule for its name
-     * @param problems takes what is found
+     * @param names the format of its name
+     * @param problems collects the errors
      */
     public static void validate(ObjectNode object, boolean namespaced, NameRule names, Problems problems) {
         ObjectNode metadata = Tree.view(object, "metadata");
@@ -43,7 +43,7 @@ public final class MetadataRules {
         }
     }
 
-    /** Reports what is wrong with metadata at a path; custom objects have no more rules than these. */
+    /** Validates metadata at a path. These are the only metadata rules for custom resources. */
     public static void validate(ObjectNode metadata, FieldPath path, boolean namespaced, NameRule names,
             Problems problems) {
         String prefix = Tree.text(metadata, "generateName");
@@ -83,8 +83,8 @@ public final class MetadataRules {
     }
 
     /**
-     * Reports what may not change in metadata. Kubernetes looks twice, once for every kind and once in each kind's own rules,
-     * and so each problem is reported twice; programs count causes.
+     * Rejects new finalizers on a terminating object. The error is reported twice, because Kubernetes checks this in
+     * both generic and per-kind validation, and some clients count the causes.
      */
     public static void validateUpdate(ObjectNode updated, ObjectNode old, Problems problems) {
         ObjectNode now = Tree.view(updated, "metadata");
@@ -106,7 +106,7 @@ public final class MetadataRules {
         }
     }
 
-    /** Reports what is wrong with labels; every problem is told of the map, not of the key. */
+    /** Validates labels. Errors have the path of the map, not of the key. */
     public static void labels(ObjectNode labels, FieldPath path, Problems problems) {
         for (Map.Entry<String, JsonNode> label : labels.properties()) {
             report(problems, path, label.getKey(), NameFormats.qualifiedName(label.getKey()));
@@ -127,7 +127,7 @@ public final class MetadataRules {
         }
     }
 
-    /** The messages for a name under a rule. */
+    /** Returns a name's format errors. */
     static List<String> name(NameRule rule, String name) {
         return switch (rule) {
             case DNS_SUBDOMAIN -> NameFormats.dnsSubdomain(name);

@@ -8,7 +8,9 @@ import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.NameFormats;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 
-/** Namespaces: they stay, terminating, until what is in them is gone and their own finalizers are taken away. */
+/**
+ * The strategy for Namespaces. A deleted Namespace stays in phase Terminating until {@code spec.finalizers} is empty.
+ */
 final class NamespaceStrategy implements Strategy {
     private static final String FINALIZER = "kubernetes";
 

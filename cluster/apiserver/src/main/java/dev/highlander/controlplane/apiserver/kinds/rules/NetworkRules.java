@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Endpoints, endpoint slices, ingresses and network policies. */
+/** Validates Endpoints, EndpointSlices, Ingresses, IngressClasses and NetworkPolicies. */
 final class NetworkRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final List<String> PATH_TYPES = List.of("Exact", "ImplementationSpecific", "Prefix");

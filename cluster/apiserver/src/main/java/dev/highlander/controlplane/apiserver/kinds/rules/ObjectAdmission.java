@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** What admission adds to new objects other than pods. Each changes the object in place. */
+/** The in-place mutations that admission plugins make to new Nodes, PersistentVolumes and claims. */
 public final class ObjectAdmission {
     private static final String NOT_READY = "node.kubernetes.io/not-ready";
 
     private ObjectAdmission() {}
 
-    /** A new node takes no pods until it has shown that it is ready. */
+    /** Adds the not-ready taint, so that no pods are scheduled until the node reports that it is ready. */
     public static void node(ObjectNode node) {
         ObjectNode spec = Tree.make(node, "spec");
         for (JsonNode taint : Tree.list(spec, "taints")) {
@@ -21,17 +21,17 @@ public final class ObjectAdmission {
         array(spec, "taints").addObject().put("key", NOT_READY).put("effect", "NoSchedule");
     }
 
-    /** A volume stays while something is bound to it. */
+    /** Adds the finalizer that protects a bound volume from deletion. */
     public static void persistentVolume(ObjectNode volume) {
         finalizer(volume, "kubernetes.io/pv-protection");
     }
 
-    /** A claim stays while a pod uses it. */
+    /** Adds the finalizer that protects a claim from deletion while a pod uses it. */
     public static void persistentVolumeClaim(ObjectNode claim) {
         finalizer(claim, "kubernetes.io/pvc-protection");
     }
 
-    /** Gives a claim that names no class (an empty name is one) the default class. */
+    /** Sets the default StorageClass if {@code storageClassName} is unset. An empty string counts as set. */
     public static void defaultStorageClass(ObjectNode claim, String defaultClass) {
         ObjectNode spec = Tree.make(claim, "spec");
         if (!Tree.has(spec, "storageClassName")) {

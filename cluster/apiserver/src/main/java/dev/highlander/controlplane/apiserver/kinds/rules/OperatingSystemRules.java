@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** The security settings of a pod that only one operating system has. */
+/** Validates the pod security settings that are specific to Linux or Windows. */
 final class OperatingSystemRules {
     private static final List<String> LINUX_IN_SPEC = List.of("hostUsers", "hostPID", "hostIPC",
             "shareProcessNamespace");

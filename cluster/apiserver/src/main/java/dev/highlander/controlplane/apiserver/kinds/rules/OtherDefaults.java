@@ -3,7 +3,7 @@ package dev.highlander.controlplane.apiserver.kinds.rules;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** Defaults of the smaller groups. */
+/** Defaulting for NetworkPolicies and RBAC subjects. */
 final class OtherDefaults {
     private OtherDefaults() {}
 

@@ -7,27 +7,27 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What admission adds to every new pod. Each changes the pod in place. */
+/** The in-place mutations that admission plugins make to pods: service account, default tolerations and priority. */
 public final class PodAdmission {
     private static final String TOKEN_VOLUME = "kube-api-access-";
     private static final String TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
-    /** A little over an hour, so that agents can tell these tokens from others. */
+    /** Kubernetes' special value, which distinguishes automatically mounted tokens from others. */
     private static final int TOKEN_SECONDS = 3607;
     private static final int TOLERATION_SECONDS = 300;
 
     private PodAdmission() {}
 
-    /** The account under which the pod will run; the namespace's own if it names none. */
+    /** The pod's service account name, or {@code default} if it has none. */
     public static String serviceAccountName(ObjectNode pod) {
         String name = Tree.text(Tree.view(pod, "spec"), "serviceAccountName");
         return name.isEmpty() ? "default" : name;
     }
 
     /**
-     * Names the service account, and mounts its token unless pod or account refuse.
+     * Sets the service account, and mounts its token unless {@code automountServiceAccountToken} is false.
      *
      * @param pod the new pod
-     * @param account the account by {@link #serviceAccountName}, or null to mount as if it said nothing
+     * @param account the ServiceAccount, or null to assume its defaults
      * @param suffix five characters that make the volume's name unique
      */
     public static void serviceAccount(ObjectNode pod, @Nullable ObjectNode account, String suffix) {
@@ -44,7 +44,7 @@ public final class PodAdmission {
         }
     }
 
-    /** Lets the pod stay for five minutes on a node that is not ready or out of reach, unless it says otherwise. */
+    /** Adds five-minute tolerations for the not-ready and unreachable taints, unless the pod already tolerates them. */
     public static void tolerations(ObjectNode pod) {
         ObjectNode spec = Tree.make(pod, "spec");
         ArrayNode tolerations = Tree.list(spec, "tolerations");
@@ -61,11 +61,11 @@ public final class PodAdmission {
     }
 
     /**
-     * Writes the priority that goes with the pod's class.
+     * Sets the pod's priority from its PriorityClass.
      *
      * @param pod the new pod
-     * @param priorityClass the class that the pod names, or else the default class, or null if there is none
-     * @return false if the pod asks for another number than its class has: a pod may not choose its own
+     * @param priorityClass the pod's class, or else the default class, or null if there is none
+     * @return false if the pod specifies a different priority, which is forbidden
      */
     public static boolean priority(ObjectNode pod, @Nullable ObjectNode priorityClass) {
         ObjectNode spec = Tree.make(pod, "spec");

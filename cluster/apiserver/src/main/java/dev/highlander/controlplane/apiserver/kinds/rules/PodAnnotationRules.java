@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 
-/** The annotations of pods and pod templates that Kubernetes gives a meaning. */
+/** Validates well-known pod annotations: mirror pod, deletion cost, seccomp and AppArmor. */
 final class PodAnnotationRules {
     private static final String MIRROR = "kubernetes.io/config.mirror";
     private static final String DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
@@ -89,7 +89,7 @@ final class PodAnnotationRules {
         }
     }
 
-    /** A profile as annotations write it; empty if there is none. */
+    /** Returns a profile in annotation syntax, or empty if there is none. */
     private static String annotation(JsonNode profile) {
         return switch (Tree.text(profile, "type")) {
             case "Unconfined" -> "unconfined";

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Defaults of pods and of what stands in them. */
+/** Defaulting for pods, pod specs, containers and volumes. */
 final class PodDefaults {
     private static final List<String> CONTAINERS = List.of("containers", "initContainers");
 
@@ -19,7 +19,9 @@ final class PodDefaults {
 
     private PodDefaults() {}
 
-    /** What pods have and pod templates do not: requests that follow limits, ports of the host's network. */
+    /**
+     * Applies the defaults for pods that do not apply to templates: requests from limits, host ports and service links.
+     */
     static void pod(ObjectNode pod) {
         ObjectNode spec = Tree.object(pod, "spec");
         if (spec == null) {
@@ -39,7 +41,7 @@ final class PodDefaults {
         }
     }
 
-    /** The account's old name and its new one always agree. */
+    /** Syncs {@code serviceAccountName} with its deprecated alias {@code serviceAccount}. */
     static void podSpec(ObjectNode spec) {
         String account = Tree.text(spec, "serviceAccountName");
         String alias = Tree.text(spec, "serviceAccount");
@@ -69,7 +71,9 @@ final class PodDefaults {
         volume.putObject("emptyDir");
     }
 
-    /** What may change under its name is fetched always. */
+    /**
+     * Returns the default pull policy: Always for {@code :latest} or an image with no tag or digest, else IfNotPresent.
+     */
     private static String pullPolicy(String image) {
         Matcher reference = IMAGE.matcher(image);
         if (image.length() > MAX_IMAGE || !reference.matches() || image.matches("[0-9a-f]{64}")) {

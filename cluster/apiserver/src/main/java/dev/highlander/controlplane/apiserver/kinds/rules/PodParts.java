@@ -9,11 +9,11 @@ import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a running pod that may change by a subresource alone: containers to look into it, and what containers may use. */
+/** Merges and validates updates through the pod subresources {@code ephemeralcontainers} and {@code resize}. */
 public final class PodParts {
-    /** The subresource for containers that are added to look into a running pod. */
+    /** The subresource that adds ephemeral containers to a running pod. */
     public static final String EPHEMERAL = "ephemeralcontainers";
-    /** The subresource for what containers ask for and may use. */
+    /** The subresource that changes containers' requests and limits in place. */
     public static final String RESIZE = "resize";
 
     private static final FieldPath SPEC = FieldPath.of("spec");
@@ -22,10 +22,10 @@ public final class PodParts {
     private PodParts() {}
 
     /**
-     * What is to become of a pod: everything as it is, but for the part that the subresource is for.
+     * Returns a copy of the stored pod with only the subresource's fields taken from the request.
      *
-     * @param old the pod; not changed
-     * @param wanted the pod as the client wants it; not changed
+     * @param old the stored pod; not modified
+     * @param wanted the pod in the request; not modified
      */
     public static ObjectNode take(String subresource, ObjectNode old, ObjectNode wanted) {
         ObjectNode changed = old.deepCopy();
@@ -58,7 +58,7 @@ public final class PodParts {
         return changed;
     }
 
-    /** Reports what such a change may not do. */
+    /** Validates an update through one of these subresources. */
     static void validate(String subresource, ObjectNode updated, ObjectNode old, Problems problems) {
         if (subresource.equals(EPHEMERAL)) {
             kept(Tree.list(Tree.view(updated, "spec"), "ephemeralContainers"),
@@ -68,7 +68,7 @@ public final class PodParts {
         }
     }
 
-    /** A container that looks into a pod stays as it is, and in the pod, even when it has ended. */
+    /** Existing ephemeral containers cannot be changed or removed, even after they exit. */
     private static void kept(ArrayNode now, ArrayNode before, Problems problems) {
         FieldPath path = SPEC.field("ephemeralContainers");
         for (JsonNode container : before) {
@@ -102,7 +102,7 @@ public final class PodParts {
         }
     }
 
-    /** What of a container's resources may not change. */
+    /** Returns the immutable part of a container's resources: everything except CPU and memory. */
     private static ObjectNode others(ObjectNode resources) {
         ObjectNode others = JsonNodeFactory.instance.objectNode();
         for (String kind : List.of("requests", "limits")) {

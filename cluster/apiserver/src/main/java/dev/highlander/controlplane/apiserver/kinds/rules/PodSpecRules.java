@@ -7,7 +7,7 @@ import dev.highlander.controlplane.apiserver.schema.NameFormats;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 
-/** What runs in a pod, alone or in a template: the rules in the order in which Kubernetes asks. */
+/** Validates the PodSpec of a pod or pod template, reporting errors in the same order as Kubernetes. */
 final class PodSpecRules {
     private static final List<String> RESTART_POLICIES = List.of("Always", "OnFailure", "Never");
     private static final List<String> DNS_POLICIES = List.of("ClusterFirstWithHostNet", "ClusterFirst", "Default",
@@ -17,12 +17,14 @@ final class PodSpecRules {
 
     private PodSpecRules() {}
 
-    /** A pod template: its labels and annotations, and its pod. */
+    /** Validates a pod template's metadata and spec. */
     static void template(ObjectNode template, FieldPath path, Problems problems) {
         template(template, List.of(), path, problems);
     }
 
-    /** The same for a stateful set, whose pods have a volume more for each claim; {@code claims} are their names. */
+    /**
+     * Validates a StatefulSet's pod template, which may also mount the volume claim templates named in {@code claims}.
+     */
     static void template(ObjectNode template, List<String> claims, FieldPath path, Problems problems) {
 
         templateMetadata(template, path, problems);
@@ -35,12 +37,12 @@ final class PodSpecRules {
     }
 
     /**
-     * A pod's specification.
+     * Validates a PodSpec.
      *
-     * @param spec what runs
-     * @param template whether it stands in a template rather than in a pod
-     * @param path where it stands
-     * @param problems takes what is found
+     * @param spec the spec
+     * @param template whether it belongs to a template instead of a pod
+     * @param path its field path
+     * @param problems collects the errors
      */
     static void spec(ObjectNode spec, boolean template, FieldPath path, Problems problems) {
         spec(spec, template, List.of(), path, problems);
@@ -95,7 +97,7 @@ final class PodSpecRules {
 
     private static void pullSecrets(ArrayNode secrets, FieldPath path, Problems problems) {
         for (int i = 0; i < secrets.size(); i++) {
-            // Kubernetes only refuses what is something else than a name, and warns of an empty one.
+            // Kubernetes rejects only fields other than the name. An empty name is just a warning.
             if (secrets.get(i).size() != 1 && !secrets.get(i).isEmpty()) {
                 problems.invalid(path.index(i), secrets.get(i), "only name may be set");
             }

@@ -10,7 +10,7 @@ import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Pods. */
+/** The strategy for pods: initial status, validation, warnings and graceful deletion. */
 final class PodStrategy implements Strategy {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final FieldPath STATUS = FieldPath.of("status");
@@ -81,7 +81,7 @@ final class PodStrategy implements Strategy {
         PodParts.validate(subresource, updated, old, problems);
     }
 
-    /** What only a new pod is asked. */
+    /** Runs the checks that apply only on creation. */
     @Override
     public void validateByRules(ObjectNode object, @Nullable ObjectNode old, Problems problems) {
         if (old != null) {
@@ -96,7 +96,7 @@ final class PodStrategy implements Strategy {
         PodAnnotationRules.checkProfiles(object, SPEC, problems);
     }
 
-    /** A container that has ended for good has ended: its state may not be taken back. */
+    /** Validates the status. A terminated container that will not be restarted must stay terminated. */
     @Override
     public void validateStatusUpdate(ObjectNode updated, ObjectNode old, Problems problems) {
         ObjectNode status = Tree.view(updated, "status");
@@ -140,7 +140,7 @@ final class PodStrategy implements Strategy {
         return seconds < 0 ? 1 : seconds;
     }
 
-    /** Less than nothing means as little as there is. */
+    /** Replaces a negative grace period with one second. */
     private static void graceOfAtLeastOne(ObjectNode spec) {
         if (Tree.number(spec, "terminationGracePeriodSeconds") < 0) {
             spec.put("terminationGracePeriodSeconds", 1);

@@ -13,7 +13,10 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The little that may change in a pod: images, a nearer deadline, more tolerations, fewer scheduling gates. */
+/**
+ * Validates pod spec updates, which mainly may change images, shorten the deadline, add tolerations and remove
+ * scheduling gates.
+ */
 final class PodUpdateRules {
     private static final String UPDATABLE = "`spec.containers[*].image`,`spec.initContainers[*].image`,"
             + "`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),"
@@ -138,7 +141,7 @@ final class PodUpdateRules {
                 .allMatch(field -> Tree.same(one.path("affinity").get(field), other.path("affinity").get(field)));
     }
 
-    /** While a pod is gated, the nodes that it may run on can become fewer, but no others. */
+    /** While a pod has scheduling gates, its node selector and node affinity may only be tightened. */
     private static void narrowed(ObjectNode updated, ObjectNode old, FieldPath path, Problems problems) {
         Check.invalidIf(
                 !Tree.view(updated, "nodeSelector").properties()

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What is allowed in a pod and yet hardly meant. */
+/**
+ * Client warnings for valid but suspicious pod specs, such as deprecated volume types or duplicate variables and ports.
+ */
 final class PodWarnings {
     private static final Map<String, String> OLD_VOLUMES = Map.of("gitRepo", "deprecated in v1.11",
             "photonPersistentDisk",

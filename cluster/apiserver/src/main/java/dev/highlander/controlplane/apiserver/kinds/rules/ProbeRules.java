@@ -6,7 +6,7 @@ import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 
-/** Probes and life cycle hooks: exactly one action each. */
+/** Validates probes and lifecycle hooks, each of which needs exactly one handler. */
 final class ProbeRules {
     private static final List<String> ACTIONS = List.of("exec", "httpGet", "tcpSocket", "grpc", "sleep");
     private static final List<String> NUMBERS = List.of("initialDelaySeconds", "timeoutSeconds", "periodSeconds",
@@ -15,7 +15,7 @@ final class ProbeRules {
 
     private ProbeRules() {}
 
-    /** Checks the life cycle hooks and all three probes of a container. */
+    /** Validates a container's lifecycle hooks and its three probes. */
     static void all(JsonNode container, FieldPath path, Problems problems) {
         if (container.get("lifecycle") instanceof ObjectNode lifecycle) {
             for (String hook : List.of("postStart", "preStop")) {
@@ -90,7 +90,7 @@ final class ProbeRules {
                 headers(action, path, problems);
             }
             case "sleep" -> {
-                // It is checked against the pod's grace period.
+                // ContainerRules checks the duration against the pod's grace period.
             }
             default -> Check.portNumberOrName(action, "port", path, problems);
         }

@@ -6,7 +6,7 @@ import dev.highlander.controlplane.apiserver.schema.Quantity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How well a pod is treated when its node runs short: by what it asks for and what it may use. */
+/** Computes a pod's QoS class from its containers' requests and limits. */
 final class QualityOfService {
     private static final List<String> RESOURCES = List.of("cpu", "memory");
 

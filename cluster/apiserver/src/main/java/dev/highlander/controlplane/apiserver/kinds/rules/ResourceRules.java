@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What a container asks for and may use at most. */
+/** Validates resource names, requests and limits. */
 final class ResourceRules {
     private static final List<String> CONTAINER_RESOURCES = List.of("cpu", "memory", "ephemeral-storage");
     private static final List<String> STANDARD_RESOURCES = List.of("cpu", "memory", "ephemeral-storage", "storage",
@@ -53,14 +53,14 @@ final class ResourceRules {
         }
     }
 
-    /** What a pod needs besides its containers; checked like their limits. */
+    /** Validates pod overhead with the rules for limits. */
     static void overhead(ObjectNode overhead, FieldPath path, Problems problems) {
         if (!overhead.isEmpty()) {
             requirements(overhead.objectNode().set("limits", overhead), path, problems);
         }
     }
 
-    /** Reports amounts below zero, and parts of what comes only in wholes. */
+    /** Rejects negative quantities, and fractions of integer resources. */
     static void amount(String name, JsonNode value, FieldPath path, Problems problems) {
         if (isPlainCount(value)) {
             return;
@@ -74,7 +74,7 @@ final class ResourceRules {
         }
     }
 
-    /** The messages for a name of a resource that may stand anywhere. */
+    /** Validates a resource name, which must be standard or fully qualified. */
     static void resourceName(String name, FieldPath path, Problems problems) {
         if (Check.format(name, path, problems, NameFormats::qualifiedName) && name.indexOf('/') < 0
                 && !STANDARD_RESOURCES.contains(name) && !name.startsWith(HUGE_PAGES)
@@ -94,7 +94,7 @@ final class ResourceRules {
         }
     }
 
-    /** A name of a resource that containers can ask for. */
+    /** Validates a resource name in a container's requests or limits. */
     static void containerResource(String name, FieldPath path, Problems problems) {
         if (Tree.contains(CONTAINER_RESOURCES, name)) {
             return;
@@ -122,7 +122,7 @@ final class ResourceRules {
         }
     }
 
-    /** Most amounts are digits and perhaps a unit, which no rule minds. */
+    /** A fast path: a quantity of digits only is always valid. */
     private static boolean isPlainCount(JsonNode value) {
         if (!value.isTextual()) {
             return false;

@@ -6,7 +6,10 @@ import dev.highlander.controlplane.apiserver.kinds.Strategy;
 import dev.highlander.controlplane.apiserver.kinds.WrappedStrategy;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 
-/** A kind's own rules behind what every kind has: metadata first, and the flags of its row. */
+/**
+ * The common strategy of built-in kinds. It adds metadata validation and the flags from {@code kinds.json} to a kind's
+ * own rules.
+ */
 final class RowStrategy extends WrappedStrategy {
     private final Strategies.Row row;
 
@@ -76,7 +79,7 @@ final class RowStrategy extends WrappedStrategy {
         return row.answersWithDeleted();
     }
 
-    /** Where a kind has no rules of its own, those that its schema implies are better than none. */
+    /** Suppresses the schema's implied errors if the kind has its own validation. Other kinds rely on them. */
     private void settle(Problems problems) {
         if (!inner.equals(PLAIN)) {
             problems.settle();

@@ -9,28 +9,26 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A strategy put together from functions, for kinds that need a few of them.
+ * A {@link Strategy} composed of functions.
  *
- * @param create shapes a new object
- * @param update shapes a changed object, which comes first, by the one as it stood
- * @param rules reports what is wrong with an object
- * @param changes reports what may not change
- * @param hints what the user should hear
+ * @param create implements {@code prepareForCreate}
+ * @param update implements {@code prepareForUpdate}, given the new and then the old object
+ * @param rules implements {@code validate}
+ * @param changes implements {@code validateUpdate}
+ * @param hints implements {@code warnings}
  */
 record RuleSet(Consumer<ObjectNode> create, BiConsumer<ObjectNode, ObjectNode> update, Rules rules, Changes changes,
         Function<ObjectNode, List<String>> hints) implements Strategy {
     /** No rules. */
     static final RuleSet NONE = new RuleSet(_ -> {}, (_, _) -> {}, (_, _) -> {}, (_, _, _) -> {}, _ -> List.of());
 
-    /** Reports what is wrong with an object. */
+    /** Validates an object. */
     interface Rules {
-        /** Reports into {@code problems}. */
         void check(ObjectNode object, Problems problems);
     }
 
-    /** Reports what may not change. */
+    /** Validates an update against the old object. */
     interface Changes {
-        /** Reports into {@code problems}. */
         void check(ObjectNode updated, ObjectNode old, Problems problems);
     }
 

@@ -9,13 +9,12 @@ import dev.highlander.controlplane.apiserver.kinds.ScalePaths;
 import dev.highlander.controlplane.apiserver.selector.SelectorText;
 import java.util.List;
 
-/** What the scale subresource shows of an object: an {@code autoscaling/v1 Scale}. */
+/** Builds the {@code autoscaling/v1} Scale that the scale subresource returns for an object. */
 public final class ScaleForm {
     private static final GroupVersion AUTOSCALING = new GroupVersion("autoscaling", "v1");
 
     private ScaleForm() {}
 
-    /** The scale of an object as it stands. */
     public static ObjectNode of(ObjectNode object, ScalePaths paths) {
         ObjectNode scale = Json.object().put("kind", "Scale").put("apiVersion", AUTOSCALING.apiVersion());
         Metadata from = Metadata.of(object);

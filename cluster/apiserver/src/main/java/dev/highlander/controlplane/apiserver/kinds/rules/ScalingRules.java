@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Disruption budgets, autoscalers, quotas and limit ranges: how many there may be. */
+/** Validates PodDisruptionBudgets, HorizontalPodAutoscalers, ResourceQuotas and LimitRanges. */
 final class ScalingRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final Map<String, String> METRIC_FIELDS = Map.of("Object", "object", "Pods", "pods", "Resource",

@@ -10,7 +10,7 @@ import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where a pod may run: tolerations, taints, affinity, spreading, gates. */
+/** Validates tolerations, taints, affinity, topology spread constraints and scheduling gates. */
 final class SchedulingRules {
     private static final List<String> TAINT_EFFECTS = List.of("NoSchedule", "PreferNoSchedule", "NoExecute");
     private static final List<String> UNSATISFIABLE = List.of("DoNotSchedule", "ScheduleAnyway");
@@ -26,7 +26,7 @@ final class SchedulingRules {
         }
     }
 
-    /** The taints of a node: key and effect together are unique. */
+    /** Validates a node's taints, which must be unique by key and effect. */
     static void taints(ArrayNode taints, FieldPath path, Problems problems) {
         List<String> known = new ArrayList<>(taints.size());
         for (int i = 0; i < taints.size(); i++) {
@@ -56,7 +56,10 @@ final class SchedulingRules {
         }
     }
 
-    /** Adds to the selectors of a new pod's affinity terms the values that the pod has for the label keys that they name. */
+    /**
+     * Merges {@code matchLabelKeys} and {@code mismatchLabelKeys} into a new pod's affinity selectors, using the pod's
+     * label values.
+     */
     static void applyLabelKeys(ObjectNode pod) {
         JsonNode labels = pod.path("metadata").path("labels");
         for (JsonNode term : pod.path("spec").path("affinity").findParents("topologyKey")) {
@@ -203,7 +206,7 @@ final class SchedulingRules {
         }
         LABEL_KEYS.forEach(list -> labelKeys(term, list, path, problems));
         Check.each(term, "matchLabelKeys", path, (key, at) -> {
-            // One mention is the one that was added for this key.
+            // applyLabelKeys has already added one occurrence.
             if (mentions(term, key) > 1) {
                 problems.invalid(path.index(Tree.texts(term, "matchLabelKeys").indexOf(key.asText())), key,
                         "exists in both matchLabelKeys and labelSelector");

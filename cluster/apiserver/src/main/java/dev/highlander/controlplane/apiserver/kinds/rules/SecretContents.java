@@ -10,13 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 
-/** What secrets hold; never repeated in a message. */
+/** Defaulting and validation of Secret data. Messages never include the values. */
 final class SecretContents {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private SecretContents() {}
 
-    /** Plain texts are a convenience of writing: they are kept encoded, and win over what stands there encoded. */
+    /** Moves {@code stringData} into {@code data} as Base64, overwriting existing keys. */
     static void encodeTexts(ObjectNode secret) {
         JsonNode texts = secret.remove("stringData");
         if (texts instanceof ObjectNode plain && !plain.isEmpty()) {
@@ -28,7 +28,7 @@ final class SecretContents {
         }
     }
 
-    /** A value that must be there and must be JSON. */
+    /** Requires a key whose value is valid JSON. */
     static void json(ObjectNode data, String key, FieldPath path, Problems problems) {
         if (!data.has(key)) {
             problems.required(path.key(key), "");

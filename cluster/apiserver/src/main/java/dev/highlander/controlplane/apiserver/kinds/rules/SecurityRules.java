@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Security contexts of pods and containers. */
+/** Validates the security contexts of pods and containers. */
 final class SecurityRules {
     private static final List<String> PROFILE_TYPES = List.of("Localhost", "RuntimeDefault", "Unconfined");
     private static final List<String> FS_GROUP_POLICIES = List.of("OnRootMismatch", "Always");
@@ -67,7 +67,7 @@ final class SecurityRules {
         profile(context, "appArmorProfile", here, problems);
     }
 
-    /** On the host's network a container's port is the host's. */
+    /** With {@code hostNetwork}, each hostPort must equal its containerPort. */
     private static void hostNetwork(ObjectNode spec, boolean template, FieldPath path, Problems problems) {
         if (!Tree.flag(spec, "hostNetwork")) {
             return;

@@ -4,14 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
 
-/** What field selectors see in objects of built-in kinds: mostly the value at the path, sometimes what Kubernetes makes of it. */
+/**
+ * Extracts the values that field selectors compare, including Kubernetes' derived fields such as
+ * {@code status.successful}.
+ */
 public final class SelectableFields {
     private SelectableFields() {}
 
     /**
-     * The text that a field selector compares; empty where nothing stands.
+     * Returns a selectable field's value, or empty if it is unset.
      *
-     * @param object an object in the version in which the path is meant
+     * @param object an object in the API version that the path refers to
      * @param path one of its kind's selectable fields
      */
     public static String value(ObjectNode object, String path) {
@@ -29,7 +32,7 @@ public final class SelectableFields {
         };
     }
 
-    /** The path of an event's field in {@code v1} by its path in {@code events.k8s.io/v1}. */
+    /** Translates an Event's field path from {@code events.k8s.io/v1} to {@code v1}. */
     public static String ofCoreEvent(String path) {
         if (path.startsWith("regarding.")) {
             return "involvedObject." + path.substring("regarding.".length());

@@ -7,11 +7,10 @@ import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.NameFormats;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 
-/** The rules of label selectors and node selectors. */
+/** Validates label selectors and node selectors. */
 public final class SelectorRules {
     private SelectorRules() {}
 
-    /** Reports what is wrong with a label selector. */
     public static void labelSelector(ObjectNode selector, FieldPath path, Problems problems) {
         MetadataRules.labels(Tree.view(selector, "matchLabels"), path.field("matchLabels"), problems);
         ArrayNode expressions = Tree.list(selector, "matchExpressions");
@@ -20,19 +19,19 @@ public final class SelectorRules {
         }
     }
 
-    /** Reports what is wrong with a label selector, and tells whether it can be used. */
+    /** Validates a label selector, and returns whether it is valid. */
     static boolean isValid(ObjectNode selector, FieldPath path, Problems problems) {
         int before = problems.all().size();
         labelSelector(selector, path, problems);
         return problems.all().size() == before;
     }
 
-    /** Whether a selector says nothing and so matches everything. */
+    /** Whether a selector has no requirements, and so matches everything. */
     static boolean isEmpty(ObjectNode selector) {
         return Tree.view(selector, "matchLabels").isEmpty() && Tree.list(selector, "matchExpressions").isEmpty();
     }
 
-    /** Reports what is wrong with a node selector; {@code terms} may not be empty. */
+    /** Validates a node selector, which needs at least one term. */
     static void nodeSelector(ObjectNode selector, FieldPath path, Problems problems) {
         ArrayNode terms = Tree.list(selector, "nodeSelectorTerms");
         FieldPath list = path.field("nodeSelectorTerms");

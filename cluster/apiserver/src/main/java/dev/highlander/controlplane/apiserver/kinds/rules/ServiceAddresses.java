@@ -17,11 +17,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives services their addresses and node ports, and refuses ones that another has. Pure: what is taken is told by the caller,
- * who must see to it that two services do not ask at once.
+ * Allocates cluster IPs and node ports to Services. It is stateless: the caller supplies the values in use, and must
+ * handle concurrent allocations.
  *
- * @param firstAddress the first address of the cluster's range as a number, for example that of 10.96.0.0
- * @param addresses the size of the range; its first and last address are never given away
+ * @param firstAddress the start of the Service CIDR as an integer, for example that of 10.96.0.0
+ * @param addresses the size of the range; its first and last addresses are never allocated
  * @param firstPort the first node port
  * @param ports the number of node ports
  */
@@ -39,13 +39,13 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
     }
 
     /**
-     * Fills in what a service lacks and reports what it may not have.
+     * Allocates a Service's missing cluster IP and node ports, and checks that requested ones are available.
      *
-     * @param service the service, changed in place
-     * @param addressTaken whether another service has an address
-     * @param portTaken whether another service has a node port
-     * @param random a random number below its argument
-     * @param problems takes what is found
+     * @param service the Service, modified in place
+     * @param addressTaken whether another Service has an address
+     * @param portTaken whether another Service has a node port
+     * @param random returns a random number below its argument
+     * @param problems collects the errors
      */
     public void assign(ObjectNode service, Predicate<String> addressTaken, Predicate<Integer> portTaken,
             IntUnaryOperator random, Problems problems) {
@@ -66,7 +66,7 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
         }
     }
 
-    /** Leaves a changed service what it had been given, where the change does not ask for something else. */
+    /** Carries over the allocated cluster IP and node ports that an update leaves unset. */
     public static void keep(ObjectNode updated, ObjectNode old) {
         ObjectNode spec = Tree.make(updated, "spec");
         ObjectNode before = Tree.view(old, "spec");
@@ -94,7 +94,7 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
         }
     }
 
-    /** Reports an address that a service newly asks for and that is not in the range; one that it has already stays. */
+    /** Rejects a newly requested cluster IP outside the range. An already allocated one is accepted. */
     public void checkRange(ObjectNode service, @Nullable ObjectNode old, Problems problems) {
         String wanted = service.at("/spec/clusterIP").asText();
         if (!(Addresses.isV4(wanted) || Addresses.isV6(wanted))
@@ -111,7 +111,7 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
         }
     }
 
-    /** Whether a service can be reached at its nodes. */
+    /** Whether the Service's type has node ports. */
     static boolean isOpen(ObjectNode spec) {
         String type = Tree.text(spec, "type");
         return type.equals("NodePort") || type.equals("LoadBalancer");
@@ -134,7 +134,7 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
                     "must be empty when `clusterIP` is not specified");
             return;
         }
-        // The low addresses are left to those who ask for one by name, as long as there are others (KEP-3070).
+        // Prefer the upper band, leaving the lower one for static assignment (KEP-3070).
         int usable = addresses - 2;
         int low = addresses <= SMALL ? 0 : Math.min(Math.max(SMALL, addresses / SMALL), LARGEST_LOW_PART);
         String free = free(low, usable - low, taken, random);
@@ -203,7 +203,7 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
         }
     }
 
-    /** Zero, with a problem, if there is none. */
+    /** Returns a free node port, or reports an error and returns 0. */
     private int freePort(Predicate<Integer> taken, IntUnaryOperator random, FieldPath path, Problems problems) {
         int start = random.applyAsInt(ports);
         for (int i = 0; i < ports; i++) {

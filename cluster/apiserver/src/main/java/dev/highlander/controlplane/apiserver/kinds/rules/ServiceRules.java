@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Services: the rules, and how their addresses' fields agree. */
+/** Validates Services, and keeps their cluster IP and IP family fields consistent. */
 final class ServiceRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final FieldPath PORTS = SPEC.field("ports");
@@ -22,7 +22,7 @@ final class ServiceRules {
 
     private ServiceRules() {}
 
-    /** Fills in families and policies by the addresses that are asked for; the cluster has one family, and it is version 4. */
+    /** Defaults {@code clusterIPs}, {@code ipFamilies} and {@code ipFamilyPolicy}. The cluster is IPv4 single-stack. */
     static void created(ObjectNode service) {
         ObjectNode spec = Tree.make(service, "spec");
         service.putObject("status").putObject("loadBalancer");
@@ -40,12 +40,12 @@ final class ServiceRules {
         Tree.orText(spec, "ipFamilyPolicy", anywhere ? "RequireDualStack" : "SingleStack");
         ArrayNode families = Tree.list(spec, "ipFamilies");
         if (anywhere && families.size() == 1 && !Tree.text(spec, "ipFamilyPolicy").equals("SingleStack")) {
-            // Without pods of its own it is about endpoints that somebody else writes, of either family.
+            // A headless Service without a selector has manually managed endpoints, which may be of either family.
             families.add(families.get(0).asText().equals("IPv4") ? "IPv6" : "IPv4");
         }
     }
 
-    /** The old field for one address and the new one for several follow each other. */
+    /** Syncs {@code clusterIP} with {@code clusterIPs}, and carries over the IP fields that the update leaves unset. */
     static void updated(ObjectNode updated, ObjectNode old) {
         ObjectNode spec = Tree.make(updated, "spec");
         ObjectNode before = Tree.view(old, "spec");
@@ -72,7 +72,10 @@ final class ServiceRules {
         }
     }
 
-    /** Who changes the type need not take back by hand what only the old one could have; values that were changed as well are refused. */
+    /**
+     * On a type change, drops unchanged fields that the new type does not allow. Changed ones are left for validation
+     * to reject.
+     */
     private static void dropWhatItsTypeHad(ObjectNode spec, ObjectNode before) {
         if (ServiceAddresses.isOpen(before) && !ServiceAddresses.isOpen(spec)) {
             ArrayNode had = Tree.list(before, "ports");
@@ -100,7 +103,7 @@ final class ServiceRules {
                 || (Tree.text(spec, "type").equals("ClusterIP") && spec.has("externalIPs"));
     }
 
-    /** Whether a load balancer has to ask each node if it has endpoints. */
+    /** Whether the Service needs a {@code healthCheckNodePort}. */
     static boolean needsHealthCheck(ObjectNode spec) {
         return Tree.text(spec, "type").equals("LoadBalancer")
                 && Tree.text(spec, "externalTrafficPolicy").equals("Local");
@@ -286,7 +289,7 @@ final class ServiceRules {
         }
     }
 
-    /** The cluster has addresses of version 4 only; a headless service without a selector needs none. */
+    /** Rejects IPv6 and dual-stack, except for a headless Service without a selector, which needs no address. */
     private static void families(ObjectNode spec, Problems problems) {
         Check.oneOfIfGiven(spec, "ipFamilyPolicy", SPEC, problems,
                 List.of("PreferDualStack", "RequireDualStack", "SingleStack"));

@@ -9,13 +9,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What a write to the status of a built-in kind must be like. */
+/** Validates status updates of built-in kinds. */
 final class StatusRules {
     private static final FieldPath STATUS = FieldPath.of("status");
 
     private StatusRules() {}
 
-    /** Reports what is wrong with the changed status of an object of a built-in kind. */
     static void check(ObjectNode updated, ObjectNode old, Problems problems) {
         switch (Tree.text(updated, "kind")) {
             case "Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "ReplicationController" ->
@@ -35,12 +34,14 @@ final class StatusRules {
             case "Node" -> node(updated, problems);
             case "ResourceQuota", "PersistentVolumeClaim" -> amounts(updated, problems);
             default -> {
-                // Any status will do.
+                // Other kinds have no status validation.
             }
         }
     }
 
-    /** No count is negative, no subset of the replicas is larger than its set, and collisions are not forgotten. */
+    /**
+     * Checks that replica counts are non-negative and consistent, and that {@code collisionCount} does not decrease.
+     */
     static void counts(ObjectNode updated, ObjectNode old, Problems problems) {
         ObjectNode status = Tree.view(updated, "status");
         status.fieldNames().forEachRemaining(field -> Check.notNegative(status, field, STATUS, problems));
@@ -60,7 +61,7 @@ final class StatusRules {
                 "cannot be greater than status." + whole);
     }
 
-    /** No count is negative, and conditions have the standard form. */
+    /** Validates a PodDisruptionBudget's counts and conditions. */
     static void budget(ObjectNode updated, Problems problems) {
         notNegative(updated, problems);
         conditions(updated, problems);
@@ -75,7 +76,7 @@ final class StatusRules {
         });
     }
 
-    /** Conditions of the standard form, {@code meta/v1 Condition}. */
+    /** Validates conditions of the type {@code meta/v1 Condition}. */
     static void conditions(ObjectNode updated, Problems problems) {
         conditionTypes(updated, problems);
         Check.each(updated.path("status"), "conditions", STATUS, (condition, path) -> {
@@ -93,7 +94,7 @@ final class StatusRules {
         });
     }
 
-    /** Each condition has a type of its own. */
+    /** Rejects duplicate condition types. */
     static void conditionTypes(ObjectNode updated, Problems problems) {
         Set<String> types = new HashSet<>();
         Check.each(updated.path("status"), "conditions", STATUS, (condition, path) -> {
@@ -149,7 +150,7 @@ final class StatusRules {
         });
     }
 
-    /** The amounts of a quota or a claim. */
+    /** Validates the quantities in a ResourceQuota's or PersistentVolumeClaim's status. */
     static void amounts(ObjectNode updated, Problems problems) {
         for (String list : List.of("hard", "used", "capacity", "allocatedResources")) {
             Tree.view(updated.path("status"), list).forEachEntry((name, amount) -> {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Volumes, claims and storage classes as objects of their own. */
+/** Create and update rules for PersistentVolumes, claims, StorageClasses, VolumeAttachments and the CSI kinds. */
 final class StorageObjects {
     private static final FieldPath SPEC = FieldPath.of("spec");
 
@@ -23,7 +23,7 @@ final class StorageObjects {
         String source = spec.at("/dataSource/apiGroup").asText() + "/" + spec.at("/dataSource/kind").asText();
         if (!spec.has("dataSourceRef")
                 && !source.matches("/PersistentVolumeClaim|snapshot.storage.k8s.io/VolumeSnapshot")) {
-            // The older field ignores all other kinds.
+            // As in Kubernetes, dataSource silently drops all other kinds.
             spec.remove("dataSource");
         }
         mirrorDataSource(spec);
@@ -47,7 +47,9 @@ final class StorageObjects {
         StorageRules.claimSpec(Tree.view(claim, "spec"), SPEC, problems);
     }
 
-    /** A bound claim may ask for more, and the volume's name may be filled in once. */
+    /**
+     * A claim's spec is mostly immutable. A bound claim can be resized, and its volume and class can each be set once.
+     */
     static void claimChange(ObjectNode updated, ObjectNode old, Problems problems) {
         ObjectNode now = Tree.view(updated, "spec");
         ObjectNode before = Tree.view(old, "spec");

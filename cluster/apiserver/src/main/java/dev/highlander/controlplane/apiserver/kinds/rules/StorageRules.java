@@ -10,7 +10,7 @@ import dev.highlander.controlplane.apiserver.schema.Problems;
 import dev.highlander.controlplane.apiserver.schema.Quantity;
 import java.util.List;
 
-/** Volumes and claims. */
+/** Validates the specs of PersistentVolumes and PersistentVolumeClaims. */
 final class StorageRules {
     private static final List<String> ACCESS_MODES = List.of("ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce",
             "ReadWriteOncePod");
@@ -24,7 +24,7 @@ final class StorageRules {
 
     private StorageRules() {}
 
-    /** A claim, whether it stands alone or as a template in a pod or stateful set. */
+    /** Validates the spec of a claim, or of a claim template in a pod or StatefulSet. */
     static void claimSpec(ObjectNode spec, FieldPath path, Problems problems) {
         ArrayNode modes = Tree.list(spec, "accessModes");
         if (modes.isEmpty()) {

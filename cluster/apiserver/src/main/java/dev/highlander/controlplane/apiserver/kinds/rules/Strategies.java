@@ -6,7 +6,7 @@ import dev.highlander.controlplane.apiserver.kinds.Scope;
 import dev.highlander.controlplane.apiserver.kinds.Strategy;
 import java.util.Map;
 
-/** Which strategy a built-in kind has. */
+/** Maps each built-in resource to its {@link Strategy}. */
 public final class Strategies {
     private static final Map<String, Strategy> RULES = Map.ofEntries(
             Map.entry("v1/pods", new PodStrategy()),
@@ -101,22 +101,22 @@ public final class Strategies {
     private Strategies() {}
 
     /**
-     * What a kind's row of data says.
+     * A kind's properties from the data files.
      *
-     * @param scope where its objects live
-     * @param names the rule for its names
-     * @param generation whether it counts generations
-     * @param unconditionalUpdate whether a PUT may leave out the version
-     * @param createOnUpdate whether a PUT may create
-     * @param answersWithDeleted whether a deletion answers with the object
-     * @param keepsStatusOnCreate whether a new object keeps the status that it came with
-     * @param countsAnnotations whether a change of annotations raises the generation, too
+     * @param scope namespaced or cluster-scoped
+     * @param names the format of object names
+     * @param generation whether it has {@code metadata.generation}
+     * @param unconditionalUpdate whether a PUT may omit the resourceVersion
+     * @param createOnUpdate whether a PUT may create the object
+     * @param answersWithDeleted whether a delete request returns the object
+     * @param keepsStatusOnCreate whether a creation keeps the client's status
+     * @param countsAnnotations whether a change of annotations increments the generation
      */
     public record Row(Scope scope, NameRule names, boolean generation, boolean unconditionalUpdate,
             boolean createOnUpdate, boolean answersWithDeleted, boolean keepsStatusOnCreate,
             boolean countsAnnotations) {}
 
-    /** The strategy of a kind: what its row says, and its own rules if it has any. */
+    /** Combines a kind's properties with its own rules, if it has any. */
     public static Strategy of(GroupVersion groupVersion, String plural, Row row) {
         return new RowStrategy(row, RULES.getOrDefault(groupVersion.apiVersion() + "/" + plural, Strategy.PLAIN));
     }

@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads documents as Kubernetes' own types do: what is missing or null is empty, zero or false.
+ * Null-safe accessors for JSON trees with Go's zero-value semantics: a missing or null field is empty, 0 or false.
  *
- * <p>Fields already have the right types when rules see them; a wrong one is read as missing rather than thrown about.
+ * <p>Decoding checks types before the rules run. A value of the wrong type is treated as missing.
  */
 public final class Tree {
     private static final ObjectNode NOTHING = JsonNodeFactory.instance.objectNode();
@@ -20,19 +20,19 @@ public final class Tree {
 
     private Tree() {}
 
-    /** A text, or empty. */
+    /** Returns a string field, or empty. */
     public static String text(@Nullable JsonNode object, String field) {
         JsonNode value = object == null ? null : object.get(field);
         return value != null && value.isTextual() ? value.textValue() : "";
     }
 
-    /** A whole number, or 0. */
+    /** Returns an integer field, or 0. */
     public static long number(@Nullable JsonNode object, String field) {
         JsonNode value = object == null ? null : object.get(field);
         return value != null && value.isNumber() ? value.longValue() : 0;
     }
 
-    /** True or false, false if missing. */
+    /** Returns a boolean field, or false. */
     public static boolean flag(@Nullable JsonNode object, String field) {
         JsonNode value = object == null ? null : object.get(field);
         return value != null && value.booleanValue();
@@ -44,7 +44,7 @@ public final class Tree {
         return value != null && !value.isNull();
     }
 
-    /** A value that is there and not null, or null. */
+    /** Returns a field's value, or null if it is missing or JSON null. */
     public static @Nullable JsonNode value(@Nullable JsonNode object, String field) {
         JsonNode value = object == null ? null : object.get(field);
         return value == null || value.isNull() ? null : value;
@@ -55,58 +55,58 @@ public final class Tree {
         return object != null && object.get(field) instanceof ObjectNode found ? found : null;
     }
 
-    /** An object to read from, empty and shared if it is missing: never write to it. */
+    /** Returns an object field, or a shared empty object. The result must not be modified. */
     public static ObjectNode view(@Nullable JsonNode object, String field) {
         ObjectNode found = object(object, field);
         return found == null ? NOTHING : found;
     }
 
-    /** A list to read from, empty and shared if it is missing: never write to it. */
+    /** Returns an array field, or a shared empty array. The result must not be modified. */
     public static ArrayNode list(@Nullable JsonNode object, String field) {
         return object != null && object.get(field) instanceof ArrayNode found ? found : NONE;
     }
 
-    /** An object to write to, made if it is missing. */
+    /** Returns an object field for writing, creating it if necessary. */
     public static ObjectNode make(ObjectNode object, String field) {
         return object.get(field) instanceof ObjectNode found ? found : object.putObject(field);
     }
 
-    /** Puts a value where none is. */
+    /** Sets a default if the field is unset. */
     public static void orText(ObjectNode object, String field, String value) {
         if (!has(object, field)) {
             object.put(field, value);
         }
     }
 
-    /** Puts a value where none is, or where an empty text stands. */
+    /** Sets a default if the field is unset or empty. */
     public static void orTextIfEmpty(ObjectNode object, String field, String value) {
         if (text(object, field).isEmpty()) {
             object.put(field, value);
         }
     }
 
-    /** Puts a value where none is. */
+    /** Sets a default if the field is unset. */
     public static void orNumber(ObjectNode object, String field, int value) {
         if (!has(object, field)) {
             object.put(field, value);
         }
     }
 
-    /** Puts a value where none is, or where a zero stands. */
+    /** Sets a default if the field is unset or zero. */
     public static void orNumberIfZero(ObjectNode object, String field, int value) {
         if (number(object, field) == 0) {
             object.put(field, value);
         }
     }
 
-    /** Puts an empty object where none is. */
+    /** Sets an empty object if the field is unset. */
     public static void orEmpty(ObjectNode object, String field) {
         if (!has(object, field)) {
             object.putObject(field);
         }
     }
 
-    /** Whether two fields say the same; missing, null and empty containers are the same. */
+    /** Compares two values, treating missing, null and empty containers as equal. */
     public static boolean same(@Nullable JsonNode one, @Nullable JsonNode other) {
         if (blank(one)) {
             return blank(other);
@@ -114,7 +114,7 @@ public final class Tree {
         return one != null && one.equals(other);
     }
 
-    /** The texts of a list. */
+    /** Returns an array field's items as strings. */
     static List<String> texts(@Nullable JsonNode object, String field) {
         return list(object, field).valueStream().map(JsonNode::asText).toList();
     }
@@ -127,7 +127,6 @@ public final class Tree {
         return names;
     }
 
-    /** Whether a text of a list equals one. */
     static boolean contains(List<String> list, String text) {
         for (int i = 0; i < list.size(); i++) {
             if (list.get(i).equals(text)) {

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The volumes of a pod: each has a name of its own and exactly one source. */
+/** Validates a pod's volumes, each of which needs a unique name and exactly one source. */
 final class VolumeRules {
-    /** All sources in the order in which Kubernetes looks at them. */
+    /** All volume sources, in the order in which Kubernetes validates them. */
     private static final List<String> SOURCES = List.of("emptyDir", "hostPath", "gitRepo", "gcePersistentDisk",
             "awsElasticBlockStore", "secret", "nfs", "iscsi", "glusterfs", "flocker", "persistentVolumeClaim", "rbd",
             "cinder", "cephfs", "quobyte", "downwardAPI", "fc", "flexVolume", "configMap", "azureFile", "vsphereVolume",
@@ -29,7 +29,7 @@ final class VolumeRules {
     private static final List<String> PULL_POLICIES = List.of("Always", "IfNotPresent", "Never");
     private static final int LARGEST_MODE = 0777;
     private static final String TWO = "may not specify more than 1 volume type";
-    /** What each source needs at least, where that is all there is to say. */
+    /** The required fields of each source. */
     private static final Map<String, List<String>> NEEDS = Map.ofEntries(
             Map.entry("gitRepo", List.of("repository")), Map.entry("gcePersistentDisk", List.of("pdName")),
             Map.entry("awsElasticBlockStore", List.of("volumeID")),
@@ -45,7 +45,7 @@ final class VolumeRules {
 
     private VolumeRules() {}
 
-    /** Checks all volumes and gives the names of those that are fine; mounts may refer to no others. */
+    /** Validates all volumes and returns the names of the valid ones, which mounts may refer to. */
     static List<String> all(ArrayNode volumes, FieldPath path, Problems problems) {
         List<String> names = new ArrayList<>(volumes.size());
         for (int i = 0; i < volumes.size(); i++) {
@@ -65,7 +65,7 @@ final class VolumeRules {
         return names;
     }
 
-    /** A path below some folder: relative, and never up. */
+    /** Requires a relative path without {@code ..} segments. */
     static void descending(String target, FieldPath path, Problems problems) {
         if (target.startsWith("/")) {
             problems.invalid(path, target, "must be a relative path");
@@ -215,7 +215,7 @@ final class VolumeRules {
         }
     }
 
-    /** Kubernetes tells of these items without their place in the list. */
+    /** Validates downward API items. As in Kubernetes, error paths omit the item's index. */
     private static void downward(ArrayNode items, FieldPath path, Problems problems) {
         for (JsonNode item : items) {
             if (Check.required(item, "path", path, problems)) {

@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Admission webhooks, admission policies and their bindings. */
+/** Validates webhook configurations, ValidatingAdmissionPolicies and their bindings. */
 public final class WebhookRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final List<String> FAILURE_POLICIES = List.of("Fail", "Ignore");
@@ -52,7 +52,7 @@ public final class WebhookRules {
         reviewVersions(webhook, "admissionReviewVersions", path, problems);
     }
 
-    /** Reports what is wrong with the versions of a review that a webhook understands. */
+    /** Validates {@code admissionReviewVersions} or {@code conversionReviewVersions}. */
     public static void reviewVersions(JsonNode webhook, String field, FieldPath path, Problems problems) {
         List<String> versions = Tree.texts(webhook, field);
         if (versions.isEmpty()) {
@@ -71,7 +71,7 @@ public final class WebhookRules {
                 "must include at least one of v1, v1beta1");
     }
 
-    /** Reports what is wrong with the address of a webhook. */
+    /** Validates a webhook's {@code clientConfig}. */
     public static void clientConfig(JsonNode config, FieldPath path, Problems problems) {
         if (Tree.has(config, "url") == Tree.has(config, "service")) {
             problems.required(path, "exactly one of url or service is required");

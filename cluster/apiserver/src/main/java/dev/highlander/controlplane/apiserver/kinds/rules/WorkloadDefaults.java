@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** Defaults of what makes pods: the {@code apps}, {@code batch} and {@code autoscaling} groups. */
+/** Defaulting for the API groups {@code apps}, {@code batch} and {@code autoscaling}. */
 final class WorkloadDefaults {
     private static final int CPU_PERCENT = 80;
 
@@ -31,7 +31,10 @@ final class WorkloadDefaults {
         }
     }
 
-    /** An old annotation shows the generation of the template; what makes it up comes later, but whoever writes the set owns it. */
+    /**
+     * Adds the deprecated template generation annotation early, so that the writer is its field manager. The strategy
+     * sets its value.
+     */
     static void daemonSet(ObjectNode set) {
         Tree.orText(Tree.make(Tree.make(set, "metadata"), "annotations"), "deprecated.daemonset.template.generation",
                 "0");
@@ -62,7 +65,7 @@ final class WorkloadDefaults {
         }
     }
 
-    /** The old version defaults to processors as well, unless its annotations name other metrics. */
+    /** Defaults to a CPU target, unless the annotations define other metrics. */
     static void autoscalerV1(ObjectNode autoscaler) {
         ObjectNode spec = Tree.object(autoscaler, "spec");
         ObjectNode annotations = Tree.view(Tree.view(autoscaler, "metadata"), "annotations");
@@ -82,7 +85,7 @@ final class WorkloadDefaults {
         }
     }
 
-    /** Once either direction is given, both are written out. */
+    /** If {@code behavior} is set, defaults both {@code scaleUp} and {@code scaleDown}. */
     static void autoscalerBehavior(ObjectNode behavior) {
         ObjectNode up = Tree.make(behavior, "scaleUp");
         Tree.orNumber(up, "stabilizationWindowSeconds", 0);

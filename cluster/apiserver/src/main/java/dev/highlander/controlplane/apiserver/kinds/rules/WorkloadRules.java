@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Deployments, replica sets, stateful sets, daemon sets, replication controllers and pod templates. */
+/**
+ * Validates Deployments, ReplicaSets, StatefulSets, DaemonSets, ReplicationControllers, PodTemplates and
+ * ControllerRevisions.
+ */
 final class WorkloadRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final FieldPath TEMPLATE = SPEC.field("template");
@@ -70,8 +73,8 @@ final class WorkloadRules {
     }
 
     /**
-     * What is wrong with a stateful set's pods and claims. Kubernetes refuses such a set since 1.34; before, it takes it, and tells in events that
-     * no pod can be made.
+     * Returns the errors in a StatefulSet's pod and claim templates as warnings. Kubernetes rejects such a set since
+     * 1.34; earlier versions accept it and report the failed pod creations as Events.
      */
     static List<String> statefulSetWarnings(ObjectNode set) {
         ObjectNode spec = Tree.view(set, "spec");
@@ -84,7 +87,7 @@ final class WorkloadRules {
                 : problems.all().stream().map(problem -> problem.line() + "; its pods cannot be made").toList();
     }
 
-    /** Checks the claims that are made for each pod, and gives the names of the volumes that the pods get by them. */
+    /** Validates {@code volumeClaimTemplates}, and returns the volume names that they define. */
     private static List<String> claims(ArrayNode claims, FieldPath path, Problems problems) {
         List<String> names = new ArrayList<>(claims.size());
         for (int i = 0; i < claims.size(); i++) {
@@ -158,7 +161,7 @@ final class WorkloadRules {
         Check.unchanged(Tree.view(updated, "spec"), Tree.view(old, "spec"), "selector", SPEC, problems);
     }
 
-    /** The generation of its template, which an old annotation shows. */
+    /** Initializes the deprecated template generation annotation. */
     static void daemonSetCreated(ObjectNode set) {
         Tree.make(Tree.make(set, "metadata"), "annotations").put("deprecated.daemonset.template.generation", "1");
     }
@@ -176,7 +179,7 @@ final class WorkloadRules {
         Tree.make(Tree.make(updated, "metadata"), "annotations").put(key, Long.toString(generation));
     }
 
-    /** Counts or percentages; both may be missing. */
+    /** Validates an optional field that is a non-negative integer or a percentage. */
     static boolean countOrPercent(JsonNode object, String field, FieldPath path, Problems problems) {
         JsonNode value = Tree.value(object, field);
         if (value == null) {
@@ -239,7 +242,10 @@ final class WorkloadRules {
         PodSpecRules.template(template, TEMPLATE, problems);
     }
 
-    /** What a template must be like for its controller. A missing selector selects nothing, and so no template's labels. */
+    /**
+     * Checks the controller's constraints on its template: matching labels, restart policy and no deadline. A missing
+     * selector matches nothing.
+     */
     private static void frame(ObjectNode template, @Nullable ObjectNode selector, Problems problems) {
         ObjectNode labels = Tree.view(Tree.view(template, "metadata"), "labels");
         if (selector == null || !LabelMatch.matches(selector, labels)) {

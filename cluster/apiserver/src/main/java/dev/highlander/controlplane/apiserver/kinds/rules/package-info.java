@@ -1,8 +1,8 @@
 /**
- * What Kubernetes demands of its own kinds, and how it shapes them: conditional defaults, validation, changes that are allowed.
+ * Defaulting, validation and update rules for Kubernetes' built-in kinds.
  *
- * <p>In: documents that have the right types. Out: problems in Kubernetes' order and words, or documents completed in place. All
- * pure; nothing here knows requests, storage or the registry.
+ * <p>The rules take decoded objects, and either modify them in place or report field errors in Kubernetes' order and
+ * wording. They do not depend on requests or storage.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.kinds.rules;

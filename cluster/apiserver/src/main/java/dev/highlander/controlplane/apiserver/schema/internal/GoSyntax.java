@@ -19,7 +19,7 @@ public final class GoSyntax {
         return value.isNull() ? "\"null\"" : source(value);
     }
 
-    /** As {@code %#v} does. */
+    /** Formats like {@code %#v}. */
     private static String source(JsonNode value) {
         return switch (value.getNodeType()) {
             case OBJECT -> type(value) + "{" + entries(value, GoSyntax::quote, GoSyntax::source, ", ") + "}";
@@ -31,7 +31,7 @@ public final class GoSyntax {
         };
     }
 
-    /** As {@code %v} does. */
+    /** Formats like {@code %v}. */
     public static String plain(JsonNode value) {
         return switch (value.getNodeType()) {
             case OBJECT -> "map[" + entries(value, key -> key, GoSyntax::plain, " ") + "]";
@@ -42,7 +42,7 @@ public final class GoSyntax {
         };
     }
 
-    /** As {@code %v} prints a {@code float64}. */
+    /** Formats a {@code float64} like {@code %v}. */
     public static String plain(double number) {
         BigDecimal exact = BigDecimal.valueOf(number).stripTrailingZeros();
         int exponent = exact.precision() - exact.scale() - 1;
@@ -52,7 +52,7 @@ public final class GoSyntax {
                         + String.format(Locale.ROOT, "e%+03d", exponent);
     }
 
-    /** As {@code %T} does. */
+    /** Formats like {@code %T}. */
     public static String type(JsonNode value) {
         return switch (value.getNodeType()) {
             case OBJECT -> "map[string]interface {}";
@@ -64,7 +64,7 @@ public final class GoSyntax {
         };
     }
 
-    /** As {@code %q} does. */
+    /** Formats like {@code %q}. */
     public static String quote(String text) {
         StringBuilder quoted = new StringBuilder("\"");
         text.codePoints().forEach(character -> {

@@ -36,7 +36,7 @@ public record GoUrl(String scheme, String host, String path, String rawQuery) {
      * @throws IllegalArgumentException if it is malformed or relative
      */
     public static GoUrl parse(String text) {
-        // Kubernetes first reads it as the target of a request, in which "#" begins no fragment.
+        // Kubernetes first parses it as a request URI, in which "#" does not begin a fragment.
         read(text, true);
         int hash = text.indexOf('#');
         GoUrl url = read(hash < 0 ? text : text.substring(0, hash), false);
@@ -44,7 +44,7 @@ public record GoUrl(String scheme, String host, String path, String rawQuery) {
         return url;
     }
 
-    /** Whether a text can be the target of a request. */
+    /** Whether the string is a valid request URI. */
     public static boolean isValid(String text) {
         try {
             read(text, true);

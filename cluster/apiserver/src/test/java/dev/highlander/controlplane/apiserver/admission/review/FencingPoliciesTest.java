@@ -37,7 +37,10 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The policies of {@code deploy/fencing}, alone and as they are, refuse what the built-in step refuses, in the same words. */
+/**
+ * The unmodified policies of {@code deploy/fencing} reject the same writes as the built-in admission plugin, with the
+ * same messages.
+ */
 class FencingPoliciesTest {
     private static final String EPOCH = "highlander.plexobject.io/epoch";
     private static final LiveRegistry REGISTRY = new LiveRegistry(BuiltInKinds.load(BuiltInKinds.schemas()::schema));
@@ -45,7 +48,7 @@ class FencingPoliciesTest {
     private final World policies = new World(store -> new AdmissionPolicies(store, new GroupAuthorizer()));
     private final World builtIn = new World(_ -> new EpochFence());
 
-    /** Objects under one step of admission and no other. */
+    /** A store with a single admission plugin. */
     private static final class World {
         private final Store store = MemoryStore.open(StoreOptions.defaults());
         private final ObjectVerbs verbs;
@@ -55,7 +58,7 @@ class FencingPoliciesTest {
                     InstantSource.system(), new Random(1), (_, _) -> {});
         }
 
-        /** What is said against a write; empty if it is done. */
+        /** Returns the rejection message, or an empty string if the write succeeds. */
         String write(boolean creation, ObjectNode object, String manager) {
             Kind kind = Objects.requireNonNull(
                     REGISTRY.snapshot().findByKind(GroupVersion.parse(object.path("apiVersion").asText()),

@@ -10,7 +10,7 @@ import dev.highlander.controlplane.apiserver.schema.RawDocuments;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** What the status of a policy says of its expressions. */
+/** Tests the expression warnings in a policy's status. */
 class PolicyStatusTest {
     private static final LiveRegistry REGISTRY = new LiveRegistry(BuiltInKinds.load(BuiltInKinds.schemas()::schema));
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Frame by frame; that real clients are understood, kubectl's tests show. */
+/** Tests SPDY frame by frame. The kubectl tests cover real clients. */
 @Timeout(30)
 class SpdySessionTest {
     private final HeaderBlock headers = new HeaderBlock();

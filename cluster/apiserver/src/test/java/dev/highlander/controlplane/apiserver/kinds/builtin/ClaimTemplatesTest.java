@@ -9,7 +9,10 @@ import dev.highlander.controlplane.apiserver.schema.Validator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The claims of a stateful set are volumes of its pods. Whoever writes one that no pod can have is warned, as Kubernetes 1.32 takes the set. */
+/**
+ * A StatefulSet's claim templates become pod volumes. An invalid one causes only a warning, because Kubernetes 1.32
+ * accepts it.
+ */
 class ClaimTemplatesTest {
     private static final String CLAIM = "{'metadata':{'name':'data'},'spec':{'accessModes':['ReadWriteOnce'],"
             + "'resources':{'requests':{'storage':'1Gi'}}}}";

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A schema that knows its name and allows everything. */
+/** A named schema that accepts everything. */
 record OpenSchema(String name) implements Schema {
     @Override
     public Type type() {

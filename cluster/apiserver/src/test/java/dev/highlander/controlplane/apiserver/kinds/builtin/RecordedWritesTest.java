@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** What a real server made of each new object, and of what it found wrong, against what we make of it. */
+/** Compares our defaulting and validation of new objects with a real server's recorded responses. */
 class RecordedWritesTest {
-    /** What is not decided by a kind alone: other objects, the request, or the store. */
+    /** Cases that depend on other objects, the request or the store. */
     private static final Set<String> ELSEWHERE = Set.of("missing service account", "missing priority class",
             "taken port", "no such namespace", "namespace differs",
             "resourceVersion on create", "exists");
@@ -72,7 +72,7 @@ class RecordedWritesTest {
                 + step.path("response").path("metadata").path("name").asText();
     }
 
-    /** Without what the request pipeline writes, and with the masks of the recording. */
+    /** Removes the fields that the request pipeline sets, and applies the recording's masks. */
     private static JsonNode plain(JsonNode object) {
         ObjectNode plain = (ObjectNode) Recordings.parse(object.toString()
                 .replace("\"2026-01-01T00:00:00Z\"", "\"<time>\"")

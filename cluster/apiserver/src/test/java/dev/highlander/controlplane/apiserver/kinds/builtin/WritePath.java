@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 
-/** What a new object goes through, as plain function calls: no server, no store. */
+/** The steps of a create as plain function calls, without a server or store. */
 final class WritePath {
     static final List<Kind> KINDS = BuiltInKinds.load();
 
@@ -28,7 +28,7 @@ final class WritePath {
                 .orElseThrow(() -> new IllegalArgumentException(apiVersion + " " + plural));
     }
 
-    /** The kind and namespace that a path to a collection speaks of. */
+    /** The kind and namespace of a collection path. */
     record Target(Kind kind, String namespace) {
         static Target of(String path) {
             String plain = path.contains("?") ? path.substring(0, path.indexOf('?')) : path;
@@ -41,7 +41,7 @@ final class WritePath {
         }
     }
 
-    /** Decodes a body and fills in what is needed before rules are asked. */
+    /** Decodes a body and prepares the object for validation. */
     static ObjectNode prepared(Kind kind, String namespace, String body) {
         ObjectNode object = Objects.requireNonNull(
                 new Decoder(kind.schema(), kind.groupVersion().apiVersion(), kind.names().kind())

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The recorded definition and its objects, step by step; step 9 and 17 are CEL rules, which are not evaluated here. */
+/** Replays the recorded CRD and its objects. Steps 9 and 17 need CEL rules, which are not evaluated here. */
 class RecordedCustomResourcesTest {
     private static final String NOW = "2026-01-01T00:00:00Z";
     private static final String KINDS = "/dev/highlander/controlplane/apiserver/kinds/";
