@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Kubernetes' conformance behaviours of AdmissionWebhook, by their names, with a webhook that is served over HTTPS behind a service. */
+/** Mirrors Kubernetes' AdmissionWebhook conformance tests, with an HTTPS webhook behind a Service. */
 @Tag("conformance")
 @DisplayName("AdmissionWebhook")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -197,7 +197,7 @@ class AdmissionWebhookConformanceTest {
         assertThat(request.path("subResource").asText()).isEqualTo("attach");
     }
 
-    /** Makes {@code things.hooks.example.com} with these versions. */
+    /** Creates the CRD {@code things.hooks.example.com} with these versions. */
     private void define(String versions) {
         api.create(DEFINITIONS, "{'metadata':{'name':'things.hooks.example.com'},'spec':{'group':'hooks.example.com',"
                 + "'scope':'Namespaced','names':{'plural':'things','kind':'Thing'},'versions':[" + versions + "]}}");
@@ -331,7 +331,7 @@ class AdmissionWebhookConformanceTest {
                 "{'apiVersion':'hooks.example.com/v2','kind':'Thing','metadata':{'name':'t'},'data':{'a':'b'}}");
         assertThat(made.at("/data/mutated").asText()).isEqualTo("yes");
         assertThat(made.path("apiVersion").asText()).isEqualTo("hooks.example.com/v2");
-        // Asked in the version that it named, and told which one the client used.
+        // The webhook receives the version that it registered for, and is told which one the client used.
         JsonNode request = hook.asked.getLast().path("request");
         assertThat(request.at("/object/apiVersion").asText()).isEqualTo("hooks.example.com/v1");
         assertThat(request.at("/kind/version").asText()).isEqualTo("v1");
@@ -341,7 +341,7 @@ class AdmissionWebhookConformanceTest {
         ((ObjectNode) definition.at("/spec/versions/0")).put("storage", false);
         ((ObjectNode) definition.at("/spec/versions/1")).put("storage", true);
         api.update(DEFINITIONS + "/things.hooks.example.com", definition);
-        // Kept in v1, served as v2 all the same.
+        // Stored as v1, but served as v2.
         assertThat(api.get(things + "/t").path("apiVersion").asText()).isEqualTo("hooks.example.com/v2");
         ObjectNode kept = (ObjectNode) api.get(THINGS + "/t");
         assertThat(kept.path("apiVersion").asText()).isEqualTo("hooks.example.com/v1");
@@ -376,7 +376,7 @@ class AdmissionWebhookConformanceTest {
                 .at("/spec/initContainers/0");
         assertThat(injected.path("terminationMessagePath").asText()).isEqualTo("/dev/termination-log");
         assertThat(injected.path("imagePullPolicy").asText()).isEqualTo("Always");
-        // The server's own steps have seen it, too.
+        // The built-in admission plugins also ran on the injected container.
         assertThat(injected.at("/volumeMounts/0/mountPath").asText())
                 .isEqualTo("/var/run/secrets/kubernetes.io/serviceaccount");
     }

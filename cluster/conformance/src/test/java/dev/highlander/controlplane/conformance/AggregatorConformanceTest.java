@@ -35,7 +35,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kubernetes' conformance behaviour of Aggregator, by its name, with a small server in the place of its sample API server. */
+/** Mirrors Kubernetes' Aggregator conformance test, with a small server in place of the sample API server. */
 @Tag("conformance")
 @DisplayName("Aggregator")
 class AggregatorConformanceTest {
@@ -72,7 +72,7 @@ class AggregatorConformanceTest {
         time.close();
     }
 
-    /** Believes the headers of a front proxy, as extension servers do. */
+    /** Trusts the front proxy's headers, as extension servers do. */
     private static void serve(Exchange exchange) throws IOException {
         var shown = exchange.peer().certificate();
         if (shown == null || !shown.getSubjectX500Principal().getName().equals("CN=" + FrontProxy.NAME)) {
@@ -136,7 +136,7 @@ class AggregatorConformanceTest {
         assertThat(api.get("/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication")
                 .at("/data/requestheader-allowed-names").asText()).isEqualTo("[\"front-proxy-client\"]");
 
-        // Who may not, is not even handed on.
+        // An unauthorized request is not forwarded.
         try (KubernetesClient nobody = clients.client(new TrustedUser("jane", List.of("system:authenticated")))) {
             assertThat(new Api(nobody).refused("GET", FLUNDERS, null).path("message").asText())
                     .contains("cannot list resource \"flunders\" in API group \"wardle.example.com\"");

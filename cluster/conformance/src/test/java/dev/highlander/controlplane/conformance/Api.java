@@ -14,7 +14,7 @@ import java.io.UncheckedIOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Requests as text, with single quotes for double ones. */
+/** Sends requests whose JSON bodies are written with single quotes. */
 record Api(KubernetesClient client) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -22,7 +22,7 @@ record Api(KubernetesClient client) {
         return new Api(cluster.client());
     }
 
-    /** The tree of a text. */
+    /** Parses JSON written with single quotes. */
     static JsonNode tree(String text) {
         try {
             return JSON.readTree(text.replace('\'', '"'));
@@ -52,7 +52,7 @@ record Api(KubernetesClient client) {
         return call("PUT", path, MergePatch.apply((ObjectNode) get(path), (ObjectNode) tree(patch)));
     }
 
-    /** What a refused request is told. */
+    /** Sends a request that must fail, and returns its Status. */
     JsonNode refused(String method, String path, @Nullable String object) {
         try {
             JsonNode answer = call(method, path, object == null ? null : tree(object));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/** Kubernetes' conformance behaviours that ask for everything that can be done to the objects of a kind, by their names. */
+/** Mirrors the Kubernetes conformance tests that exercise every API operation of a kind. */
 @Tag("conformance")
 @HighlanderTest
 class ApiOperationsConformanceTest {
@@ -37,12 +37,12 @@ class ApiOperationsConformanceTest {
             + "\"message\":\"by a test\",\"lastTransitionTime\":\"2026-01-01T00:00:00Z\"}]}";
 
     /**
-     * A kind, and what its objects are made of.
+     * The test case for one kind.
      *
-     * @param group the behaviour's group
-     * @param name the behaviour's name
-     * @param fields the smallest object, besides its head and metadata
-     * @param status what may be written to its status as JSON; empty if it has none
+     * @param group the conformance test's group
+     * @param name the conformance test's name
+     * @param fields a minimal object, without apiVersion, kind and metadata
+     * @param status a valid status as JSON; empty if the kind has none
      */
     private record Row(String group, String name, String version, String kind, String fields, String status) {}
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kubernetes' conformance behaviours of lists in pages, by their names. */
+/** Mirrors Kubernetes' conformance tests for paginated lists. */
 @Tag("conformance")
 @DisplayName("Servers with support for API chunking")
 @HighlanderTest

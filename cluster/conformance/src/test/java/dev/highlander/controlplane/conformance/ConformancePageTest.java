@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The conformance page says how many of these tests there are. */
+/** Checks the number of tests that the conformance page states. */
 class ConformancePageTest {
     private static final Path PAGE = Path.of("../../docs/cluster/conformance.md");
     private static final Path SOURCES = Path.of("src/test/java/dev/highlander/controlplane/conformance");

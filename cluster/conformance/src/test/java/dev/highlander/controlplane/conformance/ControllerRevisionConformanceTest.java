@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviour of ControllerRevision, by its name. */
+/** Mirrors Kubernetes' ControllerRevision conformance test. */
 @Tag("conformance")
 @DisplayName("ControllerRevision")
 @ExtendWith(SharedCluster.class)
@@ -41,7 +41,7 @@ class ControllerRevisionConformanceTest {
                 "{\"metadata\":{\"labels\":{\"test\":\"patched\"}}}").getMetadata().getLabels())
                 .containsEntry("test", "patched");
 
-        // Somebody else may write history, too, and rewrite it.
+        // Other clients may also create and update revisions.
         ControllerRevision second = revisions.resource(new ControllerRevisionBuilder(first).withNewMetadata()
                 .withName("agent-byhand").withLabels(first.getMetadata().getLabels())
                 .addToLabels("controller-revision-hash", "byhand")

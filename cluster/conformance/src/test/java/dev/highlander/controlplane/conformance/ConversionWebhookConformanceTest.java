@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kubernetes' conformance behaviours of CustomResourceConversionWebhook, by their names. */
+/** Mirrors Kubernetes' CustomResourceConversionWebhook conformance tests. */
 @Tag("conformance")
 @DisplayName("CustomResourceConversionWebhook")
 class ConversionWebhookConformanceTest {

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Kubernetes' conformance behaviours of CronJob, by their names, in a time that the test owns. There are no nodes: a job runs until the test
- * ends it.
+ * Mirrors Kubernetes' CronJob conformance tests, on a manual clock. There are no nodes, so a Job runs until the test
+ * finishes it.
  */
 @Tag("conformance")
 @DisplayName("CronJob")

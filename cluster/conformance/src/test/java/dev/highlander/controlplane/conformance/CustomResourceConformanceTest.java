@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kubernetes' conformance behaviours of custom resource definitions, by their names. */
+/** Mirrors Kubernetes' CRD conformance tests. */
 @Tag("conformance")
 @DisplayName("Custom resources")
 @HighlanderTest
@@ -39,7 +39,7 @@ class CustomResourceConformanceTest {
         requests = new PlainRequests(client);
     }
 
-    /** Notes "EVENT name" of everything. */
+    /** Records each event as "EVENT name". */
     private static <T extends HasMetadata> Watcher<T> noting(Queue<String> told) {
         return new Watcher<>() {
             @Override

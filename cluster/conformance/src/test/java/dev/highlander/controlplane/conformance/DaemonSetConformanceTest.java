@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of DaemonSet, by their names. */
+/** Mirrors Kubernetes' DaemonSet conformance tests. */
 @Tag("conformance")
 @DisplayName("Daemon set")
 @ExtendWith(SharedCluster.class)

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of Deployment, by their names. */
+/** Mirrors Kubernetes' Deployment conformance tests. */
 @Tag("conformance")
 @DisplayName("Deployment")
 @ExtendWith(SharedCluster.class)
@@ -118,7 +118,7 @@ class DeploymentConformanceTest {
         ReplicaSet adopted = here.now(before);
         assertThat(TestNamespace.owners(adopted)).containsExactly("web");
         assertThat(adopted.getSpec().getReplicas()).isZero();
-        // The replica set that was there first carried a revision, and the deployment goes on from it.
+        // The Deployment continues from the adopted ReplicaSet's revision.
         assertThat(web().get().getMetadata().getAnnotations())
                 .containsEntry("deployment.kubernetes.io/revision", "3546343826724305833");
     }
@@ -201,7 +201,7 @@ class DeploymentConformanceTest {
                         .withStatus("True").withReason("E2E").withMessage("Set from e2e test").endCondition()
                         .endStatus()
                         .build());
-        // Others' conditions stay, whatever the controller writes.
+        // The controller preserves conditions that others set.
         web().scale(2);
         complete(2);
         assertThat(web().get().getStatus().getConditions()).extracting(DeploymentCondition::getType)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kubernetes' conformance behaviours by which clients find out what a server can do, by their names. */
+/** Mirrors Kubernetes' discovery conformance tests. */
 @Tag("conformance")
 @DisplayName("What a server can do")
 @HighlanderTest

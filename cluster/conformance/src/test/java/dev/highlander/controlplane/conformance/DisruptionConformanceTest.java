@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of disruption budgets, by their names, and what evictions promise beyond. */
+/** Mirrors Kubernetes' PodDisruptionBudget conformance tests, and adds eviction tests. */
 @Tag("conformance")
 @DisplayName("DisruptionController")
 @ExtendWith(SharedCluster.class)
@@ -186,7 +186,7 @@ class DisruptionConformanceTest {
         return "/api/v1/namespaces/" + namespace + "/pods/" + pod.getMetadata().getName() + "/eviction";
     }
 
-    /** A pod that the budgets are about, which is ready unless its outcome says otherwise. */
+    /** A pod that the budgets select. It becomes ready unless {@code outcome} says otherwise. */
     private Pod pod(String name, String outcome) {
         Pod pod = client.pods().inNamespace(namespace).resource(new PodBuilder().withNewMetadata().withName(name)
                 .addToLabels("app", "x").addToLabels("outcome", outcome).endMetadata().withNewSpec()

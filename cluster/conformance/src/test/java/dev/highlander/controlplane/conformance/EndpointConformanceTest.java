@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of endpoints and their slices, by their names. */
+/** Mirrors Kubernetes' Endpoints and EndpointSlice conformance tests. */
 @Tag("conformance")
 @DisplayName("EndpointSlice")
 @ExtendWith(SharedCluster.class)

@@ -8,31 +8,31 @@ import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 
 /**
- * Something that one node offers for the time of a test, so that the test owns all there is of it.
+ * An extended resource that one node advertises during a test, so that no other test competes for it.
  *
  * @param name such as {@code conformance.test/dongle}
  */
 record ExtendedResource(KubernetesClient client, String node, String name) {
-    /** Has the node offer so much. */
+    /** Advertises this amount on the node. */
     void offer(int amount) {
         Quantity quantity = new Quantity(Integer.toString(amount));
         Patience.statusEdited(client.nodes().withName(node), found -> new NodeBuilder(found).editStatus()
                 .addToCapacity(name, quantity).addToAllocatable(name, quantity).endStatus().build());
     }
 
-    /** Has the node offer it no more. */
+    /** Removes the resource from the node. */
     void withdraw() {
         Patience.statusEdited(client.nodes().withName(node), found -> new NodeBuilder(found).editStatus()
                 .removeFromCapacity(name).removeFromAllocatable(name).endStatus().build());
     }
 
-    /** What a container says that needs so much. */
+    /** The resource requirements for this amount. */
     ResourceRequirements asked(int amount) {
         Quantity quantity = new Quantity(Integer.toString(amount));
         return new ResourceRequirementsBuilder().addToRequests(name, quantity).addToLimits(name, quantity).build();
     }
 
-    /** Has a pod's container ask for so much. */
+    /** Makes the pod's container request this amount. */
     PodBuilder ask(PodBuilder pod, int amount) {
         return pod.editSpec().editFirstContainer().withResources(asked(amount)).endContainer().endSpec();
     }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** All that one controller and the API server say to each other. At one of the controller's writes something goes wrong. */
+/** Intercepts one controller's API requests and injects a fault at a chosen write. */
 final class FaultyWire implements Handler {
     private final Handler server;
     // Guarded by this.
@@ -20,18 +20,18 @@ final class FaultyWire implements Handler {
     private CompletableFuture<Integer> answered = new CompletableFuture<>();
     private boolean dead;
 
-    /** What goes wrong at a write. */
+    /** The fault to inject. */
     enum Fault {
-        /** The controller dies before it is sent. */
+        /** The controller crashes before sending the write. */
         DIES_BEFORE,
-        /** It is sent and carried out, and the controller dies at that moment. */
+        /** The controller crashes right after the write is applied. */
         DIES_AFTER,
-        /** It is carried out, but the controller hears of a broken connection, and lives on. */
+        /** The write is applied, but the controller gets a connection error and keeps running. */
         REPLY_LOST,
-        /** The controller stands still in the middle of it, and it arrives when another has long taken over. */
+        /** The controller pauses during the write, which arrives after another controller has taken over. */
         ARRIVES_LATE;
 
-        /** Whether another controller has to go on. */
+        /** Whether another controller must take over. */
         boolean ends() {
             return this != REPLY_LOST;
         }
@@ -41,7 +41,7 @@ final class FaultyWire implements Handler {
         this.server = server;
     }
 
-    /** From now on writes are counted, and the fault happens at the one with that number, from 1. */
+    /** Injects the fault at the given write, counted from 1 starting now. */
     synchronized void breakAt(int number, Fault how) {
         writes.clear();
         released = new CompletableFuture<>();
@@ -50,7 +50,7 @@ final class FaultyWire implements Handler {
         fault = how;
     }
 
-    /** From now on nothing goes wrong any more; whoever is dead stays so. */
+    /** Stops injecting faults. A crashed controller stays crashed. */
     synchronized void mend() {
         fault = null;
     }
@@ -60,15 +60,15 @@ final class FaultyWire implements Handler {
         return fault != null && writes.size() >= at;
     }
 
-    /** The write at which the fault happened, in words. */
+    /** Describes the write at which the fault happened. */
     synchronized String place() {
         return broke() ? writes.get(at - 1) : "after its last write";
     }
 
     /**
-     * Lets the write that was held up arrive.
+     * Delivers the delayed write.
      *
-     * @return the server's status
+     * @return the HTTP status
      */
     int release() {
         released().complete(null);
@@ -117,7 +117,7 @@ final class FaultyWire implements Handler {
         return fault;
     }
 
-    /** A request whose answer nobody gets. */
+    /** An exchange whose response is discarded. */
     private final class Unheard implements Exchange {
         private final Exchange asked;
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kubernetes' conformance behaviours of strict field validation, by their names. */
+/** Mirrors Kubernetes' conformance tests for strict field validation. */
 @Tag("conformance")
 @DisplayName("FieldValidation")
 @HighlanderTest

@@ -24,13 +24,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of what is deleted with its owner, by their names. */
+/** Mirrors Kubernetes' garbage collector conformance tests. */
 @Tag("conformance")
 @DisplayName("Garbage collector")
 @ExtendWith(SharedCluster.class)
 class GarbageCollectorConformanceTest {
     private final SimulatedCluster cluster;
-    @SuppressWarnings("NullAway.Init") // made before every test
+    @SuppressWarnings("NullAway.Init") // initialized during setup
     private TestNamespace here;
 
     GarbageCollectorConformanceTest(SimulatedCluster cluster) {
@@ -102,7 +102,7 @@ class GarbageCollectorConformanceTest {
     @DisplayName("should keep the rc around until all its pods are deleted if the deleteOptions says so")
     void theControllerWaitsForItsPods() {
         ReplicationController owner = controller("rc", 3);
-        // One that will not go by itself.
+        // Block the deletion of one pod.
         Pod held = here.pods("rc").getFirst();
         edited(here.client().pods().inNamespace(here.name()).withName(held.getMetadata().getName()),
                 pod -> new PodBuilder(pod).editMetadata().addToFinalizers("test.example.com/hold")

@@ -6,22 +6,22 @@ import java.time.InstantSource;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** A time that passes like any other, and can be sent ahead. */
+/** A clock that follows real time and can also be fast-forwarded. */
 final class HurriedTime implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(2);
 
     private final ManualTime time = new ManualTime(InstantSource.system().instant());
-    /** Time passes on one thread at a time. */
+    /** Only one thread advances the clock at a time. */
     private final ReentrantLock passing = new ReentrantLock();
     private final Thread ticking = Thread.ofPlatform().name("hurried-time").start(this::tick);
     private volatile boolean closed;
 
-    /** For those who live in it. */
+    /** The time source for the components under test. */
     ManualTime time() {
         return time;
     }
 
-    /** Sends it ahead; what falls due meanwhile is begun when this returns. */
+    /** Advances the clock. Timers that become due have started when this returns. */
     void pass(Duration duration) {
         passing.lock();
         try {

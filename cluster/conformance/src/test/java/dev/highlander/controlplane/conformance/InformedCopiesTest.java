@@ -37,15 +37,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random writes, while connections break, the past is compacted and the API server is replaced by one that starts from its journal: in the end
- * the local copy of each client is what the server has.
+ * Every informer's cache converges to the server's state, despite random writes, broken connections, compaction and API
+ * server restarts.
  */
 @Tag("long")
 class InformedCopiesTest {
     private static final List<String> NAMESPACES = List.of("blue", "green");
     private static final int STEPS = 40;
     private static final int WRITES_IN_A_STEP = 10;
-    /** Little, so that clients that were away must list again. */
+    /** A short history, so that disconnected clients must relist. */
     private static final StoreOptions FORGETFUL = StoreOptions.defaults().keeping(100, 1 << 20, Duration.ofDays(1));
 
     private final Path folder;
@@ -53,7 +53,7 @@ class InformedCopiesTest {
     private final AtomicInteger cuts = new AtomicInteger();
     private volatile Served served;
 
-    /** An API server and what it serves. */
+    /** An API server and its store. */
     private record Served(Store store, ApiServer api) {
         void close() {
             api.close();
@@ -119,7 +119,7 @@ class InformedCopiesTest {
             case 1, 2 -> cuts.incrementAndGet();
             case 3, 4 -> served.store().compact(served.store().view().revision());
             default -> {
-                // Sometimes all goes well.
+                // No fault in this round.
             }
         }
     }
@@ -144,13 +144,13 @@ class InformedCopiesTest {
                 (one, _) -> one, TreeMap::new));
     }
 
-    /** Whatever server there is answers; a stream lasts until the next cut. */
+    /** Delegates to the current server. Streams fail at the next simulated disconnect. */
     private void answer(Exchange exchange) throws IOException {
         int cut = cuts.get();
         served.api().handler().handle(onLine(Exchange.class, exchange, cut));
     }
 
-    /** The same, whose streams fail once there was another cut. */
+    /** Wraps {@code real} so that its streams fail after the next simulated disconnect. */
     private <T> T onLine(Class<T> type, T real, int cut) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (_, method, arguments) -> {
             if (type == Exchange.Stream.class && cuts.get() != cut && !method.getName().equals("close")) {

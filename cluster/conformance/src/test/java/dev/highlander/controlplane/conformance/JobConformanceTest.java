@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kubernetes' conformance behaviours of Job, by their names. */
+/** Mirrors Kubernetes' Job conformance tests. */
 @Tag("conformance")
 @DisplayName("Job")
 @ExtendWith(SharedCluster.class)
@@ -71,7 +71,7 @@ class JobConformanceTest {
     @Test
     @DisplayName("should allow to use a pod failure policy to ignore failure matching on DisruptionTarget condition")
     void ignoresDisruptions(@TempDir Path directory) throws IOException {
-        // In a time of its own, as another pod comes after the pause that follows any failure.
+        // Use a separate clock to skip the backoff before the replacement pod.
         try (HurriedTime hurried = new HurriedTime();
                 SimulatedCluster own = new SimulatedCluster(directory, hurried.time(), hurried.time().clock())) {
             here = TestNamespace.in(own, "job");

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The real {@code kubectl}, in a namespace of a cluster. Where it is not installed, tests that need it are skipped. */
 record Kubectl(SimulatedCluster cluster, TestNamespace here) {
-    /** Runs a command that has to succeed, and returns what it said. */
+    /** Runs a command that must succeed, and returns its output. */
     String run(String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(
                 List.of(Tools.require("kubectl").toString(), "--kubeconfig", cluster.kubeconfig().toString(),

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What people type about jobs, typed at the real {@code kubectl}. */
+/** Runs common Job commands with the real {@code kubectl}. */
 @ExtendWith(SharedCluster.class)
 @Tag("long")
 class KubectlJobTest {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What people type about a roll-out, typed at the real {@code kubectl}. */
+/** Runs common rollout commands with the real {@code kubectl}. */
 @ExtendWith(SharedCluster.class)
 @Tag("long")
 class KubectlRolloutTest {
@@ -81,7 +81,7 @@ class KubectlRolloutTest {
                 .anyMatch(text -> text.matches("Scaled up replica set web-\\w+ from 3 to 4")));
     }
 
-    /** Of a list kubectl asks for the schemas of what is in it, and that in a form of its own. */
+    /** For a List, kubectl requests the items' schemas in a different format. */
     @Test
     void whatWasPrintedAsAListIsAppliedAgain(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("list.yaml");

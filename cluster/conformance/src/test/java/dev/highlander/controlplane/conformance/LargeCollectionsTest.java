@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Collections of so many objects that several are deleted at a time. */
+/** Tests collections that are large enough to be deleted in parallel. */
 @ExtendWith(SharedCluster.class)
 class LargeCollectionsTest {
 

@@ -15,14 +15,14 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Brings our objects into the form of the recordings, which leave out what differs from run to run, and what programs do not read.
+ * Normalizes our objects to the form of the recordings, which omit run-specific values and human-readable messages.
  *
- * <p>Whatever a recording shows is compared; this never drops a field that the recording of that kind holds.
+ * <p>It never drops a field that the recording of that kind contains.
  */
 final class Likeness {
     private static final Set<String> METADATA = Set.of("name", "labels", "annotations", "generation", "finalizers",
             "ownerReferences");
-    /** Of these kinds the recordings leave the generation out. */
+    /** The kinds whose recordings omit the generation. */
     private static final Set<String> NO_GENERATION = Set.of("replicasets", "pods", "services", "endpointslices",
             "endpoints", "persistentvolumeclaims", "resourcequotas", "controllerrevisions", "configmaps",
             "serviceaccounts");
@@ -35,26 +35,26 @@ final class Likeness {
     private static final Pattern UID = Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}");
     private static final Pattern ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
     private static final String HASH = "<hash>";
-    /** A condition of pods that real nodes set, and those of the recordings did not. */
+    /** A pod condition that real nodes set, but the nodes in the recordings did not. */
     private static final String NOT_RECORDED = "PodReadyToStartContainers";
 
     private Likeness() {}
 
-    /** A list of one kind as the recordings have it: masked, and sorted by text. */
+    /** Masks and sorts a list of one kind as in the recordings. */
     static ArrayNode of(String resource, JsonNode items) {
         List<JsonNode> masked = new ArrayList<>();
         items.forEach(item -> masked.add(object(resource, item)));
         return sorted(masked);
     }
 
-    /** A recorded list, sorted as ours. */
+    /** Sorts a recorded list in the same way as ours. */
     static ArrayNode recorded(String resource, JsonNode items) {
         List<JsonNode> all = new ArrayList<>();
         items.forEach(item -> all.add(resource.equals("pods") ? withConditionsInOrder(item) : item));
         return sorted(all);
     }
 
-    /** Each node reports the conditions of its pods in an order of its own. */
+    /** Sorts the pod's conditions, because their order depends on the node. */
     private static JsonNode withConditionsInOrder(JsonNode pod) {
         if (pod.path("status").get("conditions") instanceof ArrayNode conditions) {
             conditions.removeIf(one -> one.path("type").asText().equals(NOT_RECORDED));
@@ -72,7 +72,7 @@ final class Likeness {
         return JsonNodeFactory.instance.arrayNode().addAll(items);
     }
 
-    /** The text of a value with its fields in order. */
+    /** Serializes a value with sorted keys. */
     static String canonical(JsonNode value) {
         if (value.isObject()) {
             Map<String, String> fields = new TreeMap<>();
@@ -108,7 +108,7 @@ final class Likeness {
         return (ObjectNode) withConditionsInOrder(like);
     }
 
-    /** Real nodes tell a pod that has failed from one that is done, and say that it will not begin again; those of the recordings did not. */
+    /** Real nodes distinguish failed from completed pods in their conditions. The nodes in the recordings did not. */
     private static void sayEndsAsRecorded(JsonNode conditions) {
         for (JsonNode condition : conditions) {
             if (condition.path("type").asText().equals("Initialized")) {
@@ -119,7 +119,7 @@ final class Likeness {
         }
     }
 
-    /** The nodes of the recordings said nothing about a pod that never runs; ours say that it waits. */
+    /** Our nodes report a pod that never runs as waiting. The nodes in the recordings reported nothing. */
     private static void forgetNodesReport(ObjectNode status) {
         status.remove(List.of("hostIP", "podIP", "startTime"));
         if (status.get("conditions") instanceof ArrayNode conditions) {
@@ -127,7 +127,7 @@ final class Likeness {
         }
     }
 
-    /** The recordings leave out on which node an endpoint is. */
+    /** The recordings omit the node names of endpoints. */
     private static JsonNode withoutNodes(JsonNode value) {
         value.forEach(Likeness::withoutNodes);
         return value instanceof ObjectNode endpoint ? endpoint.without("nodeName") : value;
@@ -177,7 +177,7 @@ final class Likeness {
     private static String name(JsonNode metadata, Set<String> hashes) {
         String name = metadata.path("name").asText();
         String prefix = metadata.path("generateName").asText();
-        // A stateful set's pod has its own name, whatever its prefix says.
+        // A StatefulSet's pod has a stable name despite its generateName.
         boolean own = metadata.path("labels").path("statefulset.kubernetes.io/pod-name").asText().equals(name);
         if (!prefix.isEmpty() && !own) {
             String known = prefix.endsWith("-") ? prefix.substring(0, prefix.length() - 1) : prefix;
@@ -194,7 +194,7 @@ final class Likeness {
         return name;
     }
 
-    /** {@code d-5f6c7} and {@code 5f6c7} without what was calculated. */
+    /** Masks the hash in strings such as {@code d-5f6c7} and {@code 5f6c7}. */
     private static String hashed(String text) {
         int dash = text.lastIndexOf('-');
         return dash < 0 ? HASH : text.substring(0, dash + 1) + HASH;
@@ -221,7 +221,7 @@ final class Likeness {
                 spec.set(field.getKey(), masked(field.getKey(), field.getValue()));
             }
         });
-        // Only the pods of daemon sets have a node that is certain.
+        // Only DaemonSet pods have a deterministic node.
         if (spec.has("nodeName")
                 && !item.path("metadata").path("ownerReferences").path(0).path("kind").asText().equals("DaemonSet")) {
             spec.put("nodeName", "<node>");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of limit ranges, by their names. */
+/** Mirrors Kubernetes' LimitRange conformance tests. */
 @Tag("conformance")
 @DisplayName("LimitRange")
 @ExtendWith(SharedCluster.class)

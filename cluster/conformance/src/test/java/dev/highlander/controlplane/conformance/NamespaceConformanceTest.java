@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of namespaces, by their names. */
+/** Mirrors Kubernetes' namespace conformance tests. */
 @Tag("conformance")
 @DisplayName("Namespaces")
 @ExtendWith(SharedCluster.class)

@@ -14,26 +14,26 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A custom resource definition for one test, with a group of its own. */
+/** A CRD for one test, in a unique API group. */
 record OwnKind(KubernetesClient client, String group, String plural, String kind) {
     private static final AtomicInteger NUMBER = new AtomicInteger();
-    /** A version without any demands. */
+    /** A version whose schema accepts everything. */
     static final String OPEN = version("v1", "{type: object, x-kubernetes-preserve-unknown-fields: true}");
 
-    /** One of that name that is not defined yet. */
+    /** Describes a CRD without creating it. */
     static OwnKind of(KubernetesClient client, String kind) {
         return new OwnKind(client, "test-" + NUMBER.incrementAndGet() + ".example.com",
                 kind.toLowerCase(Locale.ROOT) + "s", kind);
     }
 
-    /** A version with a schema, in YAML; it is stored and has a status. */
+    /** The YAML of a storage version with this schema and a status subresource. */
     static String version(String name, String schema) {
         return "{name: " + name
                 + ", served: true, storage: true, subresources: {status: {}}, schema: {openAPIV3Schema: "
                 + schema + "}}";
     }
 
-    /** The definition with these versions. */
+    /** The CRD with these versions. */
     CustomResourceDefinition definition(String... versions) {
         return Serialization.unmarshal("""
                 apiVersion: apiextensions.k8s.io/v1
@@ -47,7 +47,7 @@ record OwnKind(KubernetesClient client, String group, String plural, String kind
                 """.formatted(group, plural, kind, String.join(", ", versions)), CustomResourceDefinition.class);
     }
 
-    /** Defines it and waits until it is served. */
+    /** Creates the CRD and waits until it is served. */
     OwnKind define(String... versions) {
         client.resource(definition(versions)).create();
         String version = definition(versions).getSpec().getVersions().getFirst().getName();
@@ -55,23 +55,23 @@ record OwnKind(KubernetesClient client, String group, String plural, String kind
         return this;
     }
 
-    /** Where its objects are. */
+    /** The collection path. */
     String path(String version, String namespace) {
         return "/apis/" + group + "/" + version + "/namespaces/" + namespace + "/" + plural;
     }
 
-    /** The name of its definition. */
+    /** The CRD's name. */
     String name() {
         return plural + "." + group;
     }
 
-    /** Its objects. */
+    /** A client for the custom resources. */
     MixedOperation<GenericKubernetesResource, GenericKubernetesResourceList, Resource<GenericKubernetesResource>> objects(
             String version) {
         return client.genericKubernetesResources(group + "/" + version, kind);
     }
 
-    /** An object as YAML; further fields follow. */
+    /** The YAML of an object, with {@code rest} appended. */
     String object(String version, String name, String rest) {
         return String.join("\n", List.of("apiVersion: " + group + "/" + version, "kind: " + kind,
                 "metadata: {name: " + name + ", namespace: default}", rest));

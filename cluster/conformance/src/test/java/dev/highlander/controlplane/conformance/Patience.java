@@ -8,18 +8,18 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 
-/** Waits for what a cluster does by itself. */
+/** Edits objects that controllers write concurrently. */
 final class Patience {
     private static final Duration BOUND = Duration.ofSeconds(30);
 
     private Patience() {}
 
-    /** Changes an object that controllers write too: read and changed again when one of them came in between. */
+    /** Updates an object, retrying on conflict. */
     static <T> T edited(Resource<T> object, UnaryOperator<T> change) {
         return withoutConflict(() -> object.edit(change));
     }
 
-    /** The same for its status. */
+    /** Updates an object's status, retrying on conflict. */
     static <T> T statusEdited(Resource<T> object, UnaryOperator<T> change) {
         return withoutConflict(() -> object.editStatus(change));
     }

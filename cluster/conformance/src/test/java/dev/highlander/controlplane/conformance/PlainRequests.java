@@ -8,17 +8,17 @@ import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import java.net.URI;
 
-/** Requests with headers and bodies of one's own, for what client libraries keep to themselves. */
+/** Sends requests with custom headers and bodies, to test what client libraries hide. */
 record PlainRequests(KubernetesClient client) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
-     * What came back.
+     * A response.
      *
      * @param type the media type, with its parameters
      */
     record Answer(int status, String type, JsonNode body) {
-        /** The message of a refusal. */
+        /** The error message. */
         String message() {
             return body.path("message").asText();
         }
@@ -34,7 +34,7 @@ record PlainRequests(KubernetesClient client) {
         return send(request(path).header("Accept", accept).post("application/json", body).build());
     }
 
-    /** Applies by the server's means, as the manager {@code test}. */
+    /** Sends a server-side apply with the field manager {@code test}. */
     Answer apply(String path, String options, String yaml) {
         return send(request(path + "?fieldManager=test" + options)
                 .method("PATCH", "application/apply-patch+yaml", yaml).build());

@@ -10,15 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Sees every change of every pod in the store's order, and notes when two of one singleton were there at once. Which pods are of one is told by
- * their label {@value #SINGLETON}, whatever they are called and wherever they are. Pods of one ReplicaSet don't count: it makes the next while
- * the last one ends, as Kubernetes has it, and no more is promised of a service.
+ * Watches all pod changes in store order, and records when two pods of one singleton exist at once. The label
+ * {@value #SINGLETON} identifies the singleton across names and namespaces. Pods of the same ReplicaSet are exempt: as
+ * in Kubernetes, it creates a replacement while the old pod terminates, and a service workload promises no more.
  */
 final class PodWitness implements AutoCloseable {
     static final String SINGLETON = "singleton";
 
     private final Informers informers = new Informers();
-    /** By singleton, the pods that have not ended, by uid. */
+    /** The pods that have not terminated, by singleton and UID. */
     private final Map<String, Map<String, String>> alive = new ConcurrentHashMap<>();
     private final List<String> violations = new CopyOnWriteArrayList<>();
 
@@ -41,7 +41,7 @@ final class PodWitness implements AutoCloseable {
         }).start();
     }
 
-    /** What was seen of a singleton that must not be. */
+    /** The overlaps observed for a singleton. */
     List<String> violations(String singleton) {
         return violations.stream().filter(line -> line.startsWith(singleton + ":")).toList();
     }

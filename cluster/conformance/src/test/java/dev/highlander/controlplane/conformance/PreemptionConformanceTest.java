@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of important pods that need the room of others, by their names. */
+/** Mirrors Kubernetes' preemption conformance tests. */
 @Tag("conformance")
 @DisplayName("SchedulerPreemption")
 @ExtendWith(SharedCluster.class)
@@ -100,7 +100,7 @@ class PreemptionConformanceTest {
                         .withFinalizers(List.of()).endMetadata().build());
     }
 
-    /** In Kubernetes' list this one stands under {@code SchedulerPreemption PreemptionExecutionPath}. */
+    /** Kubernetes lists this test under {@code SchedulerPreemption PreemptionExecutionPath}. */
     @Test
     @DisplayName("runs ReplicaSets to verify preemption running path")
     void replicaSetsOfGrowingImportanceTakeEachOthersRoom() {
@@ -117,7 +117,7 @@ class PreemptionConformanceTest {
             assertThat(here.now(low).getStatus().getReadyReplicas()).isEqualTo(1);
             assertThat(here.pods("low")).as("two wait for room").hasSize(3);
         });
-        // No more than needed, and nobody more important than needed.
+        // The victims are as few, and of as low a priority, as possible.
         assertThat(here.now(middle).getStatus().getReadyReplicas()).isEqualTo(2);
     }
 

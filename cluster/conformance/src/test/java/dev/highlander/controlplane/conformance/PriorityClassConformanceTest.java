@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviour of priority classes as objects, by its name. */
+/** Mirrors Kubernetes' conformance test for the PriorityClass API. */
 @Tag("conformance")
 @DisplayName("SchedulerPreemption PriorityClass endpoints")
 @ExtendWith(SharedCluster.class)

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kubernetes' conformance behaviours of the schemas that are published of custom resources, by their names. */
+/** Mirrors Kubernetes' conformance tests for publishing CRD schemas in OpenAPI. */
 @Tag("conformance")
 @DisplayName("CustomResourcePublishOpenAPI")
 @HighlanderTest
@@ -31,12 +31,12 @@ class PublishedSchemaConformanceTest {
         requests = new PlainRequests(client);
     }
 
-    /** What the old document, with everything in it, says of a kind. */
+    /** The kind's schema in the OpenAPI v2 document. */
     private Optional<JsonNode> published(OwnKind kind, String version) {
         return find(requests.get("/openapi/v2", "application/json").body().path("definitions"), kind, version);
     }
 
-    /** What the newer document of the group says of a kind. */
+    /** The kind's schema in its group's OpenAPI v3 document. */
     private Optional<JsonNode> publishedByGroup(OwnKind kind, String version) {
         return find(requests.get("/openapi/v3/apis/" + kind.group() + "/" + version, "application/json").body()
                 .at("/components/schemas"), kind, version);

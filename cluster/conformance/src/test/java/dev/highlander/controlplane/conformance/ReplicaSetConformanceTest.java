@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of ReplicaSet, by their names. */
+/** Mirrors Kubernetes' ReplicaSet conformance tests. */
 @Tag("conformance")
 @DisplayName("ReplicaSet")
 @ExtendWith(SharedCluster.class)
@@ -49,7 +49,7 @@ class ReplicaSetConformanceTest {
                 {"metadata":{"labels":{"test":"patched"}},"spec":{"replicas":2,"template":{"spec":{"containers":[
                 {"name":"main","image":"i:2"}]}}}}""");
         available(2);
-        // Pods that are there keep what they were made of; the next one is made of the new template.
+        // Existing pods are unchanged. Only a replacement uses the new template.
         here.client().resource(here.pods("web").getFirst()).delete();
         eventually(() -> assertThat(here.pods("web")).hasSize(2)
                 .extracting(pod -> pod.getSpec().getContainers().getFirst().getImage())

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviour of a ReplicaSet's scale, by its name. */
+/** Mirrors Kubernetes' conformance test for a ReplicaSet's scale subresource. */
 @Tag("conformance")
 @DisplayName("ReplicaSet Replicaset")
 @ExtendWith(SharedCluster.class)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of ReplicationController, by their names. */
+/** Mirrors Kubernetes' ReplicationController conformance tests. */
 @Tag("conformance")
 @DisplayName("ReplicationController")
 @ExtendWith(SharedCluster.class)
@@ -83,7 +83,7 @@ class ReplicationControllerConformanceTest {
         eventually(() -> assertThat(here.pods("web")).hasSize(3).allMatch(TestNamespace::serves));
     }
 
-    /** The common issue here is an account that does not exist; any refusal of a pod is told in the same way. */
+    /** Uses a missing service account as the failure. Any rejected pod is reported in the same way. */
     @Test
     @DisplayName("should surface a failure condition on a common issue like exceeded quota")
     void saysWhyPodsAreRefused() {

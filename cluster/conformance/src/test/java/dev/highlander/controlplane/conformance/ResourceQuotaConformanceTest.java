@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of resource quotas, by their names, and what they promise beyond. */
+/** Mirrors Kubernetes' ResourceQuota conformance tests, and adds further quota tests. */
 @Tag("conformance")
 @DisplayName("ResourceQuota")
 @ExtendWith(SharedCluster.class)
@@ -63,7 +63,7 @@ class ResourceQuotaConformanceTest {
         ResourceQuota patched = client.resourceQuotas().inNamespace(namespace).withName("q").subresource("status")
                 .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"status\":{\"hard\":{\"pods\":\"9\"}}}");
         assertThat(patched.getStatus().getHard()).containsEntry("pods", new Quantity("9"));
-        // It is the controller's to say, and it says what is in the spec.
+        // The controller owns the status and resets it from the spec.
         eventuallyIgnoringExceptions(
                 () -> assertThat(find("q").getStatus().getHard()).containsEntry("pods", new Quantity("5")));
     }

@@ -2,8 +2,8 @@ package dev.highlander.controlplane.conformance;
 
 import java.util.List;
 
-/** What can happen to a singleton: what is wanted before, and then. */
-@SuppressWarnings("ImmutableEnumChecker") // its lists are
+/** Rollout scenarios for a singleton, each with the desired state before and after. */
+@SuppressWarnings("ImmutableEnumChecker") // the lists are immutable
 enum RollOut {
     CREATION(List.of(), List.of(Wanted.P)),
     CHANGE(List.of(Wanted.P), List.of(Wanted.P.running("2"))),
@@ -22,10 +22,10 @@ enum RollOut {
     }
 
     /**
-     * A singleton as it is wanted.
+     * The desired state of a singleton.
      *
      * @param place the letter of one of the tenant's two namespaces
-     * @param version of its image
+     * @param version the image version
      */
     record Wanted(String place, String name, String version, boolean suspend) {
         static final Wanted P = new Wanted("a", "p", "1", false);

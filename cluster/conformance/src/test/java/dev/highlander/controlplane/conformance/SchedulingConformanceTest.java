@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of where pods may go, by their names. */
+/** Mirrors Kubernetes' scheduling conformance tests. */
 @Tag("conformance")
 @DisplayName("SchedulerPredicates")
 @ExtendWith(SharedCluster.class)

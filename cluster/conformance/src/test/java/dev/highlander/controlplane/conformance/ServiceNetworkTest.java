@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ServiceNetworkTest {
     private static final String NODE = "here";
     private static final String LEFT_BEHIND = "10.98.255.200";
-    /** Routes are the whole machine's, and other clusters run beside this test. */
+    /** Routes are machine-wide, so this range must differ from those of other running clusters. */
     private static final ServiceRange RANGE = ServiceRange.parse("10.98.0.0/16");
     private static final TestCluster.Options CLUSTER = TestCluster.Options.defaults()
             .serving(ServiceAddresses.USUAL.from(RANGE.addresses().base(), RANGE.addresses().size()));
@@ -64,7 +64,7 @@ class ServiceNetworkTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         Tools.require("curl");
-        // As a process leaves it that is killed.
+        // Simulate a stale route left by a killed process.
         new ProcessBuilder("ip", "route", "replace", "local", LEFT_BEHIND, "dev", "lo", "proto", "72").start()
                 .waitFor();
         time = new SystemTime("service-network-test");
@@ -125,7 +125,7 @@ class ServiceNetworkTest {
                 hello from web.default.svc.cluster.local
                 hello from %s
                 """.formatted(web.getSpec().getClusterIP())));
-        // The machine itself finds the node port, and still asks whom it asked before.
+        // The host can reach the node port, and its DNS configuration is unchanged.
         int nodePort = web.getSpec().getPorts().getFirst().getNodePort();
         try (InputStream page = URI.create("http://127.0.0.1:" + nodePort + "/hello").toURL().openStream()) {
             assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8)).isEqualTo("hello");
@@ -144,7 +144,7 @@ class ServiceNetworkTest {
     void whatAKilledProcessLeftOnLoopbackIsTakenAwayAndWhatALivingOneHasIsNot() throws Exception {
         assertThat(routes()).doesNotContain(LEFT_BEHIND);
         String names = client.services().inNamespace("kube-system").withName("kube-dns").get().getSpec().getClusterIP();
-        // Another cluster comes and goes.
+        // Start and stop a second cluster.
         try (TestCluster other = TestCluster.start(CLUSTER);
                 ServiceNetwork second = ServiceNetwork.start(other.client(), NODE, RANGE,
                         InstantSource.system(), time)) {

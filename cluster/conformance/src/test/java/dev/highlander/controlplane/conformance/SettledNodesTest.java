@@ -21,12 +21,12 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What real controllers do about a node that says nothing for 65 s, and what when it is back, compared with ours. */
+/** Compares our controllers with Kubernetes' when a node stops sending heartbeats for 65 s and then returns. */
 class SettledNodesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String SILENT = "node-c";
     private static final Duration SILENCE = Duration.ofSeconds(65);
-    /** Short enough for the other nodes to be heard in between. */
+    /** Short enough for the other nodes to send heartbeats between steps. */
     private static final Duration STRIDE = Duration.ofSeconds(5);
     private static final Duration HEARTBEAT = Duration.ofSeconds(10);
 
@@ -58,7 +58,7 @@ class SettledNodesTest {
         }
     }
 
-    /** The recording's nodes had never said anything about their memory, disks and processes. */
+    /** The nodes in the recording never reported memory, disk or PID pressure conditions. */
     private static void onlyReadyWasReported(SimulatedCluster cluster) {
         cluster.client().nodes().withName(SILENT).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE),
                 "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",\"reason\":\"KubeletReady\"}]}}");
@@ -89,7 +89,7 @@ class SettledNodesTest {
                 .isEqualTo(Likeness.canonical(recorded)));
     }
 
-    /** The node in the recording's form, with the conditions that it speaks of. */
+    /** Normalizes the node, keeping only the conditions in the recording. */
     private static JsonNode seen(SimulatedCluster cluster, JsonNode recorded) throws IOException {
         JsonNode node = JSON.readTree(cluster.client().raw("/api/v1/nodes/" + SILENT));
         ObjectNode like = JsonNodeFactory.instance.objectNode();

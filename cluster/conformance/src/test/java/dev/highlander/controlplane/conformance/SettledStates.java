@@ -18,17 +18,17 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Does what a recording did, in a namespace of a cluster, and compares where that leads. */
+/** Replays a recording in a namespace and compares the resulting states. */
 record SettledStates(SimulatedCluster cluster, String namespace) {
     private static final Duration BOUND = Duration.ofSeconds(30);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** A step: its requests, and then the state that was recorded. */
+    /** Sends a step's requests and waits for the recorded state. */
     void replay(String scenario, JsonNode step) {
         for (JsonNode request : step.path("do")) {
             send(request);
         }
-        // What comes after a step builds on it, so the first difference is the one to look at.
+        // Later steps depend on this one, so fail at the first difference.
         assertThat(settle(step)).as("%s, step '%s': settles otherwise than in Kubernetes", scenario,
                 step.path("note").asText()).isEmpty();
     }
@@ -63,7 +63,7 @@ record SettledStates(SimulatedCluster cluster, String namespace) {
         }
     }
 
-    /** Waits until all kinds that the recording lists look as there. Says what differs if they do not. */
+    /** Waits until all recorded kinds match the recording. Returns the differences if they do not. */
     private String settle(JsonNode step) {
         String[] difference = {""};
         try {
@@ -95,12 +95,12 @@ record SettledStates(SimulatedCluster cluster, String namespace) {
         return found.toString();
     }
 
-    /** Which events of a step nobody has told of. */
+    /** The recorded events of a step that were not emitted. */
     TreeSet<String> missingEvents(JsonNode step) {
-        // Events are counted by kind and reason; which ones a run has beside those of the recording depends on its pace.
+        // Events are matched by kind and reason. Additional events depend on timing and are ignored.
         TreeSet<String> missing = new TreeSet<>();
         step.path("events").forEach(event -> missing.add(event.asText()));
-        // Told only by a controller that looks at a budget before the first of its pods is there.
+        // Emitted only if the controller reconciles a budget before its first pod exists.
         missing.remove("Normal PodDisruptionBudget NoPods controllermanager");
         if (!missing.isEmpty()) {
             cluster.client().v1().events().inNamespace(namespace).list().getItems()

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What real controllers and the real scheduler leave behind once they have settled, compared with ours, step by step.
+ * Compares, step by step, the steady states of our controllers and scheduler with those recorded from Kubernetes.
  *
- * <p>A node that falls silent takes time, and has {@link SettledNodesTest} for itself. Run one scenario alone with {@code -Dsettled=jobs}.
+ * <p>Node failure is covered by {@link SettledNodesTest}. Run a single scenario with {@code -Dsettled=jobs}.
  */
 @Tag("long")
 class SettledStatesTest {

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives test classes a {@link SimulatedCluster}: the same to all, begun for the first and closed after the last. Each test works in a namespace
- * of its own.
+ * Injects one {@link SimulatedCluster} into all test classes. It starts on first use and closes after the last test.
+ * Each test uses its own namespace.
  */
 final class SharedCluster implements ParameterResolver {
     private static final ExtensionContext.Namespace HERE = ExtensionContext.Namespace.create(SharedCluster.class);

@@ -22,7 +22,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** API server, scheduler, all controllers, and the nodes {@code node-a} to {@code node-c}, whose pods do as their label says. */
+/**
+ * An API server, the scheduler, all controllers, and the simulated nodes {@code node-a} to {@code node-c}. A label on
+ * each pod controls its behaviour.
+ */
 final class SimulatedCluster implements AutoCloseable {
     static final List<String> NODES = List.of("node-a", "node-b", "node-c");
     private static final Duration BOUND = Duration.ofMinutes(2);
@@ -36,15 +39,15 @@ final class SimulatedCluster implements AutoCloseable {
     private final Controllers controllers;
 
     /**
-     * Starts everything and waits until it is ready.
+     * Starts the cluster and waits until it is ready.
      *
-     * @param directory where the nodes keep what they must remember
+     * @param directory holds the nodes' state
      */
     SimulatedCluster(Path directory) throws IOException {
         this(directory, new SystemTime("simulated-cluster-timer"), InstantSource.system());
     }
 
-    /** The same, whose controllers, scheduler and nodes live in another time. */
+    /** Starts a cluster whose controllers, scheduler and nodes use the given clock. */
     SimulatedCluster(Path directory, TimeSource time, InstantSource clock) throws IOException {
         this.directory = directory;
         this.time = time;
@@ -65,7 +68,7 @@ final class SimulatedCluster implements AutoCloseable {
         return api.client();
     }
 
-    /** What answers requests, for clients with networks of their own. */
+    /** The API server's handler, for clients with a custom transport. */
     Handler handler() {
         return api.handler();
     }
@@ -75,7 +78,7 @@ final class SimulatedCluster implements AutoCloseable {
         return api.kubeconfig();
     }
 
-    /** A new namespace with what every pod of it needs. */
+    /** Creates a namespace that is ready for pods. */
     String namespace(String name) {
         client().namespaces().resource(new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build())
                 .create();
@@ -84,7 +87,7 @@ final class SimulatedCluster implements AutoCloseable {
         return name;
     }
 
-    /** Ends a node's agent without a word, as a crash or a cut cable would. */
+    /** Stops a node's agent abruptly, like a crash or a network partition. */
     void silence(String node) {
         NodeAgent agent = agents.remove(node);
         if (agent == null) {
@@ -93,7 +96,7 @@ final class SimulatedCluster implements AutoCloseable {
         agent.close();
     }
 
-    /** Has a node's agent work, for the first time or again. */
+    /** Starts or restarts a node's agent. */
     void startNode(String node) throws IOException {
         agents.put(node, NodeAgent.start(client(), new SimulatedRuntime(clock),
                 new NodeOptions(node, "127.0.0.1", directory.resolve(node), "v1.32.0",

@@ -26,8 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The leader of a tenant fails at every single write of a roll-out, in every way, and another one finishes: never two pods of one singleton,
- * nothing left behind, all as wanted. Several tenants do so at once in one cluster, with workloads of the same names.
+ * Injects each fault at each write of a rollout, and lets the next leader finish. A singleton must never have two pods,
+ * nothing may leak, and the desired state must be reached. Several tenants with identical workload names run
+ * concurrently in one cluster.
  */
 @ExtendWith(SharedCluster.class)
 @Timeout(300)
@@ -36,13 +37,13 @@ class SingletonFaultsTest {
     private static final int TENANTS = 8;
     private static final BlockingQueue<SingletonTenant> IDLE = new ArrayBlockingQueue<>(TENANTS);
     private static final AtomicInteger NUMBER = new AtomicInteger();
-    @SuppressWarnings("NullAway.Init") // made before every test
+    @SuppressWarnings("NullAway.Init") // initialized during setup
     private static SystemTime time;
-    @SuppressWarnings("NullAway.Init") // made before every test
+    @SuppressWarnings("NullAway.Init") // initialized during setup
     private static ExecutorService lives;
-    @SuppressWarnings("NullAway.Init") // made before every test
+    @SuppressWarnings("NullAway.Init") // initialized during setup
     private static PodWitness witness;
-    @SuppressWarnings("NullAway.Init") // made before every test
+    @SuppressWarnings("NullAway.Init") // initialized during setup
     private static SingletonView view;
 
     @BeforeAll
@@ -85,7 +86,7 @@ class SingletonFaultsTest {
                         new Succession(tenant, rollOut, kind, source, faults).run();
                         next = tenant;
                     } finally {
-                        // After a failure there may be anything left.
+                        // After a failure the tenant's state is unknown, so replace it.
                         IDLE.add(next == null ? tenant(cluster) : next);
                     }
                     return null;
@@ -105,8 +106,8 @@ class SingletonFaultsTest {
     }
 
     /**
-     * All of them where a second pod would be worst; {@code -Dfaults=all} has all of them everywhere, which takes three times as long. Until its
-     * write arrives, who stands still has died before it: that need not be tried by itself.
+     * Uses all faults only where a second pod would do most harm. {@code -Dfaults=all} uses them everywhere and takes
+     * three times as long. A delayed write also covers a crash before that write.
      */
     private static List<Fault> faults(WorkloadKind kind, Source source) {
         boolean file = source == Source.FILE;
@@ -119,7 +120,7 @@ class SingletonFaultsTest {
         return kind == WorkloadKind.PROCESS || file ? List.of(Fault.ARRIVES_LATE) : List.of(Fault.REPLY_LOST);
     }
 
-    /** The leaders of a tenant, one after another, each of which fails at another place of the same roll-out. */
+    /** Successive leaders of a tenant, each failing at a different write of the same rollout. */
     private static final class Succession {
         private static final String DELETE = "DELETE ";
 
@@ -155,7 +156,7 @@ class SingletonFaultsTest {
             }
         }
 
-        /** Whether there was such a write. */
+        /** Injects the fault, and returns whether the rollout reached that write. */
         private boolean fail(Fault fault, int write) {
             String what = rollOut + " of a " + kind + " from " + source + ", " + fault + " write " + write;
             FaultyWire wire = leader.wire();
@@ -180,7 +181,7 @@ class SingletonFaultsTest {
                 leader = tenant.lead(kind, source, rollOut.after);
                 leader.settles(rollOut.after, false, where + ": the next leader");
                 if (fault == Fault.ARRIVES_LATE) {
-                    // The new leader comes to a record last, when the workload's objects have settled.
+                    // The new leader handles the record last, after the workload's objects have converged.
                     if (place.startsWith(DELETE) && place.contains("/workloadrecords/")) {
                         tenant.awaitTakenOver(place.substring(DELETE.length()));
                     }

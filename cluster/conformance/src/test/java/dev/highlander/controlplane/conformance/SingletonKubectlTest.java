@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What somebody with kubectl sees of a singleton that is a custom resource. */
+/** Tests kubectl's output for a singleton that is defined as a custom resource. */
 @ExtendWith(SharedCluster.class)
 @Timeout(120)
 @Tag("integration")

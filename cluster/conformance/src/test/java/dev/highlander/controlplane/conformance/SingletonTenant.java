@@ -47,7 +47,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A tenant with two namespaces of its own in a cluster that it shares with others, and the controllers that lead it one after another. */
+/** A tenant with two namespaces in a shared cluster, and its successive leaders. */
 final class SingletonTenant {
     private static final Duration BOUND = Duration.ofSeconds(30);
 
@@ -57,7 +57,7 @@ final class SingletonTenant {
     private final String name;
     private long epoch;
 
-    /** Where workloads are written down. */
+    /** Where workloads are defined. */
     enum Source {
         FILE, CUSTOM_RESOURCE
     }
@@ -71,15 +71,15 @@ final class SingletonTenant {
         cluster.namespace(name + "-b");
     }
 
-    /** The label by which pods of the one singleton of a kind are known, whatever it is called and wherever it is. */
+    /** The label value that identifies the pods of this kind's singleton, across names and namespaces. */
     String singleton(WorkloadKind kind) {
         return name + "-" + kind.type();
     }
 
-    /** A controller that leads. */
+    /** A controller that acts as the tenant's leader. */
     record Leader(SingletonTenant tenant, WorkloadKind kind, Source source, WorkloadController controller,
             KubernetesClient client, FaultyWire wire, long epoch) implements AutoCloseable {
-        /** Has another set of workloads wanted. */
+        /** Replaces the desired workloads. */
         void want(List<Wanted> wanted) {
             if (source == Source.FILE) {
                 controller.configure(tenant.configured(kind, wanted));
@@ -88,7 +88,7 @@ final class SingletonTenant {
             }
         }
 
-        /** Waits until all is as wanted and nothing else is there, or something has gone wrong. */
+        /** Waits until exactly the desired state exists, or, with {@code unlessBroken}, until the fault happens. */
         void settles(List<Wanted> wanted, boolean unlessBroken, String what) {
             Look look = new Look(() -> tenant.check(kind, source, wanted, epoch), tenant);
             await(what).atMost(BOUND).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).untilAsserted(() -> {
@@ -105,7 +105,7 @@ final class SingletonTenant {
         }
     }
 
-    /** A check that is made again only after something has changed: what it says of pods takes longer to write than to find out. */
+    /** Repeats a check only after a change, because formatting its failure message is expensive. */
     private static final class Look {
         private final Runnable check;
         private final SingletonTenant tenant;
@@ -166,7 +166,7 @@ final class SingletonTenant {
         return LocalClients.create(server, new TrustedUser(id, List.of("system:masters", "system:authenticated")));
     }
 
-    /** An owner who never doubts: what protects from it is the cluster alone. */
+    /** An authority that always claims ownership, so that only the cluster's fencing stops a stale leader. */
     private record Believer(long epoch) implements Authority {
         @Override
         public <T extends @Nullable Object> T within(Duration bound, Ownership.Action<T, RuntimeException> action) {
@@ -202,7 +202,7 @@ final class SingletonTenant {
         return name + "-" + wanted.place();
     }
 
-    /** As somebody would with kubectl: what is not wanted any more is deleted, and what is, applied. */
+    /** Deletes obsolete workloads and applies the desired ones, as a kubectl user would. */
     private void write(WorkloadKind kind, List<Wanted> wanted) {
         KubernetesClient person = cluster.client();
         List<String> names = wanted.stream().map(one -> namespace(one) + "/" + one.name()).toList();
@@ -215,7 +215,7 @@ final class SingletonTenant {
                     + ", metadata: {name: "
                     + one.name() + ", namespace: " + namespace(one) + ", labels: {" + Marks.TENANT + ": " + name
                     + "}}, spec: {" + spec(kind, one) + "}}";
-            // Of the same name there may still be one that goes.
+            // An object of the same name may still be terminating.
             await().atMost(BOUND).pollInterval(Duration.ofMillis(15)).ignoreExceptions().until(() -> {
                 person.resource(person.getKubernetesSerialization().unmarshal(text, GenericKubernetesResource.class))
                         .forceConflicts().fieldManager("person").serverSideApply();
@@ -224,7 +224,7 @@ final class SingletonTenant {
         }
     }
 
-    /** Whether all is as wanted, is this leader's, and nothing else is there. */
+    /** Asserts that exactly the desired objects exist and that they belong to this leader. */
     private void check(WorkloadKind kind, Source source, List<Wanted> wanted, long leader) {
         Class<? extends HasMetadata> type = switch (kind) {
             case PROCESS -> Pod.class;

@@ -20,18 +20,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * All that is there of all tenants' singletons. Whoever waits for something looks here hundreds of times a second, which would keep an API server
- * busier than what is waited for.
+ * A cache of all tenants' singleton objects. Tests poll it hundreds of times a second, which would overload the API
+ * server.
  */
 final class SingletonView implements AutoCloseable {
     private static final String BY_TENANT = "tenant";
 
     private final Informers informers = new Informers();
     private final Map<Class<?>, Informer<?>> kinds = new ConcurrentHashMap<>();
-    /** By tenant, how often something has changed. */
+    /** The number of changes per tenant. */
     private final Map<String, Long> changes = new ConcurrentHashMap<>();
 
-    /** Begins to look. The definitions of the custom resources must be there. */
+    /** Starts watching. The CRDs must already exist. */
     SingletonView(KubernetesClient client) {
         List.of(Pod.class, Service.class, Deployment.class, StatefulSet.class, CronJob.class)
                 .forEach(type -> follow(client, type));
@@ -48,7 +48,7 @@ final class SingletonView implements AutoCloseable {
                 .start());
     }
 
-    /** Grows whenever something of a tenant's has changed here. */
+    /** A counter that increases with each change to the tenant's objects. */
     long changes(String tenant) {
         return changes.getOrDefault(tenant, 0L);
     }

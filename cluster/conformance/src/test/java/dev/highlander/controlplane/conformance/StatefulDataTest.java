@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class StatefulDataTest {
     private static final String NODE = "here";
-    /** The place of the mount is in the variable where the machine does not allow private mounts. */
+    /** The variable holds the volume's path on machines that do not allow mount namespaces. */
     private static final String SCRIPT = "echo life >> ${HIGHLANDER_MOUNT_DATA:-/data}/lives; sleep 1000";
 
     @Test

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of StatefulSet, by their names. A pod is healthy when its readiness gate is open. */
+/** Mirrors Kubernetes' StatefulSet conformance tests. A readiness gate controls each pod's health. */
 @Tag("conformance")
 @DisplayName("StatefulSet")
 @ExtendWith(SharedCluster.class)
@@ -211,7 +211,7 @@ class StatefulSetConformanceTest {
                 .containsExactly("StatusPatched");
     }
 
-    /** Which pods came and went, as a watch tells a little after it happened. */
+    /** Records pod creations and deletions from a watch, so it lags slightly. */
     private record Diary(List<String> log) implements Watcher<Pod> {
         @Override
         public void eventReceived(Action action, Pod pod) {
@@ -236,7 +236,7 @@ class StatefulSetConformanceTest {
         return set.editSpec().editTemplate().editSpec().addNewReadinessGate(GATE).endSpec().endTemplate().endSpec();
     }
 
-    /** Opens or closes the gates of all pods that are there. */
+    /** Sets the readiness gate of all existing pods. */
     private void health(boolean good) {
         for (Pod pod : here.pods("web")) {
             try {
@@ -269,7 +269,7 @@ class StatefulSetConformanceTest {
         }));
     }
 
-    /** The controller has seen the newest generation, and has written all that it wants to write for now. */
+    /** Waits until the controller has observed the latest generation and finished its writes. */
     private void processed() {
         eventually(() -> assertThat(web().require()).satisfies(set -> assertThat(
                 set.getStatus().getObservedGeneration()).isEqualTo(set.getMetadata().getGeneration())));
@@ -283,7 +283,7 @@ class StatefulSetConformanceTest {
         }));
     }
 
-    /** The images of all pods, also of those that end. */
+    /** The images of all pods, including terminating ones. */
     private Map<String, String> images() {
         Map<String, String> images = new TreeMap<>();
         here.client().pods().inNamespace(here.name()).list().getItems().forEach(pod -> images.put(

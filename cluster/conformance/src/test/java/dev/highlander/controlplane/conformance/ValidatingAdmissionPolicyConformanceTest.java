@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Kubernetes' conformance behaviours of ValidatingAdmissionPolicy, by their names. */
+/** Mirrors Kubernetes' ValidatingAdmissionPolicy conformance tests. */
 @Tag("conformance")
 @DisplayName("ValidatingAdmissionPolicy")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kubernetes' conformance behaviours of watches, by their names. */
+/** Mirrors Kubernetes' watch conformance tests. */
 @Tag("conformance")
 @DisplayName("Watchers")
 @HighlanderTest
@@ -33,7 +33,7 @@ class WatchersConformanceTest {
         this.client = client;
     }
 
-    /** What one watch has told, as "EVENT name value". */
+    /** Records the events of one watch as "EVENT name value". */
     private record Told(Queue<String> events, List<String> versions) implements Watcher<ConfigMap> {
         Told() {
             this(new ConcurrentLinkedQueue<>(), new ArrayList<>());
@@ -133,7 +133,7 @@ class WatchersConformanceTest {
             change("moves", "out", 3);
             change("moves", "in", 4);
             delete("moves");
-            // Who leaves is told of as it is now, like in Kubernetes.
+            // An object that stops matching the selector also produces an event.
             eventuallyIgnoringExceptions(() -> assertThat(told.events()).hasSize(5));
             assertThat(told.events()).extracting(event -> event.substring(0, event.indexOf(' ')))
                     .containsExactly("ADDED", "MODIFIED", "DELETED", "ADDED", "DELETED");

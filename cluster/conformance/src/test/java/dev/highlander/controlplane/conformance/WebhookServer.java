@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A server as operators bring along, behind the service {@code hook} of a namespace: HTTPS with a certificate for that name. */
+/** An HTTPS webhook server behind the Service {@code hook}, with a certificate for the Service's name. */
 final class WebhookServer implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int LARGEST = 4 << 20;
@@ -35,13 +35,13 @@ final class WebhookServer implements AutoCloseable {
     final Api api;
     final String namespace;
 
-    /** Says what the response to a request is. */
+    /** Computes the response to a review. */
     interface Answerer {
         /** Fills the response, which has its uid already. */
         void answer(JsonNode request, ObjectNode response) throws Exception;
     }
 
-    /** Serves, and makes a service and a ready pod that lead here. */
+    /** Starts the server, and creates a Service and a ready pod that point to it. */
     WebhookServer(Api api, String namespace) throws IOException {
         this.api = api;
         this.namespace = namespace;
@@ -76,7 +76,7 @@ final class WebhookServer implements AutoCloseable {
         exchange.respond(200, Map.of("Content-Type", "application/json"), JSON.writeValueAsBytes(answer));
     }
 
-    /** Answers at a path. */
+    /** Registers a handler for a path. */
     void on(String path, Answerer answerer) {
         paths.put(path, answerer);
     }
@@ -86,20 +86,20 @@ final class WebhookServer implements AutoCloseable {
         return server.port();
     }
 
-    /** The authority that vouches for this server, as {@code caBundle} has it. */
+    /** The server's CA certificate, encoded for {@code caBundle}. */
     String caBundle() {
         return Base64.getEncoder()
                 .encodeToString(Pem.encode(authority.certificate()).getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** A {@code clientConfig} that leads to a path by the service. */
+    /** A {@code clientConfig} that refers to a path of the Service. */
     String client(String path) {
         return "{'service':{'name':'hook','namespace':'" + namespace + "','path':'" + path
                 + "','port':8443},'caBundle':'"
                 + caBundle() + "'}";
     }
 
-    /** A JSON patch as responses carry it. */
+    /** Adds a JSON patch to an admission response. */
     static void patch(ObjectNode response, String patch) {
         response.put("allowed", true).put("patchType", "JSONPatch").put("patch",
                 Base64.getEncoder().encodeToString(patch.replace('\'', '"').getBytes(StandardCharsets.UTF_8)));

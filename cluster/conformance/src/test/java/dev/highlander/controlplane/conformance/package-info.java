@@ -1,8 +1,6 @@
 /**
- * The control plane as a whole, compared with what a real one does.
- *
- * <p>In come recordings of Kubernetes 1.32 and the names of its conformance behaviours; a cluster in this JVM, whose nodes only pretend, has
- * to arrive at the same states.
+ * Compares the whole control plane with Kubernetes 1.32, using an in-process cluster with simulated nodes. Tests either
+ * replay recordings or mirror the Kubernetes conformance test of the same name.
  */
 @NullMarked
 package dev.highlander.controlplane.conformance;
