@@ -66,7 +66,7 @@ final class Bootstrap {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while making what every cluster has", e);
+            throw new IllegalStateException("interrupted while creating the default namespaces and objects", e);
         } catch (ExecutionException e) {
             throw new IllegalStateException("cannot create the default namespaces and objects", e.getCause());
         }

@@ -157,7 +157,7 @@ final class DefinitionKeeper implements AutoCloseable {
     private static void waitAfter(RuntimeException failure) throws InterruptedException {
         if (failure instanceof StoreException) {
             // If the store is closing, the next attempt fails to open its watch and ends the loop.
-            log.warn("CRDs wait for the store: {}", failure.getMessage());
+            log.warn("the CRD controller is waiting for the store: {}", failure.getMessage());
         } else {
             log.error("the CRD watch failed; relisting", failure);
         }
@@ -225,7 +225,7 @@ final class DefinitionKeeper implements AutoCloseable {
             serve(name, accepted);
         } catch (StatusException e) {
             // Either a concurrent write conflicted, and its event triggers another reconcile, or the CRD was deleted.
-            log.debug("definition={} was not settled: {}", name, e.getMessage());
+            log.debug("definition={} was not reconciled: {}", name, e.getMessage());
         }
     }
 

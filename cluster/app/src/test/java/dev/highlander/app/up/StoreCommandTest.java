@@ -198,7 +198,7 @@ class StoreCommandTest {
         refuses("there is no store in", "check");
         refuses("there is no store in", "repair");
         refuses("there is no such file", "restore", folder.resolve("missing").toString());
-        refuses("is no backup", "restore", Files.writeString(folder.resolve("text"), "text").toString());
+        refuses("is not a backup", "restore", Files.writeString(folder.resolve("text"), "text").toString());
         refuses("give --to URL", "migrate");
         refuses("--to: ", "migrate", "--to", "mysql://db");
         assertThat(home()).doesNotExist();

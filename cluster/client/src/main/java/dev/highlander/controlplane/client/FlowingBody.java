@@ -29,7 +29,7 @@ final class FlowingBody implements AsyncBody, Exchange.Stream {
     @Override
     public void write(byte[] bytes) throws IOException {
         if (done.isDone()) {
-            throw new IOException("the answer has ended");
+            throw new IOException("the response has ended");
         }
         if (bytes.length == 0) {
             return;

@@ -84,7 +84,7 @@ final class HttpReply implements Reply {
             if (stream == null) {
                 throw new IOException(departure.happened()
                         ? "the caller has gone"
-                        : "the API server returned without an answer");
+                        : "the API server returned without a response");
             }
             stream.close();
         } catch (IOException e) {

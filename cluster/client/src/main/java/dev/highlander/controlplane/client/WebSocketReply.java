@@ -82,7 +82,7 @@ final class WebSocketReply implements Reply {
         } else if (refusal != null) {
             response.complete(refusal);
         } else {
-            response.completeExceptionally(new IOException("the API server returned without an answer"));
+            response.completeExceptionally(new IOException("the API server returned without a response"));
         }
     }
 

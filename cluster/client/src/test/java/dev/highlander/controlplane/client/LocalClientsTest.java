@@ -124,7 +124,7 @@ class LocalClientsTest {
         assertThatThrownBy(() -> client.raw("/api/fail")).isInstanceOf(KubernetesClientException.class)
                 .rootCause().hasMessageContaining("broken");
         assertThatThrownBy(() -> client.raw("/api/nothing")).isInstanceOf(KubernetesClientException.class)
-                .rootCause().hasMessageContaining("without an answer");
+                .rootCause().hasMessageContaining("without a response");
     }
 
     @Test

@@ -66,10 +66,10 @@ public final class NodeAuthorizer implements Authorizer {
             // Nodes provision local volumes. Claims and volumes hold no secrets, so a node may read all of them.
             case "persistentvolumeclaims" -> decide(READ.contains(asked.verb())
                     || (asked.verb().equals("patch") && asked.subresource().isEmpty() && isPlaced(node, asked)),
-                    "the claim is not to be provided for by node '" + node + "'");
+                    "the claim is not assigned to node '" + node + "'");
             case "persistentvolumes" -> decide(READ.contains(asked.verb()) || asked.verb().equals("create")
                     || (asked.verb().equals("delete") && holdsVolume(node, asked.name())),
-                    "the volume is no directory of node '" + node + "'");
+                    "the volume is not a local volume of node '" + node + "'");
             case "serviceaccounts" -> decide(asked.subresource().equals("token") && asked.verb().equals("create")
                     && anyPod(node, asked.namespace(), pod -> pod.path("spec").path("serviceAccountName").asText()
                             .equals(asked.name())),

@@ -48,7 +48,7 @@ public final class ShardFence {
                 shard.substring(slash + 1));
         if (found == null || !found.path("spec").path("holder").asText().equals(holder)) {
             throw new ApiStatus(403, "Forbidden",
-                    "shard " + shard + " was taken from this process: its keys are others'",
+                    "shard " + shard + " was taken from this process: its keys now belong to other workers",
                     ApiStatus.Details.EMPTY).exception();
         }
     }

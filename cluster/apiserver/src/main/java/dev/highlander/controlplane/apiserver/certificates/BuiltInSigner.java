@@ -21,7 +21,7 @@ enum BuiltInSigner {
     NODE_CLIENT("kubernetes.io/kube-apiserver-client-kubelet", "client auth") {
         @Override
         String objection(SigningRequest request) {
-            return request.hasFurtherNames() ? "further names are not allowed" : notANode(request);
+            return request.hasFurtherNames() ? "subject alternative names are not allowed" : notANode(request);
         }
     },
     /** Kubelet serving certificates. */

@@ -103,7 +103,7 @@ final class ProxyEndpoint {
         int agent = node.path("status").path("daemonEndpoints").path("kubeletEndpoint").path("Port").asInt(0);
         if (name.port().isEmpty() && agent == 0) {
             throw ApiStatus.serviceUnavailable("node \"" + name.name()
-                    + "\" serves no pages of its own; name a port of its machine, as in nodes/" + name.name()
+                    + "\" has no kubelet endpoint; specify a port, as in nodes/" + name.name()
                     + ":8080/proxy/", 0);
         }
         return name.port().isEmpty()

@@ -191,7 +191,7 @@ public final class RequestWalk implements Handler {
             throws IOException {
         if (answer.isSent()) {
             // The headers have been sent, so the only option is to make the transport abort the response.
-            throw new IOException("the answer was broken off: " + status.message());
+            throw new IOException("the response was aborted: " + status.message());
         }
         if (status.details() != null && status.details().retryAfterSeconds() > 0) {
             answer.header("Retry-After", Integer.toString(status.details().retryAfterSeconds()));

@@ -33,7 +33,7 @@ interface RequestedPatch {
                 ObjectNode patch = PatchBody.object(body);
                 yield old -> StrategicMergePatch.apply(old, patch, kind.schema());
             }
-            case APPLY -> throw new IllegalArgumentException("an apply is no patch of a tree");
+            case APPLY -> throw new IllegalArgumentException("server-side apply is handled separately");
         };
     }
 }

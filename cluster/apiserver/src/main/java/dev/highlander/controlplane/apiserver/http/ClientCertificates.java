@@ -41,7 +41,7 @@ final class ClientCertificates {
         try {
             trusted.load(null, null);
         } catch (IOException e) {
-            throw new GeneralSecurityException("an empty key store", e);
+            throw new GeneralSecurityException("cannot create an empty key store", e);
         }
         for (int i = 0; i < authorities.size(); i++) {
             trusted.setCertificateEntry("authority-" + i, authorities.get(i));

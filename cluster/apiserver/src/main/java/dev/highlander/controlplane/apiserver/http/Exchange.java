@@ -111,7 +111,7 @@ public interface Exchange {
      * @return the raw connection
      */
     default Duplex change(String protocol, Map<String, String> headers) throws IOException {
-        throw new IOException("there is no connection that could speak " + protocol);
+        throw new IOException("an in-process request cannot be upgraded to " + protocol);
     }
 
     /**

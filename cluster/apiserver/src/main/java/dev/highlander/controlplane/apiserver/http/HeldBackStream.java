@@ -40,7 +40,7 @@ final class HeldBackStream implements Exchange.Stream {
     @Override
     public void write(byte[] bytes) throws IOException {
         if (closed) {
-            throw new IOException("the answer has ended");
+            throw new IOException("the response has ended");
         }
         if (bytes.length == 0) {
             return;
@@ -55,7 +55,7 @@ final class HeldBackStream implements Exchange.Stream {
     @Override
     public void send(byte[] bytes, int length) throws IOException {
         if (closed) {
-            throw new IOException("the answer has ended");
+            throw new IOException("the response has ended");
         }
         flush();
         sink.write(false, List.of(ByteBuffer.wrap(bytes, 0, length)));

@@ -62,7 +62,7 @@ public final class HttpServer implements AutoCloseable {
         try {
             started = new HttpServer(tls, limits, handler);
         } catch (GeneralSecurityException e) {
-            throw new IOException("the server's certificate or its client authorities can't be used: " + e.getMessage(),
+            throw new IOException("the server's certificate or its client CAs can't be used: " + e.getMessage(),
                     e);
         }
         started.open(address);

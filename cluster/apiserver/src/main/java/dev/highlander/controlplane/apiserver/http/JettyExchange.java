@@ -184,12 +184,12 @@ final class JettyExchange implements Exchange {
 
     private void write(boolean last, ByteBuffer bytes) throws IOException {
         if (broken != null) {
-            throw new IOException("the answer was broken off before", broken);
+            throw new IOException("the response was already aborted", broken);
         }
         Waiting taken = new Waiting();
         response.write(last, bytes, taken);
         try {
-            taken.await("sending the answer", limits.writeTime());
+            taken.await("sending the response", limits.writeTime());
         } catch (IOException e) {
             throw broken(e);
         }
@@ -285,7 +285,7 @@ final class JettyExchange implements Exchange {
         departure.happen();
         WebSocket open = webSocket;
         if (open != null) {
-            open.close(CloseStatus.SHUTDOWN, "the server closes");
+            open.close(CloseStatus.SHUTDOWN, "the server is shutting down");
         }
         closeSwitched();
     }
@@ -309,7 +309,7 @@ final class JettyExchange implements Exchange {
             return;
         }
         if (!answered) {
-            throw new IllegalStateException("the handler returned without an answer");
+            throw new IllegalStateException("the handler returned without a response");
         }
         if (stream != null) {
             stream.close();

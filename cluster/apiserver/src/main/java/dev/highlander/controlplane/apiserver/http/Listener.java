@@ -106,7 +106,7 @@ final class Listener extends ServerConnector {
     void renew(Tls tls) throws GeneralSecurityException {
         SslConnectionFactory secure = getConnectionFactory(SslConnectionFactory.class);
         if (secure == null) {
-            throw new GeneralSecurityException("this server has none, it speaks plain HTTP");
+            throw new GeneralSecurityException("this server does not use TLS");
         }
         SSLContext context = context(tls, clients);
         try {

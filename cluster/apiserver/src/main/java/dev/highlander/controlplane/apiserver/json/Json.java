@@ -64,7 +64,7 @@ public final class Json {
         try {
             return (ObjectNode) MAPPER.readTree(bytes);
         } catch (IOException e) {
-            throw new UncheckedIOException("a document of our own cannot be read", e);
+            throw new UncheckedIOException("cannot parse a document that this server wrote", e);
         }
     }
 

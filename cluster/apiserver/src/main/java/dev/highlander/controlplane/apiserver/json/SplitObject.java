@@ -125,7 +125,7 @@ public record SplitObject(byte[] head, byte[] tail) {
                 return i;
             }
         }
-        throw new IllegalArgumentException("no object of ours: it does not begin with kind, apiVersion and metadata");
+        throw new IllegalArgumentException("malformed stored object: it does not begin with kind, apiVersion and metadata");
     }
 
     /** Returns the offset after metadata's closing brace. The tail starts inside the resourceVersion string. */
@@ -146,7 +146,7 @@ public record SplitObject(byte[] head, byte[] tail) {
                 }
             }
         }
-        throw new IllegalArgumentException("no object of ours: its metadata has no end");
+        throw new IllegalArgumentException("malformed stored object: its metadata has no end");
     }
 
     private static void writeOthers(JsonNode metadata, JsonGenerator generator) throws IOException {

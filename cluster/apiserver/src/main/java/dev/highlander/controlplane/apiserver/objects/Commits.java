@@ -96,7 +96,7 @@ final class Commits {
             throw new IllegalStateException("a commit failed", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw ApiStatus.timeout("the store has not taken the write in time; it may still do so", 1);
+            throw ApiStatus.timeout("the store did not confirm the write in time; it may still be committed", 1);
         }
     }
 }

@@ -30,7 +30,7 @@ public final class ApiServerOptions {
     private KeyPair signing;
     private ServiceAddresses services = ServiceAddresses.USUAL;
     private NodeStreams nodes = (node, _) -> {
-        throw new NodeStreams.NoSuchLogException("no way to node " + node + " is known");
+        throw new NodeStreams.NoSuchLogException("no connection to node " + node + " is known");
     };
     private FlowLimits limits = FlowLimits.DEFAULT;
     private PrometheusRegistry metrics = new PrometheusRegistry();

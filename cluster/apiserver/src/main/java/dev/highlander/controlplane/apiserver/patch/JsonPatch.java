@@ -83,7 +83,7 @@ public final class JsonPatch {
     private static Pointer pointer(JsonNode source, String name) {
         JsonNode text = source.path(name);
         if (!text.isTextual()) {
-            throw Refusals.inapplicable("operation misses " + name);
+            throw Refusals.inapplicable("operation is missing " + name);
         }
         return Pointer.parse(text.textValue());
     }

@@ -128,7 +128,7 @@ public final class HttpProxy {
             request = HttpRequest.newBuilder(new URI(upstream.scheme() + "://" + upstream.authority() + path
                     + (exchange.rawQuery().isEmpty() ? "" : "?" + exchange.rawQuery())));
         } catch (URISyntaxException e) {
-            throw ApiStatus.badRequest("the path cannot be handed on: " + e.getMessage());
+            throw ApiStatus.badRequest("the path cannot be forwarded: " + e.getMessage());
         }
         request.method(exchange.method(), body.length == 0
                 ? HttpRequest.BodyPublishers.noBody()

@@ -112,7 +112,7 @@ final class UpgradeProxy {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int b = input.read(); b != '\n'; b = input.read()) {
             if (b < 0 || line.size() > HEAD_BYTES) {
-                throw new EOFException("the answer's head has no end");
+                throw new EOFException("the backend's response headers are truncated or too long");
             }
             line.write(b);
         }

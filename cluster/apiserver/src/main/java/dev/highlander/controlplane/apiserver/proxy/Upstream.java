@@ -22,13 +22,13 @@ public record Upstream(String scheme, InetAddress address, int port) {
      */
     public static Upstream at(String scheme, String address, String machine, int port) {
         if (address.isEmpty()) {
-            throw ApiStatus.serviceUnavailable("it has no address yet", 1);
+            throw ApiStatus.serviceUnavailable("the pod or node has no address yet", 1);
         }
         InetAddress parsed;
         try {
             parsed = InetAddress.ofLiteral(address);
         } catch (IllegalArgumentException e) {
-            throw ApiStatus.badRequest("address \"" + address + "\" is no IP address");
+            throw ApiStatus.badRequest("address \"" + address + "\" is not an IP address");
         }
         boolean own = parsed.isLoopbackAddress() && !address.equals(machine);
         if (own || parsed.isLinkLocalAddress() || parsed.isMulticastAddress() || parsed.isAnyLocalAddress()) {

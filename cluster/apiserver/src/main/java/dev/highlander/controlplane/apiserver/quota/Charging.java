@@ -59,11 +59,11 @@ final class Charging {
             switch (e.getCause()) {
                 case Charge.RefusedException refused -> throw refused;
                 case RuntimeException failure -> throw failure;
-                case null, default -> throw new IllegalStateException("counting for a quota failed", e);
+                case null, default -> throw new IllegalStateException("updating a quota's usage failed", e);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw ApiStatus.timeout("the namespace's quotas could not be counted in time", 1);
+            throw ApiStatus.timeout("the namespace's quotas could not be evaluated in time", 1);
         }
     }
 
@@ -128,7 +128,7 @@ final class Charging {
             page = book.of(namespace).stream().filter(one -> name(one).equals(name)).findFirst().orElse(null);
         }
         if (page != null) {
-            throw ApiStatus.conflict("", "resourcequotas", name, "it changes faster than it can be counted for");
+            throw ApiStatus.conflict("", "resourcequotas", name, "its usage could not be updated because of repeated conflicts; try again");
         }
     }
 

@@ -70,7 +70,7 @@ public final class Reviewers implements AutoCloseable {
             if (RawDocuments.json(response.body()) instanceof ObjectNode answer) {
                 return answer;
             }
-            throw new RemoteFailedException("the answer is no object");
+            throw new RemoteFailedException("the response is not a JSON object");
         } catch (DocumentException e) {
             throw new RemoteFailedException("couldn't get version/kind; json parse error: " + e.getMessage());
         }

@@ -114,7 +114,7 @@ public record ListOptions(LabelSelector labels, FieldSelector fields, ShardSelec
             char c = revision.charAt(i);
             if (c < '0' || c > '9' || i > 17) {
                 throw ApiStatus.badRequest("resourceVersion: Invalid value: \"" + revision
-                        + "\": must be a decimal number without sign, as given by an earlier answer");
+                        + "\": must be a decimal number without sign, as given by an earlier response");
             }
         }
     }

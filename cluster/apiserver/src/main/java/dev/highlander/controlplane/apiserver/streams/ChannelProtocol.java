@@ -68,7 +68,7 @@ enum ChannelProtocol {
                 }
             }
         }
-        throw ApiStatus.badRequest("none of the WebSocket protocols " + offered + " is spoken here; expected one of "
+        throw ApiStatus.badRequest("none of the WebSocket protocols " + offered + " is supported; expected one of "
                 + Arrays.stream(values()).map(known -> known.id).filter(id -> !id.isEmpty()).toList());
     }
 
@@ -119,7 +119,7 @@ enum ChannelProtocol {
         try {
             return binary ? rest : Base64.getDecoder().decode(rest);
         } catch (IllegalArgumentException e) {
-            throw new IOException("a message that is not Base64, as " + id + " wants it", e);
+            throw new IOException("a message is not valid base64, which " + id + " requires", e);
         }
     }
 }

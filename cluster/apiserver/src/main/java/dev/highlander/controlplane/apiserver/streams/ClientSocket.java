@@ -42,7 +42,7 @@ final class ClientSocket implements WebSocket.Listener, Exchange.WebSocket {
         try {
             partialEnd.write(part);
         } catch (IOException e) {
-            throw new IllegalStateException("memory does not fail to take bytes", e);
+            throw new IllegalStateException("cannot write to an in-memory buffer", e);
         }
         if (last) {
             synchronized (this) {
@@ -101,7 +101,7 @@ final class ClientSocket implements WebSocket.Listener, Exchange.WebSocket {
 
     @Override
     public void sendText(byte[] utf8) throws IOException {
-        throw new IOException("only binary messages are spoken here");
+        throw new IOException("only binary messages are supported");
     }
 
     @Override
@@ -109,7 +109,7 @@ final class ClientSocket implements WebSocket.Listener, Exchange.WebSocket {
         try {
             open.join().sendBinary(ByteBuffer.wrap(message), true).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            EOFException gone = new EOFException("the node has gone");
+            EOFException gone = new EOFException("the connection to the node was lost");
             gone.initCause(e);
             throw gone;
         } catch (InterruptedException e) {

@@ -34,7 +34,7 @@ public interface NodeStreams {
      * @throws IOException if the node cannot be reached
      */
     default Session exec(String node, Target target, List<String> command, Wanted wanted) throws IOException {
-        throw new IOException("the way to node " + node + " is for logs only");
+        throw new IOException("the connection to node " + node + " supports only logs");
     }
 
     /**
@@ -45,7 +45,7 @@ public interface NodeStreams {
      * @throws IOException if the node cannot be reached
      */
     default Session attach(String node, Target target, Wanted wanted) throws IOException {
-        throw new IOException("the way to node " + node + " is for logs only");
+        throw new IOException("the connection to node " + node + " supports only logs");
     }
 
     /**
@@ -57,7 +57,7 @@ public interface NodeStreams {
      * @throws IOException if the node cannot be reached
      */
     default Duplex connect(String node, String namespace, String pod, int port) throws IOException {
-        throw new IOException("the way to node " + node + " is for logs only");
+        throw new IOException("the connection to node " + node + " supports only logs");
     }
 
     /**
@@ -68,7 +68,7 @@ public interface NodeStreams {
      * @throws IOException if the node cannot be reached
      */
     default List<Usage> usage(String node) throws IOException {
-        throw new IOException("the way to node " + node + " is for logs only");
+        throw new IOException("the connection to node " + node + " supports only logs");
     }
 
     /** Whether {@link #usage} is supported. */

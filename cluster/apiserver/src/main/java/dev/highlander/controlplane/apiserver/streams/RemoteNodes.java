@@ -162,7 +162,7 @@ public final class RemoteNodes implements NodeStreams, AutoCloseable {
     }
 
     private static String reason(HttpHeaders headers) {
-        return URLDecoder.decode(headers.firstValue(NodeDoor.REASON).orElse("the node refuses"),
+        return URLDecoder.decode(headers.firstValue(NodeDoor.REASON).orElse("the node rejected the request"),
                 StandardCharsets.UTF_8);
     }
 }

@@ -155,7 +155,7 @@ final class SpdyClient implements CommandClient {
     private SpdyStream stream(String name) {
         CompletableFuture<SpdyStream> stream = streams.get(name);
         if (stream == null) {
-            throw new IllegalStateException("nobody wanted a stream of type " + name);
+            throw new IllegalStateException("the client did not request a stream of type " + name);
         }
         return stream.join();
     }

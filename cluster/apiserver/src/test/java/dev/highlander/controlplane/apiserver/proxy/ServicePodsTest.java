@@ -53,7 +53,7 @@ class ServicePodsTest {
                     .hasMessageContaining("address not allowed");
         }
         assertThatThrownBy(() -> Upstream.at("http", "evil.example.com", "10.0.0.1", 80))
-                .isInstanceOf(StatusException.class).hasMessageContaining("no IP address");
+                .isInstanceOf(StatusException.class).hasMessageContaining("not an IP address");
     }
 
     @Test

@@ -13,7 +13,7 @@ public final class ChangesLostException extends RuntimeException {
     ChangesLostException(PostgresStoreConfig config, Revision seen, long newest) {
         super("PostgreSQL at " + config + " no longer has changes that this server had seen: it knew revision " + seen
                 + ", and the database's log, which ends with revision " + newest
-                + ", does not lead there; it has been restored from an older backup, a standby that lagged has taken over, or it"
+                + ", does not contain that change; it has been restored from an older backup, a standby that lagged has taken over, or it"
                 + " is another database");
     }
 }

@@ -81,7 +81,7 @@ final class DatabaseAnnouncements implements Announcements {
                 }
             } catch (SQLException e) {
                 if (closed.getCount() > 0) {
-                    outage.failed(database.failure("listen for news", e));
+                    outage.failed(database.failure("listen for change notifications", e));
                     pause(PAUSE);
                 }
             }

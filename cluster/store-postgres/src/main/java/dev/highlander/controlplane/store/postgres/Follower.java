@@ -109,7 +109,7 @@ final class Follower implements AutoCloseable {
                     throw reason != null
                             ? new StoreException(String.valueOf(reason.getMessage()), reason)
                             : new StoreException(
-                                    "PostgreSQL at " + database.config() + " has not told its newest revision within "
+                                    "PostgreSQL at " + database.config() + " did not return its newest revision within "
                                             + database.config().patience().toMillis() + " ms");
                 }
                 remaining = answered.awaitNanos(remaining);
@@ -267,7 +267,7 @@ final class Follower implements AutoCloseable {
                     from.revision(), database.config());
         } else {
             LOG.warn(
-                    "store=postgres event=left-behind revision={} what='the log no longer has what followed; all clients of this"
+                    "store=postgres event=left-behind revision={} what='the log was compacted past this revision; all clients of this"
                             + " server reload'",
                     from.revision());
         }

@@ -223,7 +223,7 @@ final class PostgresSequencer implements Sequencer {
         if (landed == null) {
             if (batch.isForgotten() || answer instanceof LogTable.Answer.Kept) {
                 throw unheard(new StoreException(
-                        "PostgreSQL at " + database.config() + " no longer has what was written then"));
+                        "PostgreSQL at " + database.config() + " no longer has that part of the log"));
             }
             if (replica.state().position().equals(batch.base())) {
                 // A retry would produce the same batch and the same response forever.
@@ -298,7 +298,7 @@ final class PostgresSequencer implements Sequencer {
     }
 
     private static StoreException refused(StoreException failure) {
-        return new StoreException("the change was not begun: " + failure.getMessage(), failure);
+        return new StoreException("the change was not attempted: " + failure.getMessage(), failure);
     }
 
     private static StoreException unheard(StoreException failure) {

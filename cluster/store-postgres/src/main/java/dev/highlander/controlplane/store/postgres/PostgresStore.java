@@ -86,7 +86,7 @@ public final class PostgresStore {
         Replica replica = new Replica(timeline, state.position().batch());
         Outage away = new Outage("reaching the database", options.clock());
         Follower follower = new Follower(database, table, snapshots, replica, away);
-        Outage hearing = new Outage("hearing of news at once", options.clock());
+        Outage hearing = new Outage("receiving change notifications", options.clock());
         RedisURI events = config.events();
         Announcements announcements = events == null
                 ? new DatabaseAnnouncements(database, follower, hearing)

@@ -56,7 +56,7 @@ public final class PostgresStoreConfig {
         if (!URL.matcher(url).matches()) {
             // Do not quote the URL: it may contain a password.
             throw new IllegalArgumentException(
-                    "url: expected jdbc:postgresql://host:5432/name, with user, password and parameters given apart");
+                    "url: expected jdbc:postgresql://host:5432/name, with user, password and parameters given separately");
         }
         return new Builder(url);
     }
@@ -238,7 +238,7 @@ public final class PostgresStoreConfig {
         public PostgresStoreConfig build() {
             if (schema != null && !SCHEMA.matcher(schema).matches()) {
                 throw new IllegalArgumentException("schema: '" + schema
-                        + "', expected 1 to 40 small letters, digits or '_', beginning with a letter or '_'");
+                        + "', expected 1 to 40 lowercase letters, digits or '_', beginning with a letter or '_'");
             }
             if (carriedBytes < 0) {
                 throw new IllegalArgumentException("carriedBytes: " + carriedBytes + ", expected 0 or more");

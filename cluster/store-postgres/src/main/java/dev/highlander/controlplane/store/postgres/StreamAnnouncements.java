@@ -121,7 +121,7 @@ final class StreamAnnouncements implements Announcements {
         var _ = connection.async().xadd(name, new XAddArgs().maxlen(REMEMBERED).approximateTrimming(), message)
                 .whenComplete((_, failure) -> {
                     if (failure != null && closed.getCount() > 0) {
-                        failed("tell others of changes", failure);
+                        failed("publish a change notification", failure);
                     }
                 });
     }
@@ -137,7 +137,7 @@ final class StreamAnnouncements implements Announcements {
                 follow(hearing.sync(), telling);
             } catch (RuntimeException e) {
                 if (closed.getCount() > 0) {
-                    failed("listen for news", e);
+                    failed("listen for change notifications", e);
                 }
             } finally {
                 letGo();
@@ -205,7 +205,7 @@ final class StreamAnnouncements implements Announcements {
             }
         } catch (RuntimeException e) {
             // Fall back to the log.
-            failed("understand what others tell", e);
+            failed("decode a change notification", e);
             follower.nudge();
         }
     }

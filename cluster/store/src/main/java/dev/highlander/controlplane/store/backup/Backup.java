@@ -124,7 +124,7 @@ public record Backup(Root root, Map<String, String> keys) {
     private static Backup read(ZipInputStream zip, String path) throws IOException {
         ZipEntry part = zip.getNextEntry();
         if (part == null || !part.getName().equals("manifest")) {
-            throw new StoreException(path + " is no backup; expected a file written by highlander store backup");
+            throw new StoreException(path + " is not a backup; expected a file written by highlander store backup");
         }
         Properties manifest = new Properties();
         manifest.load(zip);

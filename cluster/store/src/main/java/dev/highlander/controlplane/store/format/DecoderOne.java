@@ -56,7 +56,7 @@ final class DecoderOne implements Decoder {
         };
         if ((kind == Encoder.CREATED) != (event.previous() == null)) {
             throw new IllegalStateException(
-                    "revision " + event.revision() + " of " + key + " does not fit what stood there: "
+                    "revision " + event.revision() + " of " + key + " is inconsistent with the previous entry: "
                             + event.previous());
         }
         return event;

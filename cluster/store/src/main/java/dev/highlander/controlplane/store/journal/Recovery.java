@@ -108,10 +108,10 @@ final class Recovery {
                 return readSnapshot(volume, revision);
             } catch (DamageException e) {
                 damagedSnapshots.add(name);
-                LOG.warn("snapshot passed over: {}", e.getMessage());
+                LOG.warn("skipped a corrupt snapshot: {}", e.getMessage());
                 if (damaged == null) {
                     damaged = new StoreException(
-                            e.getMessage() + ", and there is no older snapshot that is whole; " + advice(),
+                            e.getMessage() + ", and there is no intact older snapshot; " + advice(),
                             e);
                 }
             }
@@ -217,7 +217,7 @@ final class Recovery {
                     if (!isLast || frames.hasFrameAfter(start)) {
                         throw new DamageException(path, start, what);
                     }
-                    LOG.warn("torn end of the journal cut file={} offset={} bytes={} reason={}",
+                    LOG.warn("truncated a torn write at the end of the journal file={} offset={} bytes={} reason={}",
                             path, start, file.size() - start, what);
                     file.truncate(start);
                     writeAgain(file, lastFrame, start);

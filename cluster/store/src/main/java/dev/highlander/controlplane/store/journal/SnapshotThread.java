@@ -44,7 +44,7 @@ final class SnapshotThread implements Snapshots {
             }
         } catch (InterruptedException e) {
             // Unexpected: the thread is private and is never interrupted. No more snapshots are taken.
-            LOG.error("snapshots end", e);
+            LOG.error("the snapshot thread was interrupted; no more snapshots are taken", e);
         }
     }
 

@@ -31,7 +31,7 @@ public interface Log extends AutoCloseable {
      * @throws IOException if that batch may still be found after a restart
      */
     default void rollBack() throws IOException {
-        throw new IOException("this log cannot take a batch back");
+        throw new IOException("this log cannot roll back a batch");
     }
 
     /**

@@ -41,7 +41,7 @@ final class HeaderBlock implements AutoCloseable {
                 headers.putIfAbsent(name, end < 0 ? values : values.substring(0, end));
             }
         } catch (BufferUnderflowException e) {
-            throw new IOException("SPDY headers that end in the middle", e);
+            throw new IOException("truncated SPDY headers", e);
         }
         return headers;
     }
@@ -89,7 +89,7 @@ final class HeaderBlock implements AutoCloseable {
                 }
             }
         } catch (DataFormatException | IllegalArgumentException e) {
-            throw new IOException("SPDY headers that are not packed as they should be", e);
+            throw new IOException("SPDY headers cannot be decompressed", e);
         }
     }
 

@@ -38,7 +38,7 @@ final class JsonPathParser {
             switch (text.charAt(at)) {
                 case '.' -> dot(steps);
                 case '[' -> bracket(steps);
-                default -> throw malformed("has an unexpected character at " + at);
+                default -> throw malformed("has an unexpected character at position " + at);
             }
         }
         return steps;
@@ -62,7 +62,7 @@ final class JsonPathParser {
         if (!name.isEmpty()) {
             steps.add(new Step.Field(name));
         } else if (!steps.isEmpty() || at < text.length()) {
-            throw malformed("misses a name at " + at);
+            throw malformed("is missing a field name at position " + at);
         }
     }
 
@@ -74,7 +74,7 @@ final class JsonPathParser {
             if (c == '\\' && at < text.length()) {
                 c = text.charAt(at++);
             } else if (Character.isWhitespace(c) || "]()\"'?=<>!{}".indexOf(c) >= 0) {
-                throw malformed("has an unexpected character at " + (at - 1));
+                throw malformed("has an unexpected character at position " + (at - 1));
             }
             name.append(c);
         }
@@ -119,7 +119,7 @@ final class JsonPathParser {
                 return i;
             }
         }
-        throw malformed("misses a closing bracket");
+        throw malformed("is missing a closing bracket");
     }
 
     private Step slice(String inside) {
@@ -131,7 +131,7 @@ final class JsonPathParser {
         int to = parts[1].isBlank() ? Integer.MAX_VALUE : number(parts[1]);
         int stride = parts.length < 3 || parts[2].isBlank() ? 1 : number(parts[2]);
         if (stride <= 0) {
-            throw malformed("has a slice without progress");
+            throw malformed("has a slice whose step is not positive");
         }
         return new Step.Slice(from, to, stride);
     }
@@ -147,7 +147,7 @@ final class JsonPathParser {
     private String quoted(String inside) {
         char quote = inside.charAt(0);
         if (inside.length() < 2 || inside.charAt(inside.length() - 1) != quote) {
-            throw malformed("has an unterminated text");
+            throw malformed("has an unterminated string");
         }
         return inside.substring(1, inside.length() - 1).replace("\\" + quote, String.valueOf(quote));
     }
@@ -194,7 +194,7 @@ final class JsonPathParser {
         }
         JsonPath relative = JsonPath.parse(path.substring(1));
         if (!relative.isSimple()) {
-            throw malformed("has a filter with a path of other than fields");
+            throw malformed("has a filter whose path is not a simple field path");
         }
         return relative.fields();
     }

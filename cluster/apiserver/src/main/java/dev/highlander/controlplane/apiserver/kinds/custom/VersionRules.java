@@ -119,7 +119,7 @@ final class VersionRules {
         JsonPath parsed = simple(text);
         String under = String.join(" or ", roots);
         if (parsed == null) {
-            problems.invalid(at.field(field), text, "must be a json path of fields alone, starting with '.'");
+            problems.invalid(at.field(field), text, "must be a json path without array notation, starting with '.'");
         } else if (parsed.fields().size() < 2 || !roots.contains("." + parsed.fields().getFirst())) {
             problems.invalid(at.field(field), text, "should be a json path under " + under);
         }

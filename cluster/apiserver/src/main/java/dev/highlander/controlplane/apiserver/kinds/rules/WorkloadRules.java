@@ -84,7 +84,7 @@ final class WorkloadRules {
         PodSpecRules.template(Tree.view(spec, "template"), claims, TEMPLATE, problems);
         return problems.isEmpty()
                 ? List.of()
-                : problems.all().stream().map(problem -> problem.line() + "; its pods cannot be made").toList();
+                : problems.all().stream().map(problem -> problem.line() + "; its pods cannot be created").toList();
     }
 
     /** Validates {@code volumeClaimTemplates}, and returns the volume names that they define. */

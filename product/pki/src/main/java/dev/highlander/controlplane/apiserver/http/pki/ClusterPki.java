@@ -86,7 +86,7 @@ public final class ClusterPki {
             if (own.validFor(RENEWED_BEFORE, clock.instant())) {
                 return new CertificateAuthority(own, clock);
             }
-            LOG.warn("event=authority-renewed folder={} reason=\"the old one ends {}\"", folder,
+            LOG.warn("event=authority-renewed folder={} reason=\"the old CA certificate expires {}\"", folder,
                     own.certificate().getNotAfter().toInstant());
             if (own.issuedBy(own.certificate()) && own.key().getAlgorithm().equals("EC")) {
                 CertificateAuthority extended = new CertificateAuthority(own, clock).extended();

@@ -28,7 +28,7 @@ final class OwnerOnlyFiles {
     static void write(Path file, byte[] content) throws IOException {
         Path folder = file.toAbsolutePath().getParent();
         if (folder == null) {
-            throw new IOException(file + " is no file");
+            throw new IOException(file + " is not a file");
         }
         folder(folder);
         Path beside = folder.resolve("." + file.getFileName() + "." + ProcessHandle.current().pid() + ".new");
