@@ -72,7 +72,7 @@ public final class ApiServer implements AutoCloseable {
         AdmissionChains admission = AdmissionChains.over(store, cluster, options.random(), authorizer,
                 options.services(), reviewers, options.serviceAccountAdmission());
         ObjectVerbs own = new ObjectVerbs(store, admission.server(), options.clock(), options.random(), (_, _) -> {});
-        DefinitionKeeper definitions = DefinitionKeeper.start(store, registry,
+        CrdController definitions = CrdController.start(store, registry,
                 new CustomKinds(schemas, definition -> VersionConverters.of(definition, reviewers)), own,
                 options.clock());
         StorageQuota quota = new StorageQuota(store, options.storageQuota());

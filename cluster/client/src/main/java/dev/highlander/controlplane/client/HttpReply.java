@@ -21,7 +21,7 @@ final class HttpReply implements Reply {
     private final CompletableFuture<HttpResponse<AsyncBody>> response = new CompletableFuture<>();
     private @Nullable HttpResponse<AsyncBody> whole;
     private Exchange.@Nullable Stream stream;
-    private volatile @Nullable FlowingBody flowing;
+    private volatile @Nullable StreamingBody flowing;
 
     HttpReply(StandardHttpRequest request, AsyncBody.Consumer<List<ByteBuffer>> consumer) {
         this.request = request;
@@ -44,16 +44,16 @@ final class HttpReply implements Reply {
 
     @Override
     public void respond(int status, Map<String, String> headers, byte[] body) {
-        refuseSecond();
+        requireNoResponse();
         // Deliver it only after the handler returns: the caller's callbacks must not run while the handler still holds
         // a flow control seat or a lock.
-        whole = new LocalResponse(request, status, headers, new WholeBody(body, consumer));
+        whole = new LocalResponse(request, status, headers, new BufferedBody(body, consumer));
     }
 
     @Override
     public Exchange.Stream stream(int status, Map<String, String> headers) {
-        refuseSecond();
-        FlowingBody body = new FlowingBody(consumer, departure);
+        requireNoResponse();
+        StreamingBody body = new StreamingBody(consumer, departure);
         flowing = body;
         stream = body;
         response.complete(new LocalResponse(request, status, headers, body));
@@ -68,7 +68,7 @@ final class HttpReply implements Reply {
         throw new IOException("the caller does not want a WebSocket");
     }
 
-    private void refuseSecond() {
+    private void requireNoResponse() {
         if (whole != null || stream != null) {
             throw new IllegalStateException("the exchange has been answered already");
         }
@@ -94,7 +94,7 @@ final class HttpReply implements Reply {
 
     @Override
     public void fail(IOException cause) {
-        FlowingBody body = flowing;
+        StreamingBody body = flowing;
         if (body != null) {
             body.fail(cause);
         }

@@ -20,7 +20,7 @@ final class LocalHttpClient
         extends
             StandardHttpClient<LocalHttpClient, LocalHttpClientFactory, LocalHttpClientBuilder> {
     /** The API server's timeout for writes. */
-    private static final Duration SERVERS_LIMIT = Duration.ofMinutes(1);
+    private static final Duration SERVER_TIMEOUT = Duration.ofMinutes(1);
 
     private final LocalTransport transport;
 
@@ -42,7 +42,7 @@ final class LocalHttpClient
             AsyncBody.Consumer<List<ByteBuffer>> consumer) {
         StandardHttpRequest asked = (StandardHttpRequest) request;
         boolean needless = !asked.method().equals("GET") && asked.getTimeout() != null
-                && asked.getTimeout().compareTo(SERVERS_LIMIT) > 0;
+                && asked.getTimeout().compareTo(SERVER_TIMEOUT) > 0;
         return super.consumeBytes(needless ? asked.newBuilder().timeout(0, TimeUnit.SECONDS).build() : asked, consumer);
     }
 

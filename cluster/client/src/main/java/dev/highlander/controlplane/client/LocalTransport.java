@@ -19,7 +19,7 @@ final class LocalTransport implements AutoCloseable {
 
     private final Handler handler;
     private final TrustedUser user;
-    private final Set<Reply> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<Reply> inFlight = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     LocalTransport(Handler handler, TrustedUser user) {
@@ -30,9 +30,9 @@ final class LocalTransport implements AutoCloseable {
     /** Starts a request. Its response or failure goes to {@code reply}. */
     void begin(StandardHttpRequest request, @Nullable StandardWebSocketBuilder webSocket, Reply reply) {
         LocalExchange exchange = new LocalExchange(request, webSocket, user, reply);
-        underWay.add(reply);
+        inFlight.add(reply);
         if (closed) {
-            underWay.remove(reply);
+            inFlight.remove(reply);
             reply.fail(new IOException("the client is closed"));
             return;
         }
@@ -42,7 +42,7 @@ final class LocalTransport implements AutoCloseable {
     private void run(LocalExchange exchange, Reply reply) {
         try {
             handler.handle(exchange);
-            underWay.remove(reply);
+            inFlight.remove(reply);
             reply.finish();
         } catch (IOException e) {
             LOG.debug("event=exchange-broken-off method={} path={}", exchange.method(), exchange.rawPath(), e);
@@ -51,7 +51,7 @@ final class LocalTransport implements AutoCloseable {
             LOG.error("event=exchange-failed method={} path={}", exchange.method(), exchange.rawPath(), e);
             reply.fail(new IOException("the API server failed: " + e, e));
         } finally {
-            underWay.remove(reply);
+            inFlight.remove(reply);
         }
     }
 
@@ -59,6 +59,6 @@ final class LocalTransport implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        underWay.forEach(Reply::abandon);
+        inFlight.forEach(Reply::abandon);
     }
 }

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * because fabric8 never blocks on a send.
  */
 final class LocalWebSocket implements Exchange.WebSocket {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** fabric8 itself stops writing at 16 MiB. */
     private static final long QUEUED_BYTES = 32L << 20;
 
-    private record Farewell(int code, String reason) {}
+    private record CloseFrame(int code, String reason) {}
 
     private final WebSocket.Listener listener;
     private final Departure departure;
@@ -33,7 +33,7 @@ final class LocalWebSocket implements Exchange.WebSocket {
     // Also the lock that guards the fields below.
     private final Queue<byte[]> messages = new ArrayDeque<>();
     private long queuedBytes;
-    private @Nullable Farewell callers;
+    private @Nullable CloseFrame callers;
     private boolean ended;
 
     LocalWebSocket(WebSocket.Listener listener, Departure departure) {
@@ -63,7 +63,7 @@ final class LocalWebSocket implements Exchange.WebSocket {
                 throw new EOFException("the WebSocket is closed");
             }
         }
-        demand.take(PATIENCE);
+        demand.take(TIMEOUT);
     }
 
     @Override
@@ -82,7 +82,7 @@ final class LocalWebSocket implements Exchange.WebSocket {
 
     @Override
     public void close(int code, String reason) {
-        Farewell said = end();
+        CloseFrame said = end();
         if (said != null) {
             // If the client started the close handshake, echo its code and reason.
             boolean callerBegan = said.code() != 0;
@@ -92,7 +92,7 @@ final class LocalWebSocket implements Exchange.WebSocket {
 
     /** Aborts the connection from the server's side. */
     void fail(IOException cause) {
-        Farewell said = end();
+        CloseFrame said = end();
         if (said != null && said.code() != 0) {
             listener.onClose(callersSide, said.code(), said.reason());
         } else if (said != null) {
@@ -104,14 +104,14 @@ final class LocalWebSocket implements Exchange.WebSocket {
      * Marks the socket closed. The first call returns the client's close frame (code 0 if none); later calls return
      * null.
      */
-    private @Nullable Farewell end() {
-        Farewell said;
+    private @Nullable CloseFrame end() {
+        CloseFrame said;
         synchronized (messages) {
             if (ended) {
                 return null;
             }
             ended = true;
-            said = callers == null ? new Farewell(0, "") : callers;
+            said = callers == null ? new CloseFrame(0, "") : callers;
             messages.notifyAll();
         }
         demand.end();
@@ -141,7 +141,7 @@ final class LocalWebSocket implements Exchange.WebSocket {
                 if (ended || callers != null) {
                     return false;
                 }
-                callers = new Farewell(code, reason == null ? "" : reason);
+                callers = new CloseFrame(code, reason == null ? "" : reason);
                 messages.notifyAll();
             }
             demand.end();

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.edited;
+import static dev.highlander.controlplane.conformance.RetryingEdits.edited;
 import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -52,7 +52,7 @@ class CustomResourceConformanceTest {
         };
     }
 
-    private static GenericKubernetesResource object(OwnKind kind, String name, String rest) {
+    private static GenericKubernetesResource object(TestCrd kind, String name, String rest) {
         return Serialization.unmarshal(kind.object("v1", name, rest), GenericKubernetesResource.class);
     }
 
@@ -62,7 +62,7 @@ class CustomResourceConformanceTest {
         @Test
         @DisplayName("watch on custom resource definition objects")
         void watch() {
-            OwnKind kind = OwnKind.of(client, "Noxu").define(OwnKind.OPEN);
+            TestCrd kind = TestCrd.of(client, "Noxu").define(TestCrd.OPEN);
             Queue<String> told = new ConcurrentLinkedQueue<>();
             try (Watch _ = kind.objects("v1").inNamespace("default").watch(noting(told))) {
                 for (String name : new String[]{"name1", "name2"}) {
@@ -90,7 +90,7 @@ class CustomResourceConformanceTest {
         @Test
         @DisplayName("creating/deleting custom resource definition objects works")
         void comesAndGoes() {
-            OwnKind kind = OwnKind.of(client, "Simple").define(OwnKind.OPEN);
+            TestCrd kind = TestCrd.of(client, "Simple").define(TestCrd.OPEN);
             definitions.withName(kind.name()).delete();
             eventuallyIgnoringExceptions(
                     () -> assertThat(requests.get(kind.path("v1", "default"), "application/json").status())
@@ -102,7 +102,7 @@ class CustomResourceConformanceTest {
         void lists() {
             String[] groups = new String[5];
             for (int i = 0; i < groups.length; i++) {
-                CustomResourceDefinition one = OwnKind.of(client, "Listed" + i).definition(OwnKind.OPEN);
+                CustomResourceDefinition one = TestCrd.of(client, "Listed" + i).definition(TestCrd.OPEN);
                 one.getMetadata().getLabels().put("list", "these");
                 client.resource(one).create();
             }
@@ -115,14 +115,14 @@ class CustomResourceConformanceTest {
         @Test
         @DisplayName("getting/updating/patching custom resource definition status sub-resource works")
         void status() {
-            OwnKind kind = OwnKind.of(client, "Status").define(OwnKind.OPEN);
+            TestCrd kind = TestCrd.of(client, "Status").define(TestCrd.OPEN);
             String condition = "{\"type\":\"StatusUpdate\",\"status\":\"True\",\"reason\":\"E2E\",\"message\":\"Set by a"
                     + " test\",\"lastTransitionTime\":\"2026-01-01T00:00:00Z\"}";
             var one = definitions.withName(kind.name());
             assertThat(one.subresource("status").patch(PatchContext.of(PatchType.JSON),
                     "[{\"op\":\"add\",\"path\":\"/status/conditions/-\",\"value\":" + condition + "}]").getStatus()
                     .getConditions()).extracting("type").contains("Established", "NamesAccepted", "StatusUpdate");
-            CustomResourceDefinition updated = Patience.statusEdited(one, found -> {
+            CustomResourceDefinition updated = RetryingEdits.statusEdited(one, found -> {
                 found.getStatus().getConditions().removeLast();
                 return found;
             });
@@ -148,15 +148,15 @@ class CustomResourceConformanceTest {
         @DisplayName("custom resource defaulting for requests and from storage works")
         void defaults() {
             String schema = "{type: object, properties: {a: {type: string%s}, b: {type: string%s}}}";
-            OwnKind kind = OwnKind.of(client, "Defaulted")
-                    .define(OwnKind.version("v1", schema.formatted(", default: A", "")));
+            TestCrd kind = TestCrd.of(client, "Defaulted")
+                    .define(TestCrd.version("v1", schema.formatted(", default: A", "")));
             GenericKubernetesResource made = client.resource(object(kind, "one", "")).create();
             assertThat(made.<String>get("a")).isEqualTo("A");
             assertThat(made.<String>get("b")).isNull();
 
             edited(client.apiextensions().v1().customResourceDefinitions().withName(kind.name()), found -> {
                 found.getSpec().setVersions(kind.definition(
-                        OwnKind.version("v1", schema.formatted(", default: A", ", default: B"))).getSpec()
+                        TestCrd.version("v1", schema.formatted(", default: A", ", default: B"))).getSpec()
                         .getVersions());
                 return found;
             });
@@ -172,10 +172,10 @@ class CustomResourceConformanceTest {
         @Test
         @DisplayName("MUST list and watch custom resources matching the field selector")
         void select() {
-            String version = OwnKind
+            String version = TestCrd
                     .version("v1", "{type: object, properties: {host: {type: string}, port: {type: string}}}")
                     .replaceFirst("name: v1,", "name: v1, selectableFields: [{jsonPath: .host}, {jsonPath: .port}],");
-            OwnKind kind = OwnKind.of(client, "Selected").define(version);
+            TestCrd kind = TestCrd.of(client, "Selected").define(version);
             Queue<String> told = new ConcurrentLinkedQueue<>();
             var chosen = kind.objects("v1").inNamespace("default").withField("host", "host1").withField("port", "80");
             try (Watch _ = chosen.watch(noting(told))) {

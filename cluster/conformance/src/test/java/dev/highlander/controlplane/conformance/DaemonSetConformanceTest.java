@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.edited;
+import static dev.highlander.controlplane.conformance.RetryingEdits.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
 import static dev.highlander.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -142,7 +142,7 @@ class DaemonSetConformanceTest {
     void statusMayBeWritten() {
         here.create(set().build());
         eventually(() -> assertThat(agent().require().getStatus().getNumberAvailable()).isEqualTo(3));
-        Patience.statusEdited(agent(),
+        RetryingEdits.statusEdited(agent(),
                 set -> new DaemonSetBuilder(set).editStatus().addNewCondition().withType("StatusUpdate")
                         .withStatus("True").withReason("E2E").endCondition().endStatus().build());
         image("i:2", "");

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.edited;
+import static dev.highlander.controlplane.conformance.RetryingEdits.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
 import static dev.highlander.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -196,7 +196,7 @@ class DeploymentConformanceTest {
         here.create(deployment(1, "i:1").build());
         complete(1);
 
-        Patience.statusEdited(web(),
+        RetryingEdits.statusEdited(web(),
                 web -> new DeploymentBuilder(web).editStatus().addNewCondition().withType("StatusUpdate")
                         .withStatus("True").withReason("E2E").withMessage("Set from e2e test").endCondition()
                         .endStatus()

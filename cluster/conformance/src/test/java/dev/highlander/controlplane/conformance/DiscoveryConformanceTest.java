@@ -77,7 +77,7 @@ class DiscoveryConformanceTest {
         @Test
         @DisplayName("should support raw aggregated discovery request for CRDs")
         void rawCustom() {
-            OwnKind kind = OwnKind.of(client, "Raw").define(OwnKind.OPEN);
+            TestCrd kind = TestCrd.of(client, "Raw").define(TestCrd.OPEN);
             eventuallyIgnoringExceptions(() -> assertThat(resources(requests.get("/apis", AGGREGATED).body()))
                     .contains(kind.group() + "/v1/raws"));
         }
@@ -85,7 +85,7 @@ class DiscoveryConformanceTest {
         @Test
         @DisplayName("should support aggregated discovery interface for CRDs")
         void custom() {
-            OwnKind kind = OwnKind.of(client, "Found").define(OwnKind.OPEN);
+            TestCrd kind = TestCrd.of(client, "Found").define(TestCrd.OPEN);
             eventuallyIgnoringExceptions(() -> {
                 JsonNode group = requests.get("/apis", AGGREGATED).body().path("items").findParents("metadata").stream()
                         .filter(found -> found.at("/metadata/name").asText().equals(kind.group())).findFirst()

@@ -16,13 +16,13 @@ record ExtendedResource(KubernetesClient client, String node, String name) {
     /** Advertises this amount on the node. */
     void offer(int amount) {
         Quantity quantity = new Quantity(Integer.toString(amount));
-        Patience.statusEdited(client.nodes().withName(node), found -> new NodeBuilder(found).editStatus()
+        RetryingEdits.statusEdited(client.nodes().withName(node), found -> new NodeBuilder(found).editStatus()
                 .addToCapacity(name, quantity).addToAllocatable(name, quantity).endStatus().build());
     }
 
     /** Removes the resource from the node. */
     void withdraw() {
-        Patience.statusEdited(client.nodes().withName(node), found -> new NodeBuilder(found).editStatus()
+        RetryingEdits.statusEdited(client.nodes().withName(node), found -> new NodeBuilder(found).editStatus()
                 .removeFromCapacity(name).removeFromAllocatable(name).endStatus().build());
     }
 

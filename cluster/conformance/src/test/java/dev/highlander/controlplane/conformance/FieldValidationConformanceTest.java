@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class FieldValidationConformanceTest {
     private static final String STRICT = "&fieldValidation=Strict";
     private static final String DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments/";
-    private static final String WITH_SCHEMA = OwnKind.version("v1", """
+    private static final String WITH_SCHEMA = TestCrd.version("v1", """
             {type: object, properties: {spec: {type: object, properties: {cronSpec: {type: string}, ports:
             {type: array, items: {type: object, properties: {containerPort: {type: integer}}}}}}}}""");
 
@@ -70,7 +70,7 @@ class FieldValidationConformanceTest {
     @Test
     @DisplayName("should create/apply a valid CR for CRD with validation schema")
     void validObject() {
-        OwnKind kind = OwnKind.of(client, "Valid").define(WITH_SCHEMA);
+        TestCrd kind = TestCrd.of(client, "Valid").define(WITH_SCHEMA);
         String fields = "spec: {cronSpec: '* * * * */5', ports: [{containerPort: 8080}]}";
         assertThat(requests.apply(kind.path("v1", "default") + "/a", STRICT, kind.object("v1", "a", fields)).status())
                 .isEqualTo(201);
@@ -81,7 +81,7 @@ class FieldValidationConformanceTest {
     @Test
     @DisplayName("should create/apply a CR with unknown fields for CRD with no validation schema")
     void openObject() {
-        OwnKind kind = OwnKind.of(client, "Open").define(OwnKind.OPEN);
+        TestCrd kind = TestCrd.of(client, "Open").define(TestCrd.OPEN);
         Answer made = requests.apply(kind.path("v1", "default") + "/a", STRICT,
                 kind.object("v1", "a", "spec: {whatever: {at: all}}"));
         assertThat(made.status()).isEqualTo(201);
@@ -91,7 +91,7 @@ class FieldValidationConformanceTest {
     @Test
     @DisplayName("should create/apply an invalid CR with extra properties for CRD with validation schema")
     void extraProperties() {
-        OwnKind kind = OwnKind.of(client, "Extra").define(WITH_SCHEMA);
+        TestCrd kind = TestCrd.of(client, "Extra").define(WITH_SCHEMA);
         String object = kind.object("v1", "a", "spec: {cronSpec: x, extraProperty: arbitrary-value}");
         Answer refused = requests.apply(kind.path("v1", "default") + "/a", STRICT, object);
         assertThat(refused.status()).isIn(400, 500);
@@ -105,7 +105,7 @@ class FieldValidationConformanceTest {
     @Test
     @DisplayName("should detect unknown metadata fields in both the root and embedded object of a CR")
     void metadataOfEmbeddedObjects() {
-        OwnKind kind = OwnKind.of(client, "Embedding").define(OwnKind.version("v1",
+        TestCrd kind = TestCrd.of(client, "Embedding").define(TestCrd.version("v1",
                 """
                         {type: object, properties: {spec: {type: object, properties: {template: {type: object,
                         x-kubernetes-embedded-resource: true, properties: {metadata: {type: object}, spec: {type: object}}}}}}}"""));
@@ -120,7 +120,7 @@ class FieldValidationConformanceTest {
     @Test
     @DisplayName("should detect duplicates in a CR when preserving unknown fields")
     void duplicatesInOpenObjects() {
-        OwnKind kind = OwnKind.of(client, "Twice").define(OwnKind.OPEN);
+        TestCrd kind = TestCrd.of(client, "Twice").define(TestCrd.OPEN);
         Answer refused = requests.post(kind.path("v1", "default") + "?fieldValidation=Strict", "application/json",
                 "{\"metadata\":{\"name\":\"a\"},\"spec\":{\"unknown\":1,\"unknown\":2}}");
         assertThat(refused.status()).isEqualTo(400);

@@ -46,7 +46,7 @@ class InformedCopiesTest {
     private static final int STEPS = 40;
     private static final int WRITES_IN_A_STEP = 10;
     /** A short history, so that disconnected clients must relist. */
-    private static final StoreOptions FORGETFUL = StoreOptions.defaults().keeping(100, 1 << 20, Duration.ofDays(1));
+    private static final StoreOptions SHORT_HISTORY = StoreOptions.defaults().keeping(100, 1 << 20, Duration.ofDays(1));
 
     private final Path folder;
     private final SystemTime time = new SystemTime("informed-copies");
@@ -67,7 +67,7 @@ class InformedCopiesTest {
     }
 
     private Served serve() throws IOException {
-        Store store = JournalStore.open(folder, FORGETFUL);
+        Store store = JournalStore.open(folder, SHORT_HISTORY);
         return new Served(store, ApiServer.over(store, ApiServerOptions.defaults(time)));
     }
 

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.edited;
+import static dev.highlander.controlplane.conformance.RetryingEdits.edited;
 import static dev.highlander.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -72,7 +72,7 @@ class JobConformanceTest {
     @DisplayName("should allow to use a pod failure policy to ignore failure matching on DisruptionTarget condition")
     void ignoresDisruptions(@TempDir Path directory) throws IOException {
         // Use a separate clock to skip the backoff before the replacement pod.
-        try (HurriedTime hurried = new HurriedTime();
+        try (FastForwardTime hurried = new FastForwardTime();
                 SimulatedCluster own = new SimulatedCluster(directory, hurried.time(), hurried.time().clock())) {
             here = TestNamespace.in(own, "job");
             here.create(

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.edited;
+import static dev.highlander.controlplane.conformance.RetryingEdits.edited;
 import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,17 +32,17 @@ class PublishedSchemaConformanceTest {
     }
 
     /** The kind's schema in the OpenAPI v2 document. */
-    private Optional<JsonNode> published(OwnKind kind, String version) {
+    private Optional<JsonNode> published(TestCrd kind, String version) {
         return find(requests.get("/openapi/v2", "application/json").body().path("definitions"), kind, version);
     }
 
     /** The kind's schema in its group's OpenAPI v3 document. */
-    private Optional<JsonNode> publishedByGroup(OwnKind kind, String version) {
+    private Optional<JsonNode> publishedByGroup(TestCrd kind, String version) {
         return find(requests.get("/openapi/v3/apis/" + kind.group() + "/" + version, "application/json").body()
                 .at("/components/schemas"), kind, version);
     }
 
-    private static Optional<JsonNode> find(JsonNode schemas, OwnKind kind, String version) {
+    private static Optional<JsonNode> find(JsonNode schemas, TestCrd kind, String version) {
         for (JsonNode schema : schemas) {
             JsonNode named = schema.at("/x-kubernetes-group-version-kind/0");
             if (named.path("group").asText().equals(kind.group()) && named.path("version").asText().equals(version)
@@ -53,12 +53,12 @@ class PublishedSchemaConformanceTest {
         return Optional.empty();
     }
 
-    private void expectPublished(OwnKind kind, String version) {
+    private void expectPublished(TestCrd kind, String version) {
         eventuallyIgnoringExceptions(() -> assertThat(published(kind, version)).isPresent());
         assertThat(publishedByGroup(kind, version)).isPresent();
     }
 
-    private void change(OwnKind kind, String... versions) {
+    private void change(TestCrd kind, String... versions) {
         edited(client.apiextensions().v1().customResourceDefinitions().withName(kind.name()), found -> {
             CustomResourceDefinition wanted = kind.definition(versions);
             found.getSpec().setVersions(wanted.getSpec().getVersions());
@@ -73,7 +73,7 @@ class PublishedSchemaConformanceTest {
     @Test
     @DisplayName("works for CRD with validation schema")
     void withSchema() {
-        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v1", SCHEMA));
+        TestCrd kind = TestCrd.of(client, "Foo").define(TestCrd.version("v1", SCHEMA));
         expectPublished(kind, "v1");
         JsonNode schema = published(kind, "v1").orElseThrow();
         assertThat(schema.path("description").asText()).isEqualTo("Foo CRD for Testing");
@@ -85,14 +85,14 @@ class PublishedSchemaConformanceTest {
     @Test
     @DisplayName("works for CRD without validation schema")
     void withoutSchema() {
-        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v1", "{type: object}"));
+        TestCrd kind = TestCrd.of(client, "Foo").define(TestCrd.version("v1", "{type: object}"));
         expectPublished(kind, "v1");
     }
 
     @Test
     @DisplayName("works for CRD preserving unknown fields at the schema root")
     void openRoot() {
-        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.OPEN);
+        TestCrd kind = TestCrd.of(client, "Foo").define(TestCrd.OPEN);
         expectPublished(kind, "v1");
         assertThat(published(kind, "v1").orElseThrow().fieldNames()).toIterable()
                 .containsExactlyInAnyOrder("type", "x-kubernetes-group-version-kind");
@@ -103,7 +103,7 @@ class PublishedSchemaConformanceTest {
     @Test
     @DisplayName("works for CRD preserving unknown fields in an embedded object")
     void openWithin() {
-        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v1",
+        TestCrd kind = TestCrd.of(client, "Foo").define(TestCrd.version("v1",
                 "{type: object, properties: {spec: {type: object, x-kubernetes-preserve-unknown-fields: true}}}"));
         expectPublished(kind, "v1");
         assertThat(published(kind, "v1").orElseThrow().at("/properties/spec/x-kubernetes-preserve-unknown-fields")
@@ -113,8 +113,8 @@ class PublishedSchemaConformanceTest {
     @Test
     @DisplayName("works for multiple CRDs of different groups")
     void differentGroups() {
-        OwnKind one = OwnKind.of(client, "Foo").define(OwnKind.version("v1", SCHEMA));
-        OwnKind other = OwnKind.of(client, "Foo").define(OwnKind.version("v1", SCHEMA));
+        TestCrd one = TestCrd.of(client, "Foo").define(TestCrd.version("v1", SCHEMA));
+        TestCrd other = TestCrd.of(client, "Foo").define(TestCrd.version("v1", SCHEMA));
         expectPublished(one, "v1");
         expectPublished(other, "v1");
     }
@@ -122,8 +122,8 @@ class PublishedSchemaConformanceTest {
     @Test
     @DisplayName("works for multiple CRDs of same group but different versions")
     void differentVersions() {
-        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v2", SCHEMA),
-                notStored(OwnKind.version("v3", SCHEMA)));
+        TestCrd kind = TestCrd.of(client, "Foo").define(TestCrd.version("v2", SCHEMA),
+                notStored(TestCrd.version("v3", SCHEMA)));
         expectPublished(kind, "v2");
         expectPublished(kind, "v3");
     }
@@ -131,8 +131,8 @@ class PublishedSchemaConformanceTest {
     @Test
     @DisplayName("works for multiple CRDs of same group and version but different kinds")
     void differentKinds() {
-        OwnKind one = OwnKind.of(client, "Foo").define(OwnKind.version("v1", SCHEMA));
-        OwnKind other = new OwnKind(client, one.group(), "bars", "Bar").define(OwnKind.version("v1", SCHEMA));
+        TestCrd one = TestCrd.of(client, "Foo").define(TestCrd.version("v1", SCHEMA));
+        TestCrd other = new TestCrd(client, one.group(), "bars", "Bar").define(TestCrd.version("v1", SCHEMA));
         expectPublished(one, "v1");
         expectPublished(other, "v1");
     }
@@ -140,10 +140,10 @@ class PublishedSchemaConformanceTest {
     @Test
     @DisplayName("updates the published spec when one version gets renamed")
     void renamed() {
-        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v2", SCHEMA),
-                notStored(OwnKind.version("v3", SCHEMA)));
+        TestCrd kind = TestCrd.of(client, "Foo").define(TestCrd.version("v2", SCHEMA),
+                notStored(TestCrd.version("v3", SCHEMA)));
         expectPublished(kind, "v3");
-        change(kind, OwnKind.version("v2", SCHEMA), notStored(OwnKind.version("v4", SCHEMA)));
+        change(kind, TestCrd.version("v2", SCHEMA), notStored(TestCrd.version("v4", SCHEMA)));
         expectPublished(kind, "v4");
         assertThat(published(kind, "v3")).isEmpty();
         assertThat(published(kind, "v2")).isPresent();
@@ -152,11 +152,11 @@ class PublishedSchemaConformanceTest {
     @Test
     @DisplayName("removes definition from spec when one version gets changed to not be served")
     void unserved() {
-        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v5", SCHEMA),
-                notStored(OwnKind.version("v6alpha1", SCHEMA)));
+        TestCrd kind = TestCrd.of(client, "Foo").define(TestCrd.version("v5", SCHEMA),
+                notStored(TestCrd.version("v6alpha1", SCHEMA)));
         expectPublished(kind, "v6alpha1");
-        change(kind, OwnKind.version("v5", SCHEMA),
-                notStored(OwnKind.version("v6alpha1", SCHEMA)).replace("served: true", "served: false"));
+        change(kind, TestCrd.version("v5", SCHEMA),
+                notStored(TestCrd.version("v6alpha1", SCHEMA)).replace("served: true", "served: false"));
         eventuallyIgnoringExceptions(() -> assertThat(published(kind, "v6alpha1")).isEmpty());
         assertThat(published(kind, "v5")).isPresent();
     }

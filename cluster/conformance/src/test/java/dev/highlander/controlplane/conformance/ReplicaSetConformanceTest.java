@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.edited;
+import static dev.highlander.controlplane.conformance.RetryingEdits.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.owners;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
 import static dev.highlander.testsupport.Waits.eventually;
@@ -105,7 +105,7 @@ class ReplicaSetConformanceTest {
         here.create(set("web", 1));
         available(1);
 
-        Patience.statusEdited(web(),
+        RetryingEdits.statusEdited(web(),
                 set -> new ReplicaSetBuilder(set).editStatus().addNewCondition().withType("StatusUpdate")
                         .withStatus("True").withReason("E2E").endCondition().endStatus().build());
         web().scale(2);

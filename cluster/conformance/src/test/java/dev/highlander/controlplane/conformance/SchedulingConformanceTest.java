@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.edited;
+import static dev.highlander.controlplane.conformance.RetryingEdits.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.serves;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
 import static dev.highlander.testsupport.Waits.eventually;

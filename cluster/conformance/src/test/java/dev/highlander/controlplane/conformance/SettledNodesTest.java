@@ -32,7 +32,7 @@ class SettledNodesTest {
 
     @Test
     void aSilentNodeIsTaintedAndItsPodsAreNotReadyUntilItIsBack(@TempDir Path directory) throws IOException {
-        try (HurriedTime hurried = new HurriedTime();
+        try (FastForwardTime hurried = new FastForwardTime();
                 SimulatedCluster cluster = new SimulatedCluster(directory, hurried.time(), hurried.time().clock())) {
             JsonNode steps = SettledStates.read("nodes").path("steps");
             SettledStates here = new SettledStates(cluster, cluster.namespace("settled-nodes"));
@@ -48,9 +48,9 @@ class SettledNodesTest {
             }
             expect(cluster, recorded.at("/node/after 65 s"));
             eventuallyIgnoringExceptions(
-                    () -> assertThat(SettledStates.texts(Likeness.of("pods", pods(cluster, here.namespace()))))
+                    () -> assertThat(SettledStates.texts(RecordingNormalizer.of("pods", pods(cluster, here.namespace()))))
                             .isEqualTo(SettledStates
-                                    .texts(Likeness.recorded("pods", recorded.path("its pods after 65 s")))));
+                                    .texts(RecordingNormalizer.recorded("pods", recorded.path("its pods after 65 s")))));
 
             cluster.startNode(SILENT);
             expect(cluster, recorded.at("/node/back"));
@@ -64,7 +64,7 @@ class SettledNodesTest {
                 "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",\"reason\":\"KubeletReady\"}]}}");
     }
 
-    private static void theOthersAreHeard(SimulatedCluster cluster, HurriedTime hurried) {
+    private static void theOthersAreHeard(SimulatedCluster cluster, FastForwardTime hurried) {
         for (String node : SimulatedCluster.NODES) {
             if (!node.equals(SILENT)) {
                 eventuallyIgnoringExceptions(
@@ -75,7 +75,7 @@ class SettledNodesTest {
         }
     }
 
-    private static Instant now(HurriedTime hurried) {
+    private static Instant now(FastForwardTime hurried) {
         return hurried.time().clock().instant();
     }
 
@@ -85,8 +85,8 @@ class SettledNodesTest {
     }
 
     private static void expect(SimulatedCluster cluster, JsonNode recorded) {
-        eventuallyIgnoringExceptions(() -> assertThat(Likeness.canonical(seen(cluster, recorded)))
-                .isEqualTo(Likeness.canonical(recorded)));
+        eventuallyIgnoringExceptions(() -> assertThat(RecordingNormalizer.canonical(seen(cluster, recorded)))
+                .isEqualTo(RecordingNormalizer.canonical(recorded)));
     }
 
     /** Normalizes the node, keeping only the conditions in the recording. */

@@ -81,8 +81,8 @@ record SettledStates(SimulatedCluster cluster, String namespace) {
         StringBuilder found = new StringBuilder();
         for (Map.Entry<String, JsonNode> kind : step.path("settled").properties()) {
             JsonNode items = JSON.readTree(cluster.client().raw(collection(kind.getKey()))).path("items");
-            List<String> ours = texts(Likeness.of(kind.getKey(), items));
-            List<String> theirs = texts(Likeness.recorded(kind.getKey(), kind.getValue()));
+            List<String> ours = texts(RecordingNormalizer.of(kind.getKey(), items));
+            List<String> theirs = texts(RecordingNormalizer.recorded(kind.getKey(), kind.getValue()));
             if (!ours.equals(theirs)) {
                 found.append("  ").append(kind.getKey()).append("\n    recorded ").append(without(theirs, ours))
                         .append("\n    found    ").append(without(ours, theirs)).append('\n');
@@ -113,7 +113,7 @@ record SettledStates(SimulatedCluster cluster, String namespace) {
     /** Each item as its canonical text. */
     static List<String> texts(JsonNode items) {
         List<String> texts = new ArrayList<>();
-        items.forEach(item -> texts.add(Likeness.canonical(item)));
+        items.forEach(item -> texts.add(RecordingNormalizer.canonical(item)));
         return texts;
     }
 

@@ -2,7 +2,7 @@ package dev.highlander.controlplane.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.controlplane.conformance.FaultyWire.Fault;
+import dev.highlander.controlplane.conformance.FaultInjector.Fault;
 import dev.highlander.controlplane.conformance.SingletonTenant.Leader;
 import dev.highlander.controlplane.conformance.SingletonTenant.Source;
 import dev.highlander.ownership.time.SystemTime;
@@ -42,7 +42,7 @@ class SingletonFaultsTest {
     @SuppressWarnings("NullAway.Init") // initialized during setup
     private static ExecutorService lives;
     @SuppressWarnings("NullAway.Init") // initialized during setup
-    private static PodWitness witness;
+    private static PodOverlapDetector witness;
     @SuppressWarnings("NullAway.Init") // initialized during setup
     private static SingletonView view;
 
@@ -52,7 +52,7 @@ class SingletonFaultsTest {
         time = new SystemTime("singleton-faults");
         lives = Executors.newVirtualThreadPerTaskExecutor();
         CustomResources.definitions().forEach(definition -> cluster.client().resource(definition).createOr(_ -> null));
-        witness = new PodWitness(cluster.client());
+        witness = new PodOverlapDetector(cluster.client());
         view = new SingletonView(cluster.client());
         for (int i = 0; i < TENANTS; i++) {
             IDLE.add(tenant(cluster));
@@ -159,7 +159,7 @@ class SingletonFaultsTest {
         /** Injects the fault, and returns whether the rollout reached that write. */
         private boolean fail(Fault fault, int write) {
             String what = rollOut + " of a " + kind + " from " + source + ", " + fault + " write " + write;
-            FaultyWire wire = leader.wire();
+            FaultInjector wire = leader.wire();
             leader.want(rollOut.before);
             leader.settles(rollOut.before, false, what + ": before it");
             wire.breakAt(write, fault);
@@ -168,7 +168,7 @@ class SingletonFaultsTest {
             boolean broke = wire.broke();
             String place = wire.place();
             String where = what + " (" + place + ")";
-            wire.mend();
+            wire.stopFaults();
             if (broke && fault.ends()) {
                 succeed(fault, place, where);
             }

@@ -78,7 +78,7 @@ final class SingletonTenant {
 
     /** A controller that acts as the tenant's leader. */
     record Leader(SingletonTenant tenant, WorkloadKind kind, Source source, WorkloadController controller,
-            KubernetesClient client, FaultyWire wire, long epoch) implements AutoCloseable {
+            KubernetesClient client, FaultInjector wire, long epoch) implements AutoCloseable {
         /** Replaces the desired workloads. */
         void want(List<Wanted> wanted) {
             if (source == Source.FILE) {
@@ -90,7 +90,7 @@ final class SingletonTenant {
 
         /** Waits until exactly the desired state exists, or, with {@code unlessBroken}, until the fault happens. */
         void settles(List<Wanted> wanted, boolean unlessBroken, String what) {
-            Look look = new Look(() -> tenant.check(kind, source, wanted, epoch), tenant);
+            CachedCheck look = new CachedCheck(() -> tenant.check(kind, source, wanted, epoch), tenant);
             await(what).atMost(BOUND).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).untilAsserted(() -> {
                 if (!(unlessBroken && wire.broke())) {
                     look.look();
@@ -106,13 +106,13 @@ final class SingletonTenant {
     }
 
     /** Repeats a check only after a change, because formatting its failure message is expensive. */
-    private static final class Look {
+    private static final class CachedCheck {
         private final Runnable check;
         private final SingletonTenant tenant;
         private long seen = -1;
         private @Nullable AssertionError found;
 
-        Look(Runnable check, SingletonTenant tenant) {
+        CachedCheck(Runnable check, SingletonTenant tenant) {
             this.check = check;
             this.tenant = tenant;
         }
@@ -146,7 +146,7 @@ final class SingletonTenant {
     Leader lead(WorkloadKind kind, Source source, List<Wanted> wanted) {
         epoch++;
         String id = "c-" + epoch;
-        FaultyWire wire = new FaultyWire(cluster.handler());
+        FaultInjector wire = new FaultInjector(cluster.handler());
         KubernetesClient client = client(wire, id);
         KubernetesFence fence = new KubernetesFence(client, name + "-a", name);
         assertThat(fence.raise(new LeaseName(name), HolderId.of(id, "t"), new Epoch(epoch)).toCompletableFuture().join()
@@ -158,7 +158,7 @@ final class SingletonTenant {
                 WorkloadSettings.of(new RenderIdentity(id, "test", name), name + "-a", false),
                 source == Source.FILE ? configured(kind, wanted) : List.of(), InstantSource.system(), time,
                 new WorkloadListener() {});
-        controller.lead(new Believer(epoch));
+        controller.lead(new UnconditionalAuthority(epoch));
         return new Leader(this, kind, source, controller, client, wire, epoch);
     }
 
@@ -167,7 +167,7 @@ final class SingletonTenant {
     }
 
     /** An authority that always claims ownership, so that only the cluster's fencing stops a stale leader. */
-    private record Believer(long epoch) implements Authority {
+    private record UnconditionalAuthority(long epoch) implements Authority {
         @Override
         public <T extends @Nullable Object> T within(Duration bound, Ownership.Action<T, RuntimeException> action) {
             return action.run();
@@ -190,7 +190,7 @@ final class SingletonTenant {
 
     private String spec(WorkloadKind kind, Wanted wanted) {
         return "image: 'busybox:" + wanted.version() + "', script: {commands: [run]}, suspend: " + wanted.suspend()
-                + ", labels: {" + PodWitness.SINGLETON + ": " + singleton(kind) + "}, terminationGracePeriod: 1s"
+                + ", labels: {" + PodOverlapDetector.SINGLETON + ": " + singleton(kind) + "}, terminationGracePeriod: 1s"
                 + switch (kind) {
                     case PROCESS -> "";
                     case CRON_JOB -> ", schedule: '0 0 1 1 *'";

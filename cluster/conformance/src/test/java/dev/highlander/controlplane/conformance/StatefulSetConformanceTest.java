@@ -53,7 +53,7 @@ class StatefulSetConformanceTest {
     @DisplayName(BASIC + "Scaling should happen in predictable order and halt if any stateful pod is unhealthy")
     void scalesInOrder() {
         List<String> log = new CopyOnWriteArrayList<>();
-        try (Watch _ = here.client().pods().inNamespace(here.name()).watch(new Diary(log))) {
+        try (Watch _ = here.client().pods().inNamespace(here.name()).watch(new PodEventLog(log))) {
             here.create(gated(set(1)).build());
             eventually(() -> assertThat(images()).hasSize(1));
             web().scale(3);
@@ -142,7 +142,7 @@ class StatefulSetConformanceTest {
         ready(3);
         String first = web().require().getStatus().getCurrentRevision();
         List<String> log = new CopyOnWriteArrayList<>();
-        try (Watch _ = here.client().pods().inNamespace(here.name()).watch(new Diary(log))) {
+        try (Watch _ = here.client().pods().inNamespace(here.name()).watch(new PodEventLog(log))) {
             eventually(() -> assertThat(log).hasSize(3));
             log.clear();
             update("i:2", 0);
@@ -198,7 +198,7 @@ class StatefulSetConformanceTest {
     void statusMayBeWritten() {
         here.create(set(1).build());
         ready(1);
-        Patience.statusEdited(web(),
+        RetryingEdits.statusEdited(web(),
                 set -> new StatefulSetBuilder(set).editStatus().addNewCondition().withType("StatusUpdate")
                         .withStatus("True").withReason("E2E").endCondition().endStatus().build());
         web().scale(2);
@@ -212,7 +212,7 @@ class StatefulSetConformanceTest {
     }
 
     /** Records pod creations and deletions from a watch, so it lags slightly. */
-    private record Diary(List<String> log) implements Watcher<Pod> {
+    private record PodEventLog(List<String> log) implements Watcher<Pod> {
         @Override
         public void eventReceived(Action action, Pod pod) {
             if (action == Action.ADDED || action == Action.DELETED) {

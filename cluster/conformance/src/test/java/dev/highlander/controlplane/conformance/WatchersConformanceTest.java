@@ -34,8 +34,8 @@ class WatchersConformanceTest {
     }
 
     /** Records the events of one watch as "EVENT name value". */
-    private record Told(Queue<String> events, List<String> versions) implements Watcher<ConfigMap> {
-        Told() {
+    private record WatchRecorder(Queue<String> events, List<String> versions) implements Watcher<ConfigMap> {
+        WatchRecorder() {
             this(new ConcurrentLinkedQueue<>(), new ArrayList<>());
         }
 
@@ -51,7 +51,7 @@ class WatchersConformanceTest {
         }
     }
 
-    private Watch watch(Told told, String value, @Nullable String since) {
+    private Watch watch(WatchRecorder told, String value, @Nullable String since) {
         return client.configMaps().inNamespace("default").withLabel(LABEL, value)
                 .watch(new ListOptionsBuilder().withResourceVersion(since).build(), told);
     }
@@ -71,15 +71,15 @@ class WatchersConformanceTest {
         client.configMaps().inNamespace("default").withName(name).delete();
     }
 
-    private static void expect(Told told, String... events) {
+    private static void expect(WatchRecorder told, String... events) {
         eventuallyIgnoringExceptions(() -> assertThat(told.events()).containsExactly(events));
     }
 
     @Test
     @DisplayName("should observe add, update, and delete watch notifications on configmaps")
     void tellsWhatHappens() {
-        Told a = new Told();
-        Told b = new Told();
+        WatchRecorder a = new WatchRecorder();
+        WatchRecorder b = new WatchRecorder();
         try (Watch _ = watch(a, "A", null); Watch _ = watch(b, "B", null)) {
             create("map-a", "A");
             change("map-a", "A", 1);
@@ -99,7 +99,7 @@ class WatchersConformanceTest {
         String since = change("from", "from", 1).getMetadata().getResourceVersion();
         change("from", "from", 2);
         delete("from");
-        Told told = new Told();
+        WatchRecorder told = new WatchRecorder();
         try (Watch _ = watch(told, "from", since)) {
             expect(told, "MODIFIED from 2", "DELETED from 2");
         }
@@ -108,7 +108,7 @@ class WatchersConformanceTest {
     @Test
     @DisplayName("should be able to restart watching from the last resource version observed by the previous watch")
     void goesOnWhereItEnded() {
-        Told first = new Told();
+        WatchRecorder first = new WatchRecorder();
         try (Watch _ = watch(first, "restart", null)) {
             create("again", "restart");
             change("again", "restart", 1);
@@ -116,7 +116,7 @@ class WatchersConformanceTest {
         }
         change("again", "restart", 2);
         delete("again");
-        Told second = new Told();
+        WatchRecorder second = new WatchRecorder();
         try (Watch _ = watch(second, "restart", first.versions().getLast())) {
             expect(second, "MODIFIED again 2", "DELETED again 2");
         }
@@ -125,7 +125,7 @@ class WatchersConformanceTest {
     @Test
     @DisplayName("should observe an object deletion if it stops meeting the requirements of the selector")
     void leavingTheSelectorIsADeletion() {
-        Told told = new Told();
+        WatchRecorder told = new WatchRecorder();
         try (Watch _ = watch(told, "in", null)) {
             create("moves", "in");
             change("moves", "in", 1);
@@ -156,15 +156,15 @@ class WatchersConformanceTest {
                 }
             }
         });
-        List<Told> all = new ArrayList<>();
+        List<WatchRecorder> all = new ArrayList<>();
         List<Watch> watches = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            Told told = new Told();
+            WatchRecorder told = new WatchRecorder();
             all.add(told);
             watches.add(watch(told, "order", first));
         }
         writer.join();
-        for (Told told : all) {
+        for (WatchRecorder told : all) {
             eventuallyIgnoringExceptions(() -> assertThat(told.events()).hasSize(184));
             assertThat(told.versions()).isEqualTo(all.getFirst().versions());
         }

@@ -28,7 +28,7 @@ final class WebhookServer implements AutoCloseable {
     private static final int LARGEST = 4 << 20;
 
     private final CertificateAuthority authority = CertificateAuthority.create("webhooks", InstantSource.system());
-    private final Map<String, Answerer> paths = new ConcurrentHashMap<>();
+    private final Map<String, Responder> paths = new ConcurrentHashMap<>();
     private final HttpServer server;
     /** Every review that was sent, in order. */
     final List<JsonNode> asked = new CopyOnWriteArrayList<>();
@@ -36,7 +36,7 @@ final class WebhookServer implements AutoCloseable {
     final String namespace;
 
     /** Computes the response to a review. */
-    interface Answerer {
+    interface Responder {
         /** Fills the response, which has its uid already. */
         void answer(JsonNode request, ObjectNode response) throws Exception;
     }
@@ -77,8 +77,8 @@ final class WebhookServer implements AutoCloseable {
     }
 
     /** Registers a handler for a path. */
-    void on(String path, Answerer answerer) {
-        paths.put(path, answerer);
+    void on(String path, Responder responder) {
+        paths.put(path, responder);
     }
 
     /** The port on loopback. */

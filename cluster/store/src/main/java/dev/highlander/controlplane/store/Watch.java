@@ -13,13 +13,13 @@ public interface Watch extends AutoCloseable {
     /**
      * Waits for changes.
      *
-     * @param patience the timeout; zero or less does not wait
+     * @param timeout the timeout; zero or less does not wait
      * @param limit the maximum number of changes to return, 1 or more
      * @return the next changes in order; empty on timeout or if the watch or its store is closed
      * @throws CompactedException if the next change has been compacted
      * @throws InterruptedException if the thread is interrupted
      */
-    List<Event> poll(Duration patience, int limit) throws InterruptedException;
+    List<Event> poll(Duration timeout, int limit) throws InterruptedException;
 
     /**
      * The revision up to which all matching changes have been returned, suitable for a watch bookmark. Changes outside

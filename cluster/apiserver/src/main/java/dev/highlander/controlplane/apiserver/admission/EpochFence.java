@@ -67,10 +67,10 @@ public final class EpochFence implements AdmissionStep {
     private static void requireGrowth(AdmissionRequest request, JsonNode object, JsonNode old) {
         String before = epochOf(old);
         String after = epochOf(object);
-        if (!after.equals(before) && !after.isEmpty() && !sound(after)) {
+        if (!after.equals(before) && !after.isEmpty() && !isValidEpoch(after)) {
             throw refusal(request, EPOCH_POLICY, malformed(after));
         }
-        if (!sound(before)) {
+        if (!isValidEpoch(before)) {
             return; // it has not been fenced yet
         }
         String carries = "the object carries epoch " + before;
@@ -98,8 +98,8 @@ public final class EpochFence implements AdmissionStep {
         }
         String before = old.path("data").path("epoch").asText();
         String after = object.path("data").path("epoch").asText();
-        long floor = sound(before) ? Long.parseLong(before) : 0;
-        if (!after.equals(before) && !(sound(after) && Long.parseLong(after) >= floor)) {
+        long floor = isValidEpoch(before) ? Long.parseLong(before) : 0;
+        if (!after.equals(before) && !(isValidEpoch(after) && Long.parseLong(after) >= floor)) {
             throw refusal(request, EPOCH_POLICY,
                     "epoch '" + after + "' is no number to raise the fence to, which stands at epoch " + floor);
         }
@@ -123,7 +123,7 @@ public final class EpochFence implements AdmissionStep {
         String name = "ConfigMap " + fence.path("metadata").path("name").asText();
         String highest = fence.path("data").path("epoch").asText("0");
         String epoch = epochOf(object);
-        if (!sound(highest)) {
+        if (!isValidEpoch(highest)) {
             throw refusal(request, FENCE_POLICY, name + " holds epoch '" + highest + EXPECTED);
         }
         String fenced = ": tenant '" + tenant + "' is fenced at epoch " + highest + " by " + name;
@@ -131,7 +131,7 @@ public final class EpochFence implements AdmissionStep {
         if (epoch.isEmpty() && expected) {
             throw refusal(request, FENCE_POLICY, "annotation " + EPOCH + " is missing" + fenced);
         }
-        if (!epoch.isEmpty() && !sound(epoch)) {
+        if (!epoch.isEmpty() && !isValidEpoch(epoch)) {
             throw refusal(request, FENCE_POLICY, malformed(epoch));
         }
         if (!epoch.isEmpty() && Long.parseLong(epoch) < Long.parseLong(highest)) {
@@ -173,7 +173,7 @@ public final class EpochFence implements AdmissionStep {
         return object.path("metadata").path("annotations").path(EPOCH).asText();
     }
 
-    private static boolean sound(String epoch) {
+    private static boolean isValidEpoch(String epoch) {
         return NUMBER.matcher(epoch).matches();
     }
 

@@ -35,8 +35,8 @@ public final class AvailabilityKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(AvailabilityKeeper.class);
     private static final String SERVICES = "apiservices.apiregistration.k8s.io";
     /** Poll quickly while a server is unavailable, so that its startup is noticed soon. */
-    private static final Duration WHILE_AWAY = Duration.ofSeconds(1);
-    private static final Duration WHILE_THERE = Duration.ofSeconds(30);
+    private static final Duration UNAVAILABLE_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration AVAILABLE_INTERVAL = Duration.ofSeconds(30);
     private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
             Map.of());
 
@@ -77,7 +77,7 @@ public final class AvailabilityKeeper {
                     ? new Condition(true, "Local", "Local APIServices are always available")
                     : ask(api);
             available &= condition.available;
-            tell(api.name(), condition);
+            updateStatus(api.name(), condition);
             if (!api.isLocal()) {
                 versions.add(new RemoteGroups.Version(api.group(), api.version(), told.get(api.name()),
                         condition.available));
@@ -87,7 +87,7 @@ public final class AvailabilityKeeper {
         if (!versions.equals(groups.versions())) {
             groups = new RemoteGroups(groups.revision() + 1, versions);
         }
-        return available ? WHILE_THERE : WHILE_AWAY;
+        return available ? AVAILABLE_INTERVAL : UNAVAILABLE_INTERVAL;
     }
 
     private record Condition(boolean available, String reason, String message) {}
@@ -112,7 +112,7 @@ public final class AvailabilityKeeper {
         }
     }
 
-    private void tell(String name, Condition condition) {
+    private void updateStatus(String name, Condition condition) {
         Registry.Snapshot snapshot = registry.snapshot();
         Kind kind = snapshot.find("apiregistration.k8s.io", "v1", "apiservices");
         if (kind == null) {

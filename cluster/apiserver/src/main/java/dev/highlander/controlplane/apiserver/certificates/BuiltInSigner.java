@@ -13,21 +13,21 @@ enum BuiltInSigner {
     /** Client certificates for the API server. */
     CLIENT("kubernetes.io/kube-apiserver-client", "client auth") {
         @Override
-        String objection(SigningRequest request) {
+        String rejection(SigningRequest request) {
             return "";
         }
     },
     /** Kubelet client certificates. */
     NODE_CLIENT("kubernetes.io/kube-apiserver-client-kubelet", "client auth") {
         @Override
-        String objection(SigningRequest request) {
+        String rejection(SigningRequest request) {
             return request.hasFurtherNames() ? "subject alternative names are not allowed" : notANode(request);
         }
     },
     /** Kubelet serving certificates. */
     NODE_SERVER("kubernetes.io/kubelet-serving", "server auth") {
         @Override
-        String objection(SigningRequest request) {
+        String rejection(SigningRequest request) {
             return request.hasFurtherNames() ? notANode(request) : "a DNS name or an IP address is required";
         }
     };
@@ -53,16 +53,16 @@ enum BuiltInSigner {
     }
 
     /** Why a request cannot be signed; empty if it can. */
-    String objection(SigningRequest request, Collection<String> usages) {
+    String rejection(SigningRequest request, Collection<String> usages) {
         if (!usages.contains(usage) || usages.stream().anyMatch(asked -> !asked.equals(usage)
                 && !OF_KEYS.contains(asked))) {
             return "usages must be \"" + usage + "\" and may be \"digital signature\" and \"key encipherment\"; found "
                     + usages;
         }
-        return objection(request);
+        return rejection(request);
     }
 
-    abstract String objection(SigningRequest request);
+    abstract String rejection(SigningRequest request);
 
     private static String notANode(SigningRequest request) {
         if (!request.groups().equals(List.of("system:nodes"))) {

@@ -71,10 +71,10 @@ public final class RequestSigner {
             CertificateAuthority authority, InstantSource clock) {
         RequestSigner signer = new RequestSigner(store, registry, verbs, authority, clock);
         return ChangeLoop.start("request-signer", store, SigningRequests.PLURAL + "." + SigningRequests.GROUP,
-                signer::look);
+                signer::reconcile);
     }
 
-    private Duration look() {
+    private Duration reconcile() {
         for (Entry entry : store.view().range(Range.collection(SigningRequests.PLURAL + "." + SigningRequests.GROUP))) {
             ObjectNode request = Json.readObject(entry.bytes());
             if (isOld(request)) {
@@ -127,33 +127,33 @@ public final class RequestSigner {
                 ? Duration.ofSeconds(spec.path("expirationSeconds").asLong())
                 : LONGEST;
         String certificate = "";
-        String objection;
+        String rejection;
         try {
             SigningRequest asked = SigningRequest.read(spec.path("request").asText());
-            objection = signer.objection(asked, usages);
-            if (objection.isEmpty()) {
+            rejection = signer.rejection(asked, usages);
+            if (rejection.isEmpty()) {
                 certificate = Pem.encode(authority.answer(asked, signer.isForServers(),
                         life.compareTo(LONGEST) < 0 ? life : LONGEST));
             }
         } catch (PkiException e) {
-            objection = String.valueOf(e.getMessage());
+            rejection = String.valueOf(e.getMessage());
         }
-        tell(request, certificate, objection);
+        updateStatus(request, certificate, rejection);
     }
 
-    private void tell(ObjectNode request, String certificate, String objection) {
+    private void updateStatus(ObjectNode request, String certificate, String rejection) {
         write(request, Subresource.STATUS, write -> verbs.modify(write, now -> {
             ObjectNode status = now.withObject("/status");
             if (!isWaiting(status)) {
                 return now; // another server was faster
             }
-            if (objection.isEmpty()) {
+            if (rejection.isEmpty()) {
                 status.put("certificate", Base64.getEncoder()
                         .encodeToString(certificate.getBytes(StandardCharsets.US_ASCII)));
             } else {
                 String time = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
                 status.withArray("/conditions").addObject().put("type", "Failed").put("status", "True")
-                        .put("reason", "SignerValidationFailure").put("message", objection)
+                        .put("reason", "SignerValidationFailure").put("message", rejection)
                         .put("lastUpdateTime", time).put("lastTransitionTime", time);
             }
             return now;

@@ -41,7 +41,7 @@ public final class SigningRequests implements AdmissionStep {
         }
         ObjectNode old = request.old();
         if (old == null) {
-            tellWhoAsks(object.withObject("/spec"), request.user());
+            setRequester(object.withObject("/spec"), request.user());
             return;
         }
         object.set("spec", old.path("spec").deepCopy());
@@ -61,7 +61,7 @@ public final class SigningRequests implements AdmissionStep {
         return request.kind().plural().equals(PLURAL) && request.kind().group().equals(GROUP);
     }
 
-    private static void tellWhoAsks(ObjectNode spec, User user) {
+    private static void setRequester(ObjectNode spec, User user) {
         spec.put("username", user.name());
         spec.remove("uid");
         if (!user.uid().isEmpty()) {

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreReader implements ClusterReader {
     /** A power of two. */
-    private static final int KEPT = 256;
+    private static final int CACHE_SLOTS = 256;
 
     private record Parsed(Entry entry, ObjectNode tree) {}
 
     private final Store store;
-    private final AtomicReferenceArray<Parsed> kept = new AtomicReferenceArray<>(KEPT);
+    private final AtomicReferenceArray<Parsed> kept = new AtomicReferenceArray<>(CACHE_SLOTS);
     /** The last results of each function, by the identity of entries; the inner maps are never changed. */
     private final Map<Function<ObjectNode, ?>, Map<Entry, ?>> summaries = new ConcurrentHashMap<>();
 
@@ -78,7 +78,7 @@ public final class StoreReader implements ClusterReader {
     @SuppressWarnings("ReferenceEquality")
     private ObjectNode parsed(Entry entry) {
         int hash = entry.key().hashCode();
-        int slot = (hash ^ (hash >>> 16)) & (KEPT - 1);
+        int slot = (hash ^ (hash >>> 16)) & (CACHE_SLOTS - 1);
         Parsed found = kept.get(slot);
         if (found != null && found.entry() == entry) {
             return found.tree();

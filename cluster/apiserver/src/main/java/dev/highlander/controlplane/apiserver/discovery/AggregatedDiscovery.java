@@ -55,7 +55,7 @@ final class AggregatedDiscovery {
     private static ObjectNode version(Registry.Snapshot registry, GroupVersion groupVersion) {
         ObjectNode version = Json.object().put("version", groupVersion.version());
         ArrayNode resources = version.putArray("resources");
-        for (Kind kind : Served.at(registry, groupVersion)) {
+        for (Kind kind : ServedResources.at(registry, groupVersion)) {
             resources.add(resource(kind));
         }
         return version.put("freshness", "Current");

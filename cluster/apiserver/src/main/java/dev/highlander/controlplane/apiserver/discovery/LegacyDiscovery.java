@@ -59,7 +59,7 @@ final class LegacyDiscovery {
         }
         list.put("groupVersion", groupVersion.apiVersion());
         ArrayNode resources = list.putArray("resources");
-        for (Kind kind : Served.at(registry, groupVersion)) {
+        for (Kind kind : ServedResources.at(registry, groupVersion)) {
             resources.add(resource(kind));
             for (Subresource subresource : kind.subresources().values()) {
                 if (!subresource.announced()) {

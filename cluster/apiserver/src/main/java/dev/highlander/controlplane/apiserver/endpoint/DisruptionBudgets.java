@@ -34,7 +34,7 @@ final class DisruptionBudgets {
     /**
      * Kubernetes' limit on {@code disruptedPods}. Exceeding it means that the disruption controller is not keeping up.
      */
-    private static final int MOST_AWAITED = 2000;
+    private static final int MAX_DISRUPTED_PODS = 2000;
     private static final int PROCESSING_SECONDS = 10;
 
     private final ObjectVerbs verbs;
@@ -75,7 +75,7 @@ final class DisruptionBudgets {
                             + "support.");
         }
         ObjectNode budget = concerned.getFirst();
-        if (!isReady(pod) && lets(budget)) {
+        if (!isReady(pod) && allowsUnhealthyEviction(budget)) {
             return false;
         }
         String name = Metadata.of(budget).name();
@@ -87,7 +87,7 @@ final class DisruptionBudgets {
     }
 
     /** Whether the budget's {@code unhealthyPodEvictionPolicy} currently allows evicting unhealthy pods. */
-    private static boolean lets(ObjectNode budget) {
+    private static boolean allowsUnhealthyEviction(ObjectNode budget) {
         if (budget.path("spec").path("unhealthyPodEvictionPolicy").asText().equals("AlwaysAllow")) {
             return true;
         }
@@ -102,7 +102,7 @@ final class DisruptionBudgets {
             throw refusal("The disruption budget " + name + " is still being processed by the server.",
                     PROCESSING_SECONDS);
         }
-        if (status.path("disruptedPods").size() > MOST_AWAITED) {
+        if (status.path("disruptedPods").size() > MAX_DISRUPTED_PODS) {
             throw ApiStatus.forbidden("policy", "poddisruptionbudgets", name,
                     "DisruptedPods map too big - too many evictions not confirmed by PDB controller");
         }

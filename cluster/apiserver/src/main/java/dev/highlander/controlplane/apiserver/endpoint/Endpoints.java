@@ -40,7 +40,7 @@ public final class Endpoints {
             ServiceAccountTokens tokens, Authorizer authorizer, RoleAuthorizer roles, Consistency consistency,
             ApiServerOptions options, RequestMetrics metrics, RemoteApis others, AvailabilityKeeper available) {
         ObjectPresenter objects = new ObjectPresenter(options.clock());
-        Results results = new Results(objects);
+        ResultWriter results = new ResultWriter(objects);
         WatchEndpoint watches = new WatchEndpoint(verbs, new WatchFrames(options.clock()), options.time(),
                 options.random());
         Subresources subresources = new Subresources(new ScaleEndpoint(verbs),
@@ -63,6 +63,6 @@ public final class Endpoints {
                 flow,
                 new BodyBudget(options.bodyBytes()), authorizer,
                 new LeaseFence(cluster), new ShardFence(cluster), consistency, resources, paths,
-                metrics, new TimeLimit(options.time(), REQUEST_TIME), others);
+                metrics, new RequestTimeout(options.time(), REQUEST_TIME), others);
     }
 }

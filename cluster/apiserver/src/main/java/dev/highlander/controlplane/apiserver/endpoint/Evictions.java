@@ -62,7 +62,7 @@ final class Evictions {
             throw ApiStatus.badRequest("name in URL does not match name in Eviction object");
         }
         DeleteOptions options = DeleteOptions.read(request.query(), eviction.path("deleteOptions"));
-        verbs.admit(Writes.connection(request, registry, user), true, asked(request, eviction));
+        verbs.admit(WriteRequests.connection(request, registry, user), true, asked(request, eviction));
         Kind pods = request.kind();
         for (int attempt = 1;; attempt++) {
             ObjectNode pod = ObjectCodec.decode(verbs.get(pods, request.namespace(), request.name()), pods);
@@ -101,7 +101,7 @@ final class Evictions {
                 revision = stored.entry().modified().toString();
             }
         }
-        verbs.delete(Writes.deletion(request, registry, user), new DeleteOptions(options.graceSeconds(),
+        verbs.delete(WriteRequests.deletion(request, registry, user), new DeleteOptions(options.graceSeconds(),
                 options.propagation(), options.uid(), revision, options.dryRun()));
     }
 

@@ -15,17 +15,17 @@ import java.io.IOException;
 /** The {@code namespaces/finalize} subresource, which updates a Namespace's {@code spec.finalizers}. */
 final class FinalizeEndpoint {
     private final ObjectVerbs verbs;
-    private final Results results;
+    private final ResultWriter results;
 
-    FinalizeEndpoint(ObjectVerbs verbs, Results results) {
+    FinalizeEndpoint(ObjectVerbs verbs, ResultWriter results) {
         this.verbs = verbs;
         this.results = results;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
-        WriteRequest write = Writes.read(request, registry, user, exchange, "UpdateOptions");
-        ObjectNode wanted = Writes.decode(write, exchange);
+        WriteRequest write = WriteRequests.read(request, registry, user, exchange, "UpdateOptions");
+        ObjectNode wanted = WriteRequests.decode(write, exchange);
         String version = Metadata.of(wanted).resourceVersion();
         JsonNode finalizers = wanted.path("spec").path("finalizers");
         results.send(write, verbs.modify(write, namespace -> {
@@ -39,6 +39,6 @@ final class FinalizeEndpoint {
                 spec.set("finalizers", finalizers);
             }
             return namespace;
-        }), exchange, answer);
+        }), exchange, response);
     }
 }

@@ -50,10 +50,10 @@ final class PathEndpoint {
         this.tokens = tokens;
     }
 
-    void handle(RequestInfo.NonResource request, Registry.Snapshot registry, Exchange exchange, Answer answer)
+    void handle(RequestInfo.NonResource request, Registry.Snapshot registry, Exchange exchange, ResponseWriter response)
             throws IOException {
         if (request.missing() != null) {
-            refuse(request.missing(), answer);
+            refuse(request.missing(), response);
             return;
         }
         String path = request.path();
@@ -61,21 +61,21 @@ final class PathEndpoint {
             throw ApiStatus.methodNotAllowed();
         }
         if (path.equals("/api") || path.startsWith("/api/") || path.equals("/apis") || path.startsWith("/apis/")) {
-            discover(request, registry, exchange, answer);
+            discover(request, registry, exchange, response);
         } else if (path.startsWith("/openapi/")) {
-            describe(request, registry, exchange, answer);
+            describe(request, registry, exchange, response);
         } else if (path.equals("/version") || path.equals("/version/")) {
-            answer.send(200, JSON, Json.prettyBytes(version.document()));
+            response.send(200, JSON, Json.prettyBytes(version.document()));
         } else if (path.equals("/.well-known/openid-configuration")) {
-            answer.send(200, JSON, Json.bytes(issuer(exchange)));
+            response.send(200, JSON, Json.bytes(issuer(exchange)));
         } else if (path.equals(KEYS)) {
-            answer.send(200, "application/jwk-set+json", Json.bytes(tokens.publicKeys()));
+            response.send(200, "application/jwk-set+json", Json.bytes(tokens.publicKeys()));
         } else if (path.equals("/metrics")) {
-            sendMetrics(exchange, answer);
+            sendMetrics(exchange, response);
         } else if (path.equals("/") || path.isEmpty()) {
-            answer.send(200, JSON, Json.prettyBytes(index(registry)));
+            response.send(200, JSON, Json.prettyBytes(index(registry)));
         } else {
-            sendHealth(request, answer);
+            sendHealth(request, response);
         }
     }
 
@@ -90,19 +90,19 @@ final class PathEndpoint {
         return issuer;
     }
 
-    private static void refuse(Missing missing, Answer answer) throws IOException {
+    private static void refuse(Missing missing, ResponseWriter response) throws IOException {
         switch (missing) {
-            case GROUP -> sendNotFound(answer);
+            case GROUP -> sendNotFound(response);
             case RESOURCE -> throw ApiStatus.noSuchResource();
             case METHOD -> throw ApiStatus.methodNotAllowed();
         }
     }
 
-    private static void sendNotFound(Answer answer) throws IOException {
-        answer.send(404, TEXT, "404 page not found\n".getBytes(StandardCharsets.US_ASCII));
+    private static void sendNotFound(ResponseWriter response) throws IOException {
+        response.send(404, TEXT, "404 page not found\n".getBytes(StandardCharsets.US_ASCII));
     }
 
-    private void discover(RequestInfo.NonResource request, Registry.Snapshot registry, Exchange exchange, Answer answer)
+    private void discover(RequestInfo.NonResource request, Registry.Snapshot registry, Exchange exchange, ResponseWriter response)
             throws IOException {
         String path = request.path();
         boolean root = path.equals("/api") || path.equals("/apis") || path.equals("/api/") || path.equals("/apis/");
@@ -114,13 +114,13 @@ final class PathEndpoint {
         Discovery.Tagged document = discovery.document(registry, path, aggregated);
         if (document == null) {
             if (path.startsWith("/apis/") && path.indexOf('/', 6) < 0) {
-                sendNotFound(answer);
+                sendNotFound(response);
                 return;
             }
             throw ApiStatus.noSuchResource();
         }
-        answer.header("Vary", "Accept");
-        answer.header("ETag", document.etag());
+        response.header("Vary", "Accept");
+        response.header("ETag", document.etag());
         String mediaType = representation.encoding().mediaType();
         String version = beta ? "v2beta1" : "v2";
         String told = aggregated
@@ -132,11 +132,11 @@ final class PathEndpoint {
         }
         // Send the Content-Type with a 304 too: clients use it to decode their cached copy.
         boolean known = document.etag().equals(exchange.header("If-None-Match"));
-        answer.send(known ? 304 : 200, told,
+        response.send(known ? 304 : 200, told,
                 known ? new byte[0] : ObjectPresenter.bytes(tree, representation));
     }
 
-    private void describe(RequestInfo.NonResource request, Registry.Snapshot registry, Exchange exchange, Answer answer)
+    private void describe(RequestInfo.NonResource request, Registry.Snapshot registry, Exchange exchange, ResponseWriter response)
             throws IOException {
         List<String> accept = exchange.headers("Accept");
         boolean isBinary = OpenApi.isBinary(request.path(), accept);
@@ -145,34 +145,34 @@ final class PathEndpoint {
         }
         OpenApi.Document document = openApi.document(registry, request.path(), isBinary);
         if (document == null) {
-            sendNotFound(answer);
+            sendNotFound(response);
             return;
         }
-        answer.header("ETag", document.etag());
-        answer.header("Vary", "Accept");
+        response.header("ETag", document.etag());
+        response.header("Vary", "Accept");
         if (document.etag().equals(exchange.header("If-None-Match"))) {
-            answer.send(304, document.type(), new byte[0]);
+            response.send(304, document.type(), new byte[0]);
         } else {
-            answer.send(200, document.type(), document.bytes());
+            response.send(200, document.type(), document.bytes());
         }
     }
 
-    private void sendHealth(RequestInfo.NonResource request, Answer answer) throws IOException {
+    private void sendHealth(RequestInfo.NonResource request, ResponseWriter response) throws IOException {
         HealthChecks.Report report = health.report(request.path(), request.query().has("verbose"),
                 new HashSet<>(request.query().all("exclude")));
         if (report == null) {
-            sendNotFound(answer);
+            sendNotFound(response);
             return;
         }
-        answer.header("X-Content-Type-Options", "nosniff");
-        answer.send(report.healthy() ? 200 : 500, TEXT, report.text().getBytes(StandardCharsets.UTF_8));
+        response.header("X-Content-Type-Options", "nosniff");
+        response.send(report.healthy() ? 200 : 500, TEXT, report.text().getBytes(StandardCharsets.UTF_8));
     }
 
-    private void sendMetrics(Exchange exchange, Answer answer) throws IOException {
+    private void sendMetrics(Exchange exchange, ResponseWriter response) throws IOException {
         ExpositionFormatWriter writer = formats.findWriter(exchange.header("Accept"));
         ByteArrayOutputStream out = new ByteArrayOutputStream(64 * 1024);
         writer.write(out, metrics.scrape());
-        answer.send(200, writer.getContentType(), out.toByteArray());
+        response.send(200, writer.getContentType(), out.toByteArray());
     }
 
     private static ObjectNode index(Registry.Snapshot registry) {

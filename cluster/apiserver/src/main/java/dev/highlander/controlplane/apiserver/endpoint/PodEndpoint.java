@@ -41,36 +41,36 @@ final class PodEndpoint {
     }
 
     /** Streams a container's log to the client. */
-    void log(RequestInfo.Resource request, Exchange exchange, Answer answer) throws IOException {
+    void log(RequestInfo.Resource request, Exchange exchange, ResponseWriter response) throws IOException {
         Kind pods = request.kind();
         ObjectNode pod = ObjectCodec.decode(verbs.get(pods, request.namespace(), request.name()), pods);
         // Drain the request body, or a client disconnect goes unnoticed.
-        Bodies.read(exchange);
+        RequestBodies.read(exchange);
         if (exchange.method().equals("HEAD")) {
-            answer.send(200, "text/plain", new byte[0]);
+            response.send(200, "text/plain", new byte[0]);
             return;
         }
         boolean follow = request.query().flag("follow");
         try (InputStream text = logs.open(pod, request.query());
-                Exchange.Stream stream = logStream(follow, exchange, answer)) {
+                Exchange.Stream stream = logStream(follow, exchange, response)) {
             PodLogs.copy(text, follow, exchange, stream);
         }
     }
 
-    private static Exchange.Stream logStream(boolean follow, Exchange exchange, Answer answer) throws IOException {
+    private static Exchange.Stream logStream(boolean follow, Exchange exchange, ResponseWriter response) throws IOException {
         if (exchange.wantsWebSocket()) {
-            answer.upgraded();
+            response.upgraded();
             return LogSocket.accept(exchange);
         }
-        return follow ? answer.live(200, "text/plain") : answer.stream(200, "text/plain");
+        return follow ? response.live(200, "text/plain") : response.stream(200, "text/plain");
     }
 
     /** Assigns a pod to a node, once. */
-    void bind(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void bind(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
         Kind bindings = kind(registry, "Binding");
-        WriteRequest given = Writes.read(request, registry, user, exchange, "CreateOptions");
-        ObjectNode binding = Bodies.decode(bindings, exchange, given);
+        WriteRequest given = WriteRequests.read(request, registry, user, exchange, "CreateOptions");
+        ObjectNode binding = RequestBodies.decode(bindings, exchange, given);
         String name = request.subresource().isEmpty() ? Metadata.of(binding).name() : request.name();
         String node = binding.path("target").path("name").asText();
         checkTarget(binding.path("target"), name);
@@ -78,14 +78,14 @@ final class PodEndpoint {
                 user,
                 given.options(), given.warnings());
         verbs.modify(write, pod -> bound(pod, name, node, Metadata.of(binding)));
-        created(answer);
+        created(response);
     }
 
     /** Deletes a pod unless a disruption budget forbids it. */
-    void evict(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void evict(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
-        evictions.evict(request, registry, user, Bodies.raw(exchange));
-        created(answer);
+        evictions.evict(request, registry, user, RequestBodies.raw(exchange));
+        created(response);
     }
 
     private ObjectNode bound(ObjectNode pod, String name, String node, Metadata binding) {
@@ -152,9 +152,9 @@ final class PodEndpoint {
         return found;
     }
 
-    private static void created(Answer answer) throws IOException {
+    private static void created(ResponseWriter response) throws IOException {
         ObjectNode status = Json.object().put("kind", "Status").put("apiVersion", "v1");
         status.putObject("metadata");
-        answer.send(201, "application/json", Json.bytes(status.put("status", "Success").put("code", 201)));
+        response.send(201, "application/json", Json.bytes(status.put("status", "Success").put("code", 201)));
     }
 }

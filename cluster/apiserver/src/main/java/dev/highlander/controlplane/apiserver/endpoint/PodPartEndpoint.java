@@ -19,53 +19,53 @@ import java.util.function.UnaryOperator;
 final class PodPartEndpoint {
     private final ObjectVerbs verbs;
     private final ObjectPresenter objects;
-    private final Results results;
+    private final ResultWriter results;
 
-    PodPartEndpoint(ObjectVerbs verbs, ObjectPresenter objects, Results results) {
+    PodPartEndpoint(ObjectVerbs verbs, ObjectPresenter objects, ResultWriter results) {
         this.verbs = verbs;
         this.objects = objects;
         this.results = results;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
         Kind pods = request.kind();
         switch (request.verb()) {
             case "get" -> {
-                var representation = Results.representation(exchange, request.query().flag("pretty"));
-                answer.send(200, representation.encoding().mediaType(), objects.present(pods,
+                var representation = ResultWriter.representation(exchange, request.query().flag("pretty"));
+                response.send(200, representation.encoding().mediaType(), objects.present(pods,
                         verbs.get(pods, request.namespace(), request.name()), representation));
             }
             case "update" -> {
-                WriteRequest write = Writes.read(request, registry, user, exchange, "UpdateOptions");
-                ObjectNode wanted = Writes.decode(write, exchange);
-                change(write, _ -> wanted, exchange, answer);
+                WriteRequest write = WriteRequests.read(request, registry, user, exchange, "UpdateOptions");
+                ObjectNode wanted = WriteRequests.decode(write, exchange);
+                change(write, _ -> wanted, exchange, response);
             }
             case "patch" -> {
-                PatchForm form = PatchForm.of(exchange, pods);
-                WriteRequest write = Writes.patch(request, registry, user, exchange, form);
-                if (form == PatchForm.APPLY) {
-                    ObjectNode wanted = Configurations.read(write, pods, exchange);
-                    change(write, _ -> wanted, exchange, answer);
+                PatchType form = PatchType.of(exchange, pods);
+                WriteRequest write = WriteRequests.patch(request, registry, user, exchange, form);
+                if (form == PatchType.APPLY) {
+                    ObjectNode wanted = ApplyBodies.read(write, pods, exchange);
+                    change(write, _ -> wanted, exchange, response);
                 } else {
                     RequestedPatch patch = RequestedPatch.read(form, exchange, pods);
-                    change(write, old -> Bodies.convert(pods, patch.apply(old), write), exchange, answer);
+                    change(write, old -> RequestBodies.convert(pods, patch.apply(old), write), exchange, response);
                 }
             }
             default -> throw ApiStatus.methodNotAllowed();
         }
     }
 
-    private void change(WriteRequest write, UnaryOperator<ObjectNode> wish, Exchange exchange, Answer answer)
+    private void change(WriteRequest write, UnaryOperator<ObjectNode> update, Exchange exchange, ResponseWriter response)
             throws IOException {
         results.send(write, verbs.modify(write, old -> {
-            ObjectNode wanted = wish.apply(old.deepCopy());
+            ObjectNode wanted = update.apply(old.deepCopy());
             ObjectVerbs.checkName(write, wanted);
             String version = Metadata.of(wanted).resourceVersion();
             if (!version.isEmpty() && !version.equals(Metadata.of(old).resourceVersion())) {
                 throw ApiStatus.conflict("", "pods", write.name(), ObjectVerbs.MODIFIED);
             }
             return PodParts.take(write.subresource(), old, wanted);
-        }), exchange, answer);
+        }), exchange, response);
     }
 }

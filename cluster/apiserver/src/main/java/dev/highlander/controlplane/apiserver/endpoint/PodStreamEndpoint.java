@@ -24,13 +24,13 @@ final class PodStreamEndpoint {
         this.ports = new PodPorts(nodes);
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
         ObjectNode pod = ObjectCodec.decode(verbs.get(request.kind(), request.namespace(), request.name()),
                 request.kind());
-        verbs.admit(Writes.connection(request, registry, user), false, Connections.options(request));
+        verbs.admit(WriteRequests.connection(request, registry, user), false, ConnectOptions.options(request));
         // Some clients send an empty body, which must be consumed before the upgrade.
-        Bodies.read(exchange);
+        RequestBodies.read(exchange);
         try {
             switch (request.subresource()) {
                 case "exec" -> commands.exec(pod, request.query(), exchange);
@@ -38,9 +38,9 @@ final class PodStreamEndpoint {
                 case "portforward" -> ports.forward(pod, request.query(), exchange);
                 default -> throw new IllegalArgumentException(request.subresource());
             }
-            answer.upgraded();
+            response.upgraded();
         } catch (IOException e) {
-            answer.upgraded();
+            response.upgraded();
             throw e;
         }
     }

@@ -36,12 +36,12 @@ final class ProxyEndpoint {
         this.random = random;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
         ProxyName name = ProxyName.parse(request.name());
         ObjectNode object = ObjectCodec.decode(verbs.get(request.kind(), request.namespace(), name.name()),
                 request.kind());
-        verbs.admit(Writes.connection(request, registry, user), false, Connections.options(request));
+        verbs.admit(WriteRequests.connection(request, registry, user), false, ConnectOptions.options(request));
         Upstream upstream = switch (request.kind().plural()) {
             case "pods" -> pod(name, object);
             case "services" -> service(name, object, registry);
@@ -49,9 +49,9 @@ final class ProxyEndpoint {
         };
         try {
             proxy.forward(upstream, prefix(exchange.rawPath()), exchange);
-            answer.passedOn();
+            response.proxied();
         } catch (IOException e) {
-            answer.passedOn();
+            response.proxied();
             throw e;
         }
     }

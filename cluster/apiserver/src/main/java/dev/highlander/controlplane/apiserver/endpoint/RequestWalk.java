@@ -53,7 +53,7 @@ public final class RequestWalk implements Handler {
     private final ResourceEndpoint resources;
     private final PathEndpoint paths;
     private final RequestMetrics metrics;
-    private final TimeLimit limit;
+    private final RequestTimeout limit;
     private final RemoteApis others;
     private final Uids auditIds = new Uids();
 
@@ -61,7 +61,7 @@ public final class RequestWalk implements Handler {
             Authorizer authorizer,
             LeaseFence fence, ShardFence shards, Consistency consistency, ResourceEndpoint resources,
             PathEndpoint paths,
-            RequestMetrics metrics, TimeLimit limit, RemoteApis others) {
+            RequestMetrics metrics, RequestTimeout limit, RemoteApis others) {
         this.registry = registry;
         this.authenticator = authenticator;
         this.flow = flow;
@@ -80,10 +80,10 @@ public final class RequestWalk implements Handler {
 
     @Override
     public void handle(Exchange exchange) throws IOException {
-        Answer answer = new Answer(exchange, auditIds.next());
+        ResponseWriter answer = new ResponseWriter(exchange, auditIds.next());
         RequestMetrics.Timer timer = metrics.begin();
         try {
-            walk(exchange, answer, timer);
+            process(exchange, answer, timer);
         } catch (StatusException e) {
             refuse(e.status(), exchange, answer);
         } catch (RuntimeException e) {
@@ -96,11 +96,11 @@ public final class RequestWalk implements Handler {
         }
     }
 
-    private void walk(Exchange exchange, Answer answer, RequestMetrics.Timer timer) throws IOException {
+    private void process(Exchange exchange, ResponseWriter answer, RequestMetrics.Timer timer) throws IOException {
         Revision known = consistency.revision();
         User asking = authenticate(exchange);
         Registry.Snapshot snapshot = registry.snapshot();
-        RequestInfo request = elsewhere(RequestReader.read(exchange, snapshot), snapshot);
+        RequestInfo request = resolveAggregated(RequestReader.read(exchange, snapshot), snapshot);
         timer.request(request);
         Runnable leave = flow.enter(asking, exchange, request);
         try (BodyBudget.Share share = bodies.share()) {
@@ -111,7 +111,7 @@ public final class RequestWalk implements Handler {
                     .of(known.equals(consistency.revision()) ? asking : authenticator.authenticate(exchange), exchange);
             if (registry.snapshot().version() != snapshot.version()) {
                 snapshot = registry.snapshot();
-                request = elsewhere(RequestReader.read(exchange, snapshot), snapshot);
+                request = resolveAggregated(RequestReader.read(exchange, snapshot), snapshot);
             }
             authorize(user, request);
             fence.check(exchange, request);
@@ -136,21 +136,21 @@ public final class RequestWalk implements Handler {
     }
 
     /** Marks a request for an unknown path as remote if an aggregated API serves it. */
-    private RequestInfo elsewhere(RequestInfo request, Registry.Snapshot snapshot) {
+    private RequestInfo resolveAggregated(RequestInfo request, Registry.Snapshot snapshot) {
         return request instanceof RequestInfo.NonResource path && others.serves(path.path(), snapshot)
                 ? RequestInfo.Remote.of(path)
                 : request;
     }
 
-    private void answer(RequestInfo request, Registry.Snapshot snapshot, User user, Exchange exchange, Answer answer)
+    private void answer(RequestInfo request, Registry.Snapshot snapshot, User user, Exchange exchange, ResponseWriter answer)
             throws IOException {
         if (request.isLongRunning()) {
-            carryOut(request, snapshot, user, exchange, answer);
+            dispatch(request, snapshot, user, exchange, answer);
             return;
         }
-        TimeLimit.Running running = limit.begin();
+        RequestTimeout.Running running = limit.begin();
         try {
-            carryOut(request, snapshot, user, exchange, answer);
+            dispatch(request, snapshot, user, exchange, answer);
         } catch (IOException | RuntimeException e) {
             if (running.end() && !answer.isSent()) {
                 throw ApiStatus.timeout("request did not complete within requested timeout - context deadline exceeded",
@@ -162,16 +162,16 @@ public final class RequestWalk implements Handler {
         }
     }
 
-    private void carryOut(RequestInfo request, Registry.Snapshot snapshot, User user, Exchange exchange, Answer answer)
+    private void dispatch(RequestInfo request, Registry.Snapshot snapshot, User user, Exchange exchange, ResponseWriter answer)
             throws IOException {
         switch (request) {
             case RequestInfo.Resource resource -> resources.handle(resource, snapshot, user, exchange, answer);
             case RequestInfo.Remote remote -> {
                 try {
                     others.forward(remote.path(), user, exchange);
-                    answer.passedOn();
+                    answer.proxied();
                 } catch (IOException e) {
-                    answer.passedOn();
+                    answer.proxied();
                     throw e;
                 }
             }
@@ -187,7 +187,7 @@ public final class RequestWalk implements Handler {
         }
     }
 
-    private static void refuse(ApiStatus status, Exchange exchange, Answer answer)
+    private static void refuse(ApiStatus status, Exchange exchange, ResponseWriter answer)
             throws IOException {
         if (answer.isSent()) {
             // The headers have been sent, so the only option is to make the transport abort the response.

@@ -18,11 +18,11 @@ interface RequestedPatch {
     /**
      * Reads the body.
      *
-     * @param form any form but {@link PatchForm#APPLY}, which is no function of the old tree alone
+     * @param form any form but {@link PatchType#APPLY}, which is no function of the old tree alone
      * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 for malformed patches
      */
-    static RequestedPatch read(PatchForm form, Exchange exchange, Kind kind) throws IOException {
-        byte[] body = Bodies.read(exchange);
+    static RequestedPatch read(PatchType form, Exchange exchange, Kind kind) throws IOException {
+        byte[] body = RequestBodies.read(exchange);
         return switch (form) {
             case JSON -> JsonPatch.parse(body)::apply;
             case MERGE -> {

@@ -30,12 +30,12 @@ final class ResourceEndpoint {
     private final Subresources subresources;
     private final ObjectPresenter objects;
     private final ListPresenter lists;
-    private final Results results;
+    private final ResultWriter results;
     private final List<ComputedObjects> computed;
 
     ResourceEndpoint(ObjectVerbs verbs, BackgroundWork background, WatchEndpoint watches, Subresources subresources,
             ObjectPresenter objects,
-            ListPresenter lists, Results results, List<ComputedObjects> computed) {
+            ListPresenter lists, ResultWriter results, List<ComputedObjects> computed) {
         this.computed = List.copyOf(computed);
         this.verbs = verbs;
         this.background = background;
@@ -46,96 +46,96 @@ final class ResourceEndpoint {
         this.results = results;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
         Kind kind = request.kind();
         if (kind.strategy().deprecation() != null) {
-            answer.warnings(List.of(kind.strategy().deprecation()));
+            response.warnings(List.of(kind.strategy().deprecation()));
         }
         if (subresources.handles(request)) {
-            subresources.handle(request, registry, user, exchange, answer);
+            subresources.handle(request, registry, user, exchange, response);
             return;
         }
         // Negotiate first, so that a request that fails with 406 has no effect.
-        Representation representation = Results.representation(exchange, request.query().flag("pretty"));
+        Representation representation = ResultWriter.representation(exchange, request.query().flag("pretty"));
         for (ComputedObjects made : computed) {
             if (made.answers(request)) {
-                send(request, made, registry, representation, answer);
+                send(request, made, registry, representation, response);
                 return;
             }
         }
         switch (request.verb()) {
-            case "get" -> answer.send(200, representation.encoding().mediaType(),
+            case "get" -> response.send(200, representation.encoding().mediaType(),
                     objects.present(kind, verbs.get(kind, request.namespace(), request.name()), representation));
             case "list" -> sendList(request, verbs.list(kind, request.namespace(), ListOptions.read(request, false)),
-                    representation, answer);
-            case "watch" -> watches.handle(request, exchange, answer, representation);
+                    representation, response);
+            case "watch" -> watches.handle(request, exchange, response, representation);
             case "create" -> {
-                WriteRequest write = Writes.read(request, registry, user, exchange, "CreateOptions");
-                answer.warnings(write.warnings());
-                results.send(write, verbs.create(write, Writes.decode(write, exchange)), exchange, answer);
+                WriteRequest write = WriteRequests.read(request, registry, user, exchange, "CreateOptions");
+                response.warnings(write.warnings());
+                results.send(write, verbs.create(write, WriteRequests.decode(write, exchange)), exchange, response);
             }
             case "update" -> {
-                WriteRequest write = Writes.read(request, registry, user, exchange, "UpdateOptions");
-                answer.warnings(write.warnings());
-                results.send(write, verbs.update(write, Writes.decode(write, exchange)), exchange, answer);
+                WriteRequest write = WriteRequests.read(request, registry, user, exchange, "UpdateOptions");
+                response.warnings(write.warnings());
+                results.send(write, verbs.update(write, WriteRequests.decode(write, exchange)), exchange, response);
             }
-            case "patch" -> patch(request, registry, user, exchange, answer);
+            case "patch" -> patch(request, registry, user, exchange, response);
             case "delete" -> {
-                WriteRequest write = Writes.deletion(request, registry, user);
-                results.send(write, verbs.delete(write, Writes.deleteOptions(request, exchange)), exchange, answer);
+                WriteRequest write = WriteRequests.deletion(request, registry, user);
+                results.send(write, verbs.delete(write, WriteRequests.deleteOptions(request, exchange)), exchange, response);
             }
             case "deletecollection" -> {
-                WriteRequest write = Writes.deletion(request, registry, user);
+                WriteRequest write = WriteRequests.deletion(request, registry, user);
                 sendList(request, verbs.deleteCollection(write, ListOptions.read(request, false),
-                        Writes.deleteOptions(request, exchange), background.bulk()), representation, answer);
+                        WriteRequests.deleteOptions(request, exchange), background.bulk()), representation, response);
             }
             default -> throw ApiStatus.methodNotAllowed();
         }
     }
 
     private void send(RequestInfo.Resource request, ComputedObjects made, Registry.Snapshot registry,
-            Representation representation, Answer answer) throws IOException {
+            Representation representation, ResponseWriter response) throws IOException {
         switch (request.verb()) {
-            case "list" -> sendList(request, made.list(request, registry), representation, answer);
-            case "get" -> answer.send(200, representation.encoding().mediaType(),
+            case "list" -> sendList(request, made.list(request, registry), representation, response);
+            case "get" -> response.send(200, representation.encoding().mediaType(),
                     objects.present(request.kind(), made.find(request).getFirst(), representation));
             default -> throw ApiStatus.methodNotAllowed();
         }
     }
 
     private void patch(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
-            Answer answer) throws IOException {
-        PatchForm form = PatchForm.of(exchange, request.kind());
-        WriteRequest write = Writes.patch(request, registry, user, exchange, form);
-        answer.warnings(write.warnings());
-        if (form == PatchForm.APPLY) {
-            results.send(write, verbs.apply(write, Configurations.read(write, write.kind(), exchange)), exchange,
-                    answer);
+            ResponseWriter response) throws IOException {
+        PatchType form = PatchType.of(exchange, request.kind());
+        WriteRequest write = WriteRequests.patch(request, registry, user, exchange, form);
+        response.warnings(write.warnings());
+        if (form == PatchType.APPLY) {
+            results.send(write, verbs.apply(write, ApplyBodies.read(write, write.kind(), exchange)), exchange,
+                    response);
             return;
         }
         RequestedPatch patch = RequestedPatch.read(form, exchange, write.kind());
         results.send(write, verbs.modify(write, old -> {
-            ObjectNode patched = Bodies.convert(write.kind(), patch.apply(old), write);
+            ObjectNode patched = RequestBodies.convert(write.kind(), patch.apply(old), write);
             ObjectVerbs.checkName(write, patched);
-            Writes.checkNamespace(write, patched);
+            WriteRequests.checkNamespace(write, patched);
             return patched;
-        }), exchange, answer);
+        }), exchange, response);
     }
 
-    private void sendList(RequestInfo.Resource request, Listing listing, Representation representation, Answer answer)
+    private void sendList(RequestInfo.Resource request, Listing listing, Representation representation, ResponseWriter response)
             throws IOException {
         IncludeObject include = IncludeObject.of(request.query().get("includeObject"));
         String mediaType = representation.encoding().mediaType();
         long size = ListPresenter.estimate(listing);
-        if (!Answer.isLarge(size)) {
+        if (!ResponseWriter.isLarge(size)) {
             ByteArrayOutputStream out = new ByteArrayOutputStream((int) size + 1024);
             lists.write(listing, representation, include, out);
-            answer.send(200, mediaType, out.toByteArray());
+            response.send(200, mediaType, out.toByteArray());
             return;
         }
         // Do not close on failure: a truncated list must not look complete.
-        OutputStream out = answer.large(200, mediaType);
+        OutputStream out = response.large(200, mediaType);
         lists.write(listing, representation, include, out);
         out.close();
     }

@@ -12,13 +12,13 @@ import dev.highlander.controlplane.apiserver.identity.ServiceAccountTokens;
 import dev.highlander.controlplane.apiserver.identity.User;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
+import dev.highlander.controlplane.apiserver.kinds.Registry;
+import dev.highlander.controlplane.apiserver.objects.WriteRequest;
 import dev.highlander.controlplane.apiserver.present.ObjectPresenter;
 import dev.highlander.controlplane.apiserver.present.Representation;
 import dev.highlander.controlplane.apiserver.present.Representation.Form;
 import dev.highlander.controlplane.apiserver.request.RequestInfo;
 import dev.highlander.controlplane.apiserver.request.WriteOptions;
-import dev.highlander.controlplane.apiserver.objects.WriteRequest;
-import dev.highlander.controlplane.apiserver.kinds.Registry;
 import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
@@ -28,8 +28,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Serves the review APIs, such as SubjectAccessReview and TokenReview. A review is not stored: the response is the
@@ -53,7 +53,7 @@ final class ReviewEndpoint {
         return kind.group().equals("authorization.k8s.io") || kind.group().equals("authentication.k8s.io");
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
         Kind kind = request.kind();
         // Reviews have no Table or PartialObjectMetadata representation.
@@ -62,8 +62,8 @@ final class ReviewEndpoint {
         WriteOptions options = WriteOptions.read(request.query(), "CreateOptions", exchange.header("User-Agent"));
         WriteRequest write = new WriteRequest(registry, kind, request.namespace(), "", "", user, options,
                 new ArrayList<>());
-        ObjectNode review = Bodies.decode(kind, exchange, write);
-        Writes.recordOwners(write, review, kind.schema(), clock);
+        ObjectNode review = RequestBodies.decode(kind, exchange, write);
+        WriteRequests.updateManagedFields(write, review, kind.schema(), clock);
         JsonNode spec = review.path("spec");
         ObjectNode status = switch (kind.names().kind()) {
             case "SelfSubjectReview" -> whoAmI(user, review);
@@ -77,8 +77,8 @@ final class ReviewEndpoint {
                     ApiStatus.Details.EMPTY).exception();
         };
         review.set("status", status);
-        answer.warnings(write.warnings());
-        answer.send(201, representation.encoding().mediaType(), ObjectPresenter.bytes(review, representation));
+        response.warnings(write.warnings());
+        response.send(201, representation.encoding().mediaType(), ObjectPresenter.bytes(review, representation));
     }
 
     private ObjectNode whoAmI(User user, ObjectNode review) {

@@ -35,7 +35,7 @@ final class ScaleEndpoint {
         this.verbs = verbs;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
         Kind kind = request.kind();
         ScalePaths paths = kind.scale();
@@ -49,25 +49,25 @@ final class ScaleEndpoint {
         ObjectNode scale = switch (request.verb()) {
             case "get" -> read(request, paths);
             case "update" -> {
-                WriteRequest write = Writes.read(request, registry, user, exchange, "UpdateOptions");
-                answer.warnings(write.warnings());
-                ObjectNode wanted = Bodies.decode(scaleKind, exchange, write);
+                WriteRequest write = WriteRequests.read(request, registry, user, exchange, "UpdateOptions");
+                response.warnings(write.warnings());
+                ObjectNode wanted = RequestBodies.decode(scaleKind, exchange, write);
                 yield replicate(write, paths, _ -> wanted);
             }
             case "patch" -> {
-                PatchForm form = PatchForm.of(exchange, scaleKind);
-                WriteRequest write = Writes.patch(request, registry, user, exchange, form);
-                answer.warnings(write.warnings());
-                if (form == PatchForm.APPLY) {
+                PatchType form = PatchType.of(exchange, scaleKind);
+                WriteRequest write = WriteRequests.patch(request, registry, user, exchange, form);
+                response.warnings(write.warnings());
+                if (form == PatchType.APPLY) {
                     ObjectNode wanted = applied(write, scaleKind, exchange);
                     yield replicate(write, paths, _ -> wanted);
                 }
                 RequestedPatch patch = RequestedPatch.read(form, exchange, scaleKind);
-                yield replicate(write, paths, now -> Bodies.convert(scaleKind, patch.apply(now), write));
+                yield replicate(write, paths, now -> RequestBodies.convert(scaleKind, patch.apply(now), write));
             }
             default -> throw ApiStatus.methodNotAllowed();
         };
-        answer.send(200, representation.encoding().mediaType(), ObjectPresenter.bytes(scale, representation));
+        response.send(200, representation.encoding().mediaType(), ObjectPresenter.bytes(scale, representation));
     }
 
     private ObjectNode read(RequestInfo.Resource request, ScalePaths paths) {
@@ -82,7 +82,7 @@ final class ScaleEndpoint {
 
     /** Reads an applied Scale, which must set {@code spec.replicas}. */
     private static ObjectNode applied(WriteRequest write, Kind scaleKind, Exchange exchange) throws IOException {
-        ObjectNode scale = Configurations.read(write, scaleKind, exchange);
+        ObjectNode scale = ApplyBodies.read(write, scaleKind, exchange);
         if (!scale.path("spec").path("replicas").isInt()) {
             Problems problems = new Problems();
             problems.required(FieldPath.of("spec", "replicas"), "an applied scale must set spec.replicas");
@@ -92,14 +92,14 @@ final class ScaleEndpoint {
     }
 
     /** Computes the desired Scale from the current one. */
-    private interface Wish {
+    private interface ScaleUpdate {
         ObjectNode wanted(ObjectNode now);
     }
 
-    private ObjectNode replicate(WriteRequest write, ScalePaths paths, Wish wish) {
+    private ObjectNode replicate(WriteRequest write, ScalePaths paths, ScaleUpdate update) {
         Result result = verbs.modify(write, object -> {
             ObjectNode now = ScaleForm.of(object, paths);
-            ObjectNode wanted = wish.wanted(now);
+            ObjectNode wanted = update.wanted(now);
             Metadata metadata = Metadata.of(wanted);
             if (!metadata.resourceVersion().isEmpty()
                     && !metadata.resourceVersion().equals(Metadata.of(object).resourceVersion())) {

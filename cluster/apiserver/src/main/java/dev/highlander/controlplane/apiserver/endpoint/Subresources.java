@@ -40,32 +40,32 @@ final class Subresources {
         };
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
         if (request.subresource().isEmpty()) {
             if (isBinding(request)) {
-                pods.bind(request, registry, user, exchange, answer);
+                pods.bind(request, registry, user, exchange, response);
             } else {
-                reviews.handle(request, registry, user, exchange, answer);
+                reviews.handle(request, registry, user, exchange, response);
             }
             return;
         }
         switch (request.kind().plural() + "/" + request.subresource()) {
-            case "pods/log" -> pods.log(request, exchange, answer);
-            case "pods/binding" -> pods.bind(request, registry, user, exchange, answer);
-            case "pods/eviction" -> pods.evict(request, registry, user, exchange, answer);
+            case "pods/log" -> pods.log(request, exchange, response);
+            case "pods/binding" -> pods.bind(request, registry, user, exchange, response);
+            case "pods/eviction" -> pods.evict(request, registry, user, exchange, response);
             case "pods/exec", "pods/attach", "pods/portforward" ->
-                streams.handle(request, registry, user, exchange, answer);
-            case "pods/ephemeralcontainers", "pods/resize" -> parts.handle(request, registry, user, exchange, answer);
+                streams.handle(request, registry, user, exchange, response);
+            case "pods/ephemeralcontainers", "pods/resize" -> parts.handle(request, registry, user, exchange, response);
             case "pods/proxy", "services/proxy", "nodes/proxy" ->
-                proxies.handle(request, registry, user, exchange, answer);
-            case "serviceaccounts/token" -> tokens.handle(request, registry, user, exchange, answer);
-            case "namespaces/finalize" -> finalizing.handle(request, registry, user, exchange, answer);
+                proxies.handle(request, registry, user, exchange, response);
+            case "serviceaccounts/token" -> tokens.handle(request, registry, user, exchange, response);
+            case "namespaces/finalize" -> finalizing.handle(request, registry, user, exchange, response);
             default -> {
                 if (!request.subresource().equals(Subresource.SCALE)) {
                     throw notServed(request);
                 }
-                scales.handle(request, registry, user, exchange, answer);
+                scales.handle(request, registry, user, exchange, response);
             }
         }
     }

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The TokenRequest API at {@code serviceaccounts/token}, which issues service account tokens. */
 final class TokenEndpoint {
-    private static final long SHORTEST = Duration.ofMinutes(10).toSeconds();
-    private static final long LONGEST = 1L << 32;
-    private static final long USUAL = Duration.ofHours(1).toSeconds();
+    private static final long MIN_SECONDS = Duration.ofMinutes(10).toSeconds();
+    private static final long MAX_SECONDS = 1L << 32;
+    private static final long DEFAULT_SECONDS = Duration.ofHours(1).toSeconds();
 
     private final ObjectVerbs verbs;
     private final ServiceAccountTokens tokens;
@@ -45,21 +45,21 @@ final class TokenEndpoint {
         this.clock = clock;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
         Kind accounts = request.kind();
         ObjectNode account = ObjectCodec.decode(verbs.get(accounts, request.namespace(), request.name()), accounts);
-        WriteRequest write = Writes.read(request, registry, user, exchange, "CreateOptions");
+        WriteRequest write = WriteRequests.read(request, registry, user, exchange, "CreateOptions");
         Kind requests = registry.findByKind(new GroupVersion("authentication.k8s.io", "v1"), "TokenRequest");
         if (requests == null) {
             throw ApiStatus.noSuchResource();
         }
-        ObjectNode wanted = Bodies.decode(requests, exchange, write);
+        ObjectNode wanted = RequestBodies.decode(requests, exchange, write);
         verbs.admit(write, true, wanted);
-        Writes.recordOwners(write, wanted, requests.schema(), clock);
+        WriteRequests.updateManagedFields(write, wanted, requests.schema(), clock);
         ObjectNode spec = wanted.withObject("/spec");
         if (!spec.hasNonNull("expirationSeconds")) {
-            spec.put("expirationSeconds", USUAL);
+            spec.put("expirationSeconds", DEFAULT_SECONDS);
         }
         long seconds = spec.path("expirationSeconds").asLong();
         checkLife(seconds, spec.path("expirationSeconds"));
@@ -76,16 +76,16 @@ final class TokenEndpoint {
         wanted.putObject("status")
                 .put("token", issued.text())
                 .put("expirationTimestamp", issued.expires().truncatedTo(ChronoUnit.SECONDS).toString());
-        Representation representation = Results.representation(exchange, request.query().flag("pretty"));
-        answer.send(201, representation.encoding().mediaType(), ObjectPresenter.bytes(wanted, representation));
+        Representation representation = ResultWriter.representation(exchange, request.query().flag("pretty"));
+        response.send(201, representation.encoding().mediaType(), ObjectPresenter.bytes(wanted, representation));
     }
 
     private static void checkLife(long seconds, JsonNode given) {
         Problems problems = new Problems();
         FieldPath path = FieldPath.of("spec", "expirationSeconds");
-        if (seconds < SHORTEST) {
+        if (seconds < MIN_SECONDS) {
             problems.invalid(path, given, "may not specify a duration less than 10 minutes");
-        } else if (seconds > LONGEST) {
+        } else if (seconds > MAX_SECONDS) {
             problems.invalid(path, given, "may not specify a duration larger than 2^32 seconds");
         }
         if (!problems.isEmpty()) {

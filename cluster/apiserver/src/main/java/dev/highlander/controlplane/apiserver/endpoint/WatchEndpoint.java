@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 final class WatchEndpoint {
     private static final Duration BOOKMARK_EVERY = Duration.ofMinutes(1);
     private static final Duration LAST_BOOKMARK = Duration.ofSeconds(2);
-    private static final Duration SHORTEST = Duration.ofMinutes(30);
+    private static final Duration MIN_TIMEOUT = Duration.ofMinutes(30);
     private static final int GONE = 410;
 
     private final ObjectVerbs verbs;
@@ -35,14 +35,14 @@ final class WatchEndpoint {
         this.random = random;
     }
 
-    void handle(RequestInfo.Resource request, Exchange exchange, Answer answer, Representation representation)
+    void handle(RequestInfo.Resource request, Exchange exchange, ResponseWriter response, Representation representation)
             throws IOException {
         ListOptions options = ListOptions.read(request, true);
         // Drain the request body, or a client disconnect goes unnoticed.
-        Bodies.read(exchange);
+        RequestBodies.read(exchange);
         WatchFrames.Session session = frames.session(request.kind(), representation, request.query());
         if (exchange.method().equals("HEAD")) {
-            answer.send(200, session.contentType(), new byte[0]);
+            response.send(200, session.contentType(), new byte[0]);
             return;
         }
         WatchFeed feed;
@@ -53,31 +53,31 @@ final class WatchEndpoint {
                 throw e;
             }
             // Like Kubernetes, start the watch and send the 410 as an ERROR event, which makes clients relist.
-            send(session, exchange, answer, sink -> tell(session, e.status(), sink));
+            send(session, exchange, response, sink -> sendError(session, e.status(), sink));
             return;
         }
         try (feed) {
             exchange.onClose(feed::close);
-            send(session, exchange, answer, sink -> follow(feed, session, options, sink));
+            send(session, exchange, response, sink -> follow(feed, session, options, sink));
         }
     }
 
     /** Opens an HTTP stream or a WebSocket, as requested, and passes it to {@code writer}. */
-    private static void send(WatchFrames.Session session, Exchange exchange, Answer answer, FrameWriter writer)
+    private static void send(WatchFrames.Session session, Exchange exchange, ResponseWriter response, FrameWriter writer)
             throws IOException {
         if (exchange.wantsWebSocket()) {
-            answer.upgraded();
+            response.upgraded();
             try (Exchange.WebSocket socket = exchange.upgrade(null)) {
                 writer.writeTo(new SocketSink(socket));
             }
         } else {
-            try (Exchange.Stream stream = answer.live(200, session.contentType())) {
+            try (Exchange.Stream stream = response.live(200, session.contentType())) {
                 writer.writeTo(new StreamSink(stream));
             }
         }
     }
 
-    private static void tell(WatchFrames.Session session, ApiStatus status, Sink sink) throws IOException {
+    private static void sendError(WatchFrames.Session session, ApiStatus status, Sink sink) throws IOException {
         sink.write(session.error(status));
         sink.flush();
     }
@@ -86,7 +86,7 @@ final class WatchEndpoint {
             throws IOException {
         Duration lifetime = options.timeout() != null
                 ? options.timeout()
-                : SHORTEST.plusMillis(random.nextLong(SHORTEST.toMillis()));
+                : MIN_TIMEOUT.plusMillis(random.nextLong(MIN_TIMEOUT.toMillis()));
         // Close by timer, because nothing else wakes a watch without events.
         TimeSource.Cancellable end = time.after(lifetime, feed::close);
         long marked = time.nanos();
@@ -110,7 +110,7 @@ final class WatchEndpoint {
                 sink.flush();
             }
         } catch (StatusException e) {
-            tell(session, e.status(), sink);
+            sendError(session, e.status(), sink);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

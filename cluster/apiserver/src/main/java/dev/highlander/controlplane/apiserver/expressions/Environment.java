@@ -30,7 +30,7 @@ final class Environment {
     static final CelOptions OPTIONS = CelOptions.current()
             .enableOptionalSyntax(true)
             .enableHeterogeneousNumericComparisons(true)
-            .comprehensionMaxIterations(Budget.OF_RULE)
+            .comprehensionMaxIterations(CostBudget.PER_RULE)
             .build();
     private static final CelCompiler COMPILER;
     private static final CelRuntime RUNTIME;
@@ -41,7 +41,7 @@ final class Environment {
         TextFunctions.addTo(functions);
         QuantityFunctions.addTo(functions);
         NetworkFunctions.addTo(functions);
-        PermissionFunctions.addTo(functions);
+        AuthorizerFunctions.addTo(functions);
         FormatFunctions.addTo(functions);
         COMPILER = CelCompilerFactory.standardCelCompilerBuilder()
                 .setOptions(OPTIONS)

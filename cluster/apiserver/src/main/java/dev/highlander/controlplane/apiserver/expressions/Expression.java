@@ -40,12 +40,12 @@ record Expression(CelAbstractSyntaxTree tree, CelRuntime.Program program, boolea
      *
      * @throws FailedException on an error; the budget shows whether it was exhausted
      */
-    Object evaluate(Map<String, Object> variables, Budget budget) throws FailedException {
+    Object evaluate(Map<String, Object> variables, CostBudget budget) throws FailedException {
         return evaluate(name -> Optional.ofNullable(variables.get(name)), budget);
     }
 
-    /** As {@link #evaluate(Map, Budget)}, with variables that are looked up when they are needed. */
-    Object evaluate(CelVariableResolver variables, Budget budget) throws FailedException {
+    /** As {@link #evaluate(Map, CostBudget)}, with variables that are looked up when they are needed. */
+    Object evaluate(CelVariableResolver variables, CostBudget budget) throws FailedException {
         try {
             return program.trace(variables, budget);
         } catch (CelEvaluationException e) {

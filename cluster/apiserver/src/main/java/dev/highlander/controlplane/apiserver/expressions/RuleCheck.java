@@ -26,7 +26,7 @@ final class RuleCheck {
             + "rules will be run";
 
     private final Problems problems;
-    private final Budget budget = new Budget();
+    private final CostBudget budget = new CostBudget();
 
     RuleCheck(Problems problems) {
         this.problems = problems;

@@ -37,9 +37,9 @@ final class RuleCompiler {
      *
      * @param schema the node
      * @param path its path in the CRD
-     * @param loose the enclosing uncorrelatable list, within which {@code oldSelf} is forbidden; null if there is none
+     * @param uncorrelatable the enclosing uncorrelatable list, within which {@code oldSelf} is forbidden; null if there is none
      */
-    List<Rule> compile(Schema schema, FieldPath path, @Nullable FieldPath loose) {
+    List<Rule> compile(Schema schema, FieldPath path, @Nullable FieldPath uncorrelatable) {
         CelType self = types.typeOf(schema);
         List<Rule> rules = new ArrayList<>();
         Map<Boolean, Environment> environments = new HashMap<>();
@@ -57,7 +57,7 @@ final class RuleCompiler {
                         optional -> Environment.of(types, self, optional));
                 Rule rule = rule(given, source, schema, environment, at);
                 if (rule != null) {
-                    check(rule, given, at, loose);
+                    check(rule, given, at, uncorrelatable);
                     rules.add(rule);
                 }
             }
@@ -131,10 +131,10 @@ final class RuleCompiler {
         return steps;
     }
 
-    private void check(Rule rule, JsonNode given, FieldPath at, @Nullable FieldPath loose) {
-        if (rule.condition().usesOld() && loose != null) {
+    private void check(Rule rule, JsonNode given, FieldPath at, @Nullable FieldPath uncorrelatable) {
+        if (rule.condition().usesOld() && uncorrelatable != null) {
             problems.invalid(at.field("rule"), rule.source(),
-                    "oldSelf cannot be used on the uncorrelatable portion of the schema within " + loose);
+                    "oldSelf cannot be used on the uncorrelatable portion of the schema within " + uncorrelatable);
         }
         if (given.hasNonNull("optionalOldSelf") && !rule.condition().usesOld()) {
             problems.invalid(at.field("optionalOldSelf"), given.path("optionalOldSelf"),

@@ -113,22 +113,22 @@ public final class ValidationRules {
         return !(schema.embeddedObject() && field.getKey().equals("metadata"));
     }
 
-    private static Node compile(Schema schema, FieldPath path, @Nullable FieldPath loose, RuleCompiler compiler) {
-        List<Rule> rules = compiler.compile(schema, path, loose);
+    private static Node compile(Schema schema, FieldPath path, @Nullable FieldPath uncorrelatable, RuleCompiler compiler) {
+        List<Rule> rules = compiler.compile(schema, path, uncorrelatable);
         Map<String, Node> fields = new LinkedHashMap<>();
         for (Map.Entry<String, Schema> field : schema.fields().entrySet()) {
             if (isOwn(schema, field) && has(field.getValue())) {
                 FieldPath below = path.field("properties").key(field.getKey());
-                fields.put(field.getKey(), compile(field.getValue(), below, loose, compiler));
+                fields.put(field.getKey(), compile(field.getValue(), below, uncorrelatable, compiler));
             }
         }
         Schema values = schema.values();
         Schema items = schema.items();
-        FieldPath looseItems = loose == null && schema.listType() != Schema.ListType.MAP ? path : loose;
+        FieldPath looseItems = uncorrelatable == null && schema.listType() != Schema.ListType.MAP ? path : uncorrelatable;
         return new Node(schema, rules, fields,
                 items != null && has(items) ? compile(items, path.field("items"), looseItems, compiler) : null,
                 values != null && has(values)
-                        ? compile(values, path.field("additionalProperties"), loose, compiler)
+                        ? compile(values, path.field("additionalProperties"), uncorrelatable, compiler)
                         : null);
     }
 }

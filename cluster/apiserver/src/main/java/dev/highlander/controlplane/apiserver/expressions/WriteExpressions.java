@@ -81,8 +81,8 @@ public final class WriteExpressions {
         CelCompilerBuilder builder = Environment.compiler().setTypeProvider(provider()).addVar(OBJECT, known)
                 .addVar(OLD_OBJECT, known).addVar(REQUEST, StructTypeReference.create("kubernetes.AdmissionRequest"))
                 .addVar(NAMESPACE, StructTypeReference.create("kubernetes.Namespace"))
-                .addVar(AUTHORIZER, PermissionFunctions.AUTHORIZER)
-                .addVar(REQUESTED, PermissionFunctions.RESOURCE_CHECK)
+                .addVar(AUTHORIZER, AuthorizerFunctions.AUTHORIZER)
+                .addVar(REQUESTED, AuthorizerFunctions.RESOURCE_CHECK)
                 .addVar(VARIABLES, StructTypeReference.create(VARIABLES_TYPE));
         if (params) {
             builder.addVar(PARAMS, SimpleType.DYN);

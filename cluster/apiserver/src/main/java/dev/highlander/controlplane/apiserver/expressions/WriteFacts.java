@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import dev.cel.common.values.NullValue;
 import dev.cel.runtime.CelVariableResolver;
 import dev.highlander.controlplane.apiserver.access.Authorizer;
-import dev.highlander.controlplane.apiserver.expressions.PermissionFunctions.ResourceCheck;
-import dev.highlander.controlplane.apiserver.expressions.PermissionFunctions.Subject;
+import dev.highlander.controlplane.apiserver.expressions.AuthorizerFunctions.ResourceCheck;
+import dev.highlander.controlplane.apiserver.expressions.AuthorizerFunctions.Subject;
 import dev.highlander.controlplane.apiserver.expressions.WriteExpression.NoValueException;
 import dev.highlander.controlplane.apiserver.identity.User;
 import java.util.AbstractMap;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteFacts implements CelVariableResolver {
     private final Map<String, Supplier<Object>> known;
     private final Map<String, Object> made = new HashMap<>();
-    private final Budget budget = new Budget();
+    private final CostBudget budget = new CostBudget();
 
     private WriteFacts(Map<String, Supplier<Object>> known) {
         this.known = known;
@@ -67,7 +67,7 @@ public final class WriteFacts implements CelVariableResolver {
         return facts;
     }
 
-    Budget budget() {
+    CostBudget budget() {
         return budget;
     }
 

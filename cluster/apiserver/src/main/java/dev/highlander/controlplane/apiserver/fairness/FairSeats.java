@@ -27,7 +27,7 @@ final class FairSeats {
     private int free;
     private int waiting;
     /** The non-empty queues by client, in round-robin order. */
-    private final Map<String, Line> lines = new LinkedHashMap<>();
+    private final Map<String, ClientQueue> queues = new LinkedHashMap<>();
 
     /** A queued request. */
     private static final class Ticket {
@@ -47,7 +47,7 @@ final class FairSeats {
     }
 
     /** The waiting requests of one client. */
-    private static final class Line {
+    private static final class ClientQueue {
         final Deque<Ticket> tickets = new ArrayDeque<>();
         boolean limited;
     }
@@ -103,7 +103,7 @@ final class FairSeats {
 
     /** Queues a ticket, and rejects the client's newest tickets beyond the limit. */
     private void join(String client, Ticket ticket) {
-        Line line = lines.computeIfAbsent(client, _ -> new Line());
+        ClientQueue line = queues.computeIfAbsent(client, _ -> new ClientQueue());
         line.tickets.add(ticket);
         waiting++;
         line.limited |= ticket.arrived - line.tickets.getFirst().arrived >= burst.toNanos();
@@ -112,22 +112,22 @@ final class FairSeats {
             line.tickets.removeLast().call(Outcome.QUEUE_FULL);
         }
         if (line.tickets.isEmpty()) {
-            lines.remove(client);
+            queues.remove(client);
         }
     }
 
     /** Releases a seat to the next client's oldest request, if there is one. */
     synchronized void leave() {
-        Map.@Nullable Entry<String, Line> next = lines.isEmpty() ? null : lines.entrySet().iterator().next();
+        Map.@Nullable Entry<String, ClientQueue> next = queues.isEmpty() ? null : queues.entrySet().iterator().next();
         if (next == null) {
             free++;
             return;
         }
         Ticket ticket = next.getValue().tickets.remove();
         // Move the client to the end of the round-robin order.
-        lines.remove(next.getKey());
+        queues.remove(next.getKey());
         if (!next.getValue().tickets.isEmpty()) {
-            lines.put(next.getKey(), next.getValue());
+            queues.put(next.getKey(), next.getValue());
         }
         waiting--;
         ticket.call(Outcome.SEATED);
@@ -145,11 +145,11 @@ final class FairSeats {
 
     /** Removes a request from its queue, unless it has already been admitted or rejected. */
     private synchronized void withdraw(String client, Ticket ticket) {
-        Line line = lines.get(client);
+        ClientQueue line = queues.get(client);
         if (line != null && line.tickets.remove(ticket)) {
             waiting--;
             if (line.tickets.isEmpty()) {
-                lines.remove(client);
+                queues.remove(client);
             }
         }
     }

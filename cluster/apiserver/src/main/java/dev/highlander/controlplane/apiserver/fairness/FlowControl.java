@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FlowControl {
     /** Above this many token buckets, those of idle clients are evicted. */
-    private static final int REMEMBERED = 4096;
+    private static final int MAX_BUCKETS = 4096;
     private static final Set<String> HEALTH = Set.of("/healthz", "/livez", "/readyz");
     /** How long a client may have more requests waiting than {@link FlowLimits#queue}. */
     static final Duration BURST = Duration.ofSeconds(1);
@@ -165,7 +165,7 @@ public final class FlowControl {
 
     private void awaitToken(String client) throws InterruptedException {
         long now = time.nanos();
-        if (buckets.size() > REMEMBERED) {
+        if (buckets.size() > MAX_BUCKETS) {
             buckets.values().removeIf(bucket -> isFull(bucket, now));
         }
         TokenBucket bucket = buckets.computeIfAbsent(client, _ -> new TokenBucket(limits.rate(), limits.burst(), now));

@@ -30,12 +30,12 @@ final class TokenBucket {
      * Takes a token, or reserves the next available one.
      *
      * @param now the monotonic time in nanoseconds
-     * @param patience the maximum wait in nanoseconds
+     * @param timeout the maximum wait in nanoseconds
      * @return the nanoseconds until the token may be used, or {@link #REFUSED} with nothing reserved
      */
-    long take(long now, long patience) {
+    long take(long now, long timeout) {
         long wait = untilNext(now);
-        if (wait > patience) {
+        if (wait > timeout) {
             return REFUSED;
         }
         fullAt = (fullAt - now > 0 ? fullAt : now) + interval;

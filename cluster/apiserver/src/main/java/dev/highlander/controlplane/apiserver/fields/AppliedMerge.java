@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class AppliedMerge {
     /** The merged value; neither argument is changed. */
     JsonNode merge(@Nullable JsonNode live, JsonNode applied, @Nullable Schema schema) {
-        if (applied.isNull() && live != null && !live.isEmpty() && Ownable.of(schema, live) != Ownable.WHOLE) {
+        if (applied.isNull() && live != null && !live.isEmpty() && Granularity.of(schema, live) != Granularity.WHOLE) {
             // A null specifies no child fields, so it changes none.
             return live.deepCopy();
         }
         if (live == null || live.isNull() || live.getNodeType() != applied.getNodeType()) {
             return applied.deepCopy();
         }
-        return switch (Ownable.of(schema, applied)) {
+        return switch (Granularity.of(schema, applied)) {
             case WHOLE -> applied.deepCopy();
             case FIELDS -> fields(live, applied, schema);
             case ITEMS -> schema == null ? applied.deepCopy() : items((ArrayNode) live, (ArrayNode) applied, schema);
@@ -37,7 +37,7 @@ final class AppliedMerge {
         ObjectNode merged = live.deepCopy();
         for (Map.Entry<String, JsonNode> entry : applied.properties()) {
             merged.set(entry.getKey(),
-                    merge(live.get(entry.getKey()), entry.getValue(), Ownable.field(schema, entry.getKey())));
+                    merge(live.get(entry.getKey()), entry.getValue(), Granularity.field(schema, entry.getKey())));
         }
         return merged;
     }

@@ -31,6 +31,6 @@ final class AtomicFields {
     private static void fillChildren(FieldSet result, FieldSet set, @Nullable Schema schema) {
         Schema items = schema == null ? null : schema.items();
         set.children().forEach((element, below) -> fill(result.descend(element), below,
-                PathElements.isField(element) ? Ownable.field(schema, PathElements.fieldName(element)) : items));
+                PathElements.isField(element) ? Granularity.field(schema, PathElements.fieldName(element)) : items));
     }
 }

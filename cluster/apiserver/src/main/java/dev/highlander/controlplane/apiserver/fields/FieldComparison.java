@@ -56,7 +56,7 @@ final class FieldComparison {
      */
     static void outline(@Nullable JsonNode empty, JsonNode value, @Nullable Schema schema, List<Object> marks) {
         marks.add(value.getNodeType());
-        if (!(value instanceof ContainerNode<?>) || Ownable.of(schema, value) == Ownable.WHOLE) {
+        if (!(value instanceof ContainerNode<?>) || Granularity.of(schema, value) == Granularity.WHOLE) {
             if (empty != null) {
                 marks.add(empty.equals(value));
             }
@@ -67,7 +67,7 @@ final class FieldComparison {
             String name = field.getKey();
             marks.add(name);
             outline(empty == null ? null : empty.get(name), field.getValue(),
-                    field.getValue() instanceof ContainerNode<?> ? Ownable.field(schema, name) : null, marks);
+                    field.getValue() instanceof ContainerNode<?> ? Granularity.field(schema, name) : null, marks);
         }
         if (value instanceof ArrayNode items && schema != null) {
             for (int i = 0; i < items.size(); i++) {
@@ -121,19 +121,19 @@ final class FieldComparison {
     }
 
     private void value(@Nullable JsonNode before, @Nullable JsonNode after, @Nullable Schema schema, Cursor at) {
-        Ownable ownable = Ownable.of(schema, after != null && !after.isNull() ? after : before);
+        Granularity ownable = Granularity.of(schema, after != null && !after.isNull() ? after : before);
         if (mixed(before, after)) {
             at.found(Change.MODIFIED);
             // If either side is an object, its fields are added or removed too.
-            fields(Ownable.of(schema, before) == Ownable.FIELDS ? before : null,
-                    Ownable.of(schema, after) == Ownable.FIELDS ? after : null, schema, at);
+            fields(Granularity.of(schema, before) == Granularity.FIELDS ? before : null,
+                    Granularity.of(schema, after) == Granularity.FIELDS ? after : null, schema, at);
             return;
         }
-        if (ownable == Ownable.WHOLE || (isEmpty(before) && isEmpty(after))) {
+        if (ownable == Granularity.WHOLE || (isEmpty(before) && isEmpty(after))) {
             whole(before, after, at);
             return;
         }
-        if (ownable == Ownable.FIELDS) {
+        if (ownable == Granularity.FIELDS) {
             fields(before, after, schema, at);
         } else if (schema != null) {
             items(before, after, schema, at);
@@ -171,7 +171,7 @@ final class FieldComparison {
                 JsonNode old = before == null ? null : before.get(entry.getKey());
                 JsonNode now = entry.getValue();
                 if (old == null || isOpen(old) || !old.equals(now)) {
-                    value(old, now, Ownable.field(schema, entry.getKey()),
+                    value(old, now, Granularity.field(schema, entry.getKey()),
                             new Cursor(at, PathElements.field(entry.getKey())));
                 }
             }
@@ -179,7 +179,7 @@ final class FieldComparison {
         if (before != null) {
             for (Map.Entry<String, JsonNode> entry : before.properties()) {
                 if (after == null || after.get(entry.getKey()) == null) {
-                    value(entry.getValue(), null, Ownable.field(schema, entry.getKey()),
+                    value(entry.getValue(), null, Granularity.field(schema, entry.getKey()),
                             new Cursor(at, PathElements.field(entry.getKey())));
                 }
             }

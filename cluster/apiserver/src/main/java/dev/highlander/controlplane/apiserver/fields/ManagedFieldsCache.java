@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ManagedFieldsCache {
     /** The number of slots in the direct-mapped cache; a power of two. */
-    private static final int KEPT = 64;
+    private static final int CACHE_SLOTS = 64;
     /**
      * The longest outline to cache, at about three elements per field. Larger objects are rare and not worth the
      * memory.
      */
     private static final int LARGEST = 1_500;
 
-    private final AtomicReferenceArray<Known> kept = new AtomicReferenceArray<>(KEPT);
+    private final AtomicReferenceArray<Known> kept = new AtomicReferenceArray<>(CACHE_SLOTS);
 
     /**
      * A cache slot. Its fields are set only when the outline occurs a second time, so unique shapes are never frozen.
@@ -37,7 +37,7 @@ public final class ManagedFieldsCache {
             ownership.update(null, object, owner, time);
             return;
         }
-        int place = outline.hashCode() & (KEPT - 1);
+        int place = outline.hashCode() & (CACHE_SLOTS - 1);
         Known known = kept.get(place);
         boolean again = known != null && known.outline.equals(outline);
         if (known != null && again && known.fields != null) {

@@ -18,7 +18,7 @@ final class ObjectFields {
     }
 
     private static void collect(JsonNode value, @Nullable Schema schema, FieldSet at) {
-        switch (Ownable.of(schema, value)) {
+        switch (Granularity.of(schema, value)) {
             case WHOLE -> at.makeMember();
             case FIELDS -> fields(value, schema, at);
             case ITEMS -> {
@@ -34,7 +34,7 @@ final class ObjectFields {
         for (Map.Entry<String, JsonNode> entry : object.properties()) {
             FieldSet below = at.descend(PathElements.field(entry.getKey()));
             JsonNode value = entry.getValue();
-            collect(value, Ownable.field(schema, entry.getKey()), below);
+            collect(value, Granularity.field(schema, entry.getKey()), below);
             boolean known = schema != null && schema.field(entry.getKey()) != null;
             if (!known || value.isNull() || (value.isObject() && value.isEmpty())) {
                 below.makeMember();

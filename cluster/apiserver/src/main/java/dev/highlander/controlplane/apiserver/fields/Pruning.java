@@ -53,7 +53,7 @@ final class Pruning {
             Schema inner = at == null ? null : at.items();
             if (PathElements.isField(element)) {
                 String name = PathElements.fieldName(element);
-                inner = Ownable.field(at, name);
+                inner = Granularity.field(at, name);
                 if (at != null && at.field(name) != null && !below.children().isEmpty()) {
                     target.makeMember();
                 }
@@ -67,7 +67,7 @@ final class Pruning {
     }
 
     private JsonNode remove(JsonNode value, FieldSet doomed, @Nullable Schema at) {
-        return switch (Ownable.of(at, value)) {
+        return switch (Granularity.of(at, value)) {
             case WHOLE -> value.deepCopy();
             case FIELDS -> fields(value, doomed, at);
             case ITEMS -> at == null ? value.deepCopy() : items(value, doomed, at);
@@ -93,7 +93,7 @@ final class Pruning {
             if (below == null) {
                 left.set(entry.getKey(), entry.getValue().deepCopy());
             } else if (!below.isMember()) {
-                left.set(entry.getKey(), rest(entry.getValue(), below, Ownable.field(at, entry.getKey())));
+                left.set(entry.getKey(), rest(entry.getValue(), below, Granularity.field(at, entry.getKey())));
             }
         }
         return left;

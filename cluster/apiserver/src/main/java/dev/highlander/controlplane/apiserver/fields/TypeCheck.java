@@ -55,7 +55,7 @@ final class TypeCheck {
             faults.add(path + ": expected " + mismatch);
         } else if (value.isObject()) {
             value.forEachEntry((name, inner) -> {
-                Schema field = Ownable.field(schema, name);
+                Schema field = Granularity.field(schema, name);
                 if (field == null && schema.type() == Schema.Type.OBJECT && !open && !schema.fields().isEmpty()) {
                     faults.add(path + "." + name + ": field not declared in schema");
                 }

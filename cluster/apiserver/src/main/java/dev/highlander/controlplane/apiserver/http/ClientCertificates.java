@@ -24,19 +24,19 @@ final class ClientCertificates {
      * @param certificate the client's certificate if it is trusted, else null
      * @param problem why it is not trusted, else null
      */
-    record Verdict(@Nullable X509Certificate certificate, @Nullable String problem) {
-        static final Verdict NONE = new Verdict(null, null);
+    record Verification(@Nullable X509Certificate certificate, @Nullable String problem) {
+        static final Verification NONE = new Verification(null, null);
     }
 
     private final List<X509Certificate> authorities;
-    private final X509TrustManager judge;
+    private final X509TrustManager trustManager;
 
     ClientCertificates(List<X509Certificate> authorities) throws GeneralSecurityException {
         this.authorities = List.copyOf(authorities);
-        this.judge = judge(authorities);
+        this.trustManager = trustManager(authorities);
     }
 
-    private static X509TrustManager judge(List<X509Certificate> authorities) throws GeneralSecurityException {
+    private static X509TrustManager trustManager(List<X509Certificate> authorities) throws GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         try {
             trusted.load(null, null);
@@ -57,15 +57,15 @@ final class ClientCertificates {
     }
 
     /** Verifies a client's chain, leaf first. The chain is null or empty if the client presented none. */
-    Verdict verdict(X509Certificate @Nullable [] chain) {
+    Verification verification(X509Certificate @Nullable [] chain) {
         if (chain == null || chain.length == 0 || authorities.isEmpty()) {
-            return Verdict.NONE;
+            return Verification.NONE;
         }
         try {
-            judge.checkClientTrusted(chain, "UNKNOWN");
-            return new Verdict(chain[0], null);
+            trustManager.checkClientTrusted(chain, "UNKNOWN");
+            return new Verification(chain[0], null);
         } catch (CertificateException e) {
-            return new Verdict(null, "certificate of " + chain[0].getSubjectX500Principal() + ": " + e.getMessage());
+            return new Verification(null, "certificate of " + chain[0].getSubjectX500Principal() + ": " + e.getMessage());
         }
     }
 

@@ -21,11 +21,11 @@ final class FramedWebSocket implements FrameHandler, Exchange.WebSocket {
     /** Messages read ahead of {@link #receive}; after that the client must wait. */
     private static final int AHEAD = 8;
     /** The timeout of the close handshake. */
-    private static final Duration FAREWELL = Duration.ofSeconds(3);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
     private final HttpLimits limits;
     private final Departure departure;
-    private final Waiting open = new Waiting();
+    private final BlockingCallback open = new BlockingCallback();
     private final Object lock = new Object();
     // Guarded by lock: all that follows.
     private final Queue<byte[]> messages = new ArrayDeque<>();
@@ -168,7 +168,7 @@ final class FramedWebSocket implements FrameHandler, Exchange.WebSocket {
     }
 
     private void send(byte opCode, byte[] payload) throws IOException {
-        Waiting taken = new Waiting();
+        BlockingCallback taken = new BlockingCallback();
         session().sendFrame(new Frame(opCode, true, ByteBuffer.wrap(payload)), taken, false);
         try {
             taken.await("sending a message", limits.writeTime());
@@ -210,7 +210,7 @@ final class FramedWebSocket implements FrameHandler, Exchange.WebSocket {
             closing = true;
         }
         // Bound the wait for the client's close frame.
-        open.setIdleTimeout(FAREWELL);
+        open.setIdleTimeout(CLOSE_TIMEOUT);
         open.close(code, reason, Callback.NOOP);
         demandUntilClosed(open);
     }

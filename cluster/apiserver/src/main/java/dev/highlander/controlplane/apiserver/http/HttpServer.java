@@ -79,7 +79,7 @@ public final class HttpServer implements AutoCloseable {
         server.addConnector(listener);
         server.addBean(new NetworkConnectionLimit(limits.connections(), listener));
         server.setErrorHandler(new PlainErrors());
-        server.setHandler(new Door());
+        server.setHandler(new JettyHandler());
         server.setStopTimeout(0);
     }
 
@@ -108,7 +108,7 @@ public final class HttpServer implements AutoCloseable {
             throw notStarted(host + ":" + address.getPort(), e);
         }
         port = listener.getLocalPort();
-        new SlowHeads(listener, limits.headTime()).schedule();
+        new HeaderTimeout(listener, limits.headTime()).schedule();
         LOG.info("event=http-listening address={} port={}", host, port);
     }
 
@@ -182,15 +182,15 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private void exchange(JettyExchange exchange, Visitor visitor, Connection connection) {
-        visitor.enter();
+    private void exchange(JettyExchange exchange, ConnectionState state, Connection connection) {
+        state.enter();
         inProgress.add(exchange);
         try {
             try {
                 answer(exchange);
             } finally {
                 // Do this before completing the exchange, after which the connection may start its next request.
-                visitor.leave(connection.getBytesIn());
+                state.leave(connection.getBytesIn());
             }
             exchange.finish();
         } catch (IOException e) {
@@ -214,35 +214,35 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /** The Jetty handler, which wraps each request in an {@link Exchange}. */
-    private final class Door extends org.eclipse.jetty.server.Handler.Abstract {
+    private final class JettyHandler extends org.eclipse.jetty.server.Handler.Abstract {
         @Override
         public boolean handle(Request request, Response response, Callback callback) {
             ConnectionMetaData connection = request.getConnectionMetaData();
-            Visitor visitor = visitor(connection);
-            JettyExchange exchange = new JettyExchange(request, response, callback, visitor, limits, webSockets);
+            ConnectionState state = state(connection);
+            JettyExchange exchange = new JettyExchange(request, response, callback, state, limits, webSockets);
             // Use a new thread in two cases: Jetty performs an upgrade only after this method returns, and it runs a
             // connection's first request on one of the few platform threads.
-            if (exchange.wantsChange() || !Thread.currentThread().isVirtual()) {
+            if (exchange.wantsUpgrade() || !Thread.currentThread().isVirtual()) {
                 Thread.ofVirtual().name("http-detached-", detached.incrementAndGet())
-                        .start(() -> exchange(exchange, visitor, connection.getConnection()));
+                        .start(() -> exchange(exchange, state, connection.getConnection()));
             } else {
-                exchange(exchange, visitor, connection.getConnection());
+                exchange(exchange, state, connection.getConnection());
             }
             return true;
         }
 
-        private Visitor visitor(ConnectionMetaData connection) {
-            if (connection.getAttribute(Visitor.KEY) instanceof Visitor known) {
+        private ConnectionState state(ConnectionMetaData connection) {
+            if (connection.getAttribute(ConnectionState.KEY) instanceof ConnectionState known) {
                 return known;
             }
             EndPoint.SslSessionData secure = connection.getConnection().getEndPoint().getSslSessionData();
-            ClientCertificates.Verdict verdict = secure == null
-                    ? ClientCertificates.Verdict.NONE
-                    : clients.verdict(secure.peerCertificates());
-            Visitor visitor = new Visitor(
-                    new Exchange.Peer(address(connection), verdict.certificate(), null), verdict.problem());
-            connection.setAttribute(Visitor.KEY, visitor);
-            return visitor;
+            ClientCertificates.Verification verification = secure == null
+                    ? ClientCertificates.Verification.NONE
+                    : clients.verification(secure.peerCertificates());
+            ConnectionState state = new ConnectionState(
+                    new Exchange.Peer(address(connection), verification.certificate(), null), verification.problem());
+            connection.setAttribute(ConnectionState.KEY, state);
+            return state;
         }
 
         private static String address(ConnectionMetaData connection) {

@@ -26,26 +26,26 @@ final class JettyExchange implements Exchange {
     private final Request request;
     private final Response response;
     private final Callback completion;
-    private final Visitor visitor;
+    private final ConnectionState state;
     private final HttpLimits limits;
     private final WebSockets webSockets;
     private final RequestBody body;
     private final Departure departure = new Departure();
-    private @Nullable DepartureProbe probe;
-    private boolean lookedAfter;
+    private @Nullable DisconnectProbe probe;
+    private boolean detectingDisconnect;
     private boolean answered;
     private @Nullable Stream stream;
     // Also read by the thread that closes the server.
     private volatile @Nullable WebSocket webSocket;
-    private volatile @Nullable SwitchedConnection switched;
+    private volatile @Nullable UpgradedConnection switched;
     private @Nullable IOException broken;
 
-    JettyExchange(Request request, Response response, Callback completion, Visitor visitor, HttpLimits limits,
+    JettyExchange(Request request, Response response, Callback completion, ConnectionState state, HttpLimits limits,
             WebSockets webSockets) {
         this.request = request;
         this.response = response;
         this.completion = completion;
-        this.visitor = visitor;
+        this.state = state;
         this.limits = limits;
         this.webSockets = webSockets;
         this.body = new RequestBody(request);
@@ -118,12 +118,12 @@ final class JettyExchange implements Exchange {
 
     @Override
     public Peer peer() {
-        return visitor.peer();
+        return state.peer();
     }
 
     @Override
     public @Nullable String certificateProblem() {
-        return visitor.certificateProblem();
+        return state.certificateProblem();
     }
 
     @Override
@@ -135,24 +135,24 @@ final class JettyExchange implements Exchange {
     @Override
     public Stream stream(int status, Map<String, String> headers) throws IOException {
         begin(status, headers);
-        return goOn(this::writeTogether);
+        return startStream(this::writeTogether);
     }
 
     @Override
     public Stream live(int status, Map<String, String> headers) throws IOException {
         begin(status, headers);
         if (request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_1_1 || method().equals("HEAD")) {
-            return goOn(this::writeTogether);
+            return startStream(this::writeTogether);
         }
-        WholeChunks.announce(response.getHeaders());
-        return goOn(new WholeChunks(this::writeTogether));
+        ChunkedEncoder.announce(response.getHeaders());
+        return startStream(new ChunkedEncoder(this::writeTogether));
     }
 
-    private Stream goOn(HeldBackStream.Sink sink) throws IOException {
+    private Stream startStream(BufferedResponseStream.Sink sink) throws IOException {
         // Ignore the idle timeout: a streamed response may be silent for a long time.
         request.addIdleTimeoutListener(_ -> false);
         write(false, ByteBuffer.wrap(NOTHING));
-        Stream begun = new HeldBackStream(sink);
+        Stream begun = new BufferedResponseStream(sink);
         stream = begun;
         return begun;
     }
@@ -173,7 +173,7 @@ final class JettyExchange implements Exchange {
             return;
         }
         RetainableByteBuffer pooled = request.getComponents().getByteBufferPool()
-                .acquire(HeldBackStream.Sink.size(pieces), false);
+                .acquire(BufferedResponseStream.Sink.size(pieces), false);
         ByteBuffer together = pooled.getByteBuffer().clear();
         pieces.forEach(together::put);
         write(last, together.flip());
@@ -186,7 +186,7 @@ final class JettyExchange implements Exchange {
         if (broken != null) {
             throw new IOException("the response was already aborted", broken);
         }
-        Waiting taken = new Waiting();
+        BlockingCallback taken = new BlockingCallback();
         response.write(last, bytes, taken);
         try {
             taken.await("sending the response", limits.writeTime());
@@ -208,11 +208,11 @@ final class JettyExchange implements Exchange {
 
     @Override
     public boolean wants(String protocol) {
-        return wantsChange() && request.getHeaders().contains(HttpHeader.UPGRADE, protocol);
+        return wantsUpgrade() && request.getHeaders().contains(HttpHeader.UPGRADE, protocol);
     }
 
     /** Whether the client requests a protocol upgrade. */
-    boolean wantsChange() {
+    boolean wantsUpgrade() {
         return request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1
                 && request.getHeaders().contains(HttpHeader.UPGRADE)
                 && request.getHeaders().contains(HttpHeader.CONNECTION, "upgrade");
@@ -235,7 +235,7 @@ final class JettyExchange implements Exchange {
         stopProbing();
         begin(101, headers);
         response.getHeaders().put(HttpHeader.CONNECTION, "Upgrade").put(HttpHeader.UPGRADE, protocol);
-        SwitchedConnection changed = new SwitchedConnection(
+        UpgradedConnection changed = new UpgradedConnection(
                 request.getConnectionMetaData().getConnection().getEndPoint(),
                 request.getComponents().getExecutor(), limits, departure);
         switched = changed;
@@ -249,21 +249,21 @@ final class JettyExchange implements Exchange {
     @Override
     public void onClose(Runnable action) {
         departure.then(action);
-        if (!lookedAfter && webSocket == null && switched == null) {
-            lookedAfter = true;
-            lookAfterClient();
+        if (!detectingDisconnect && webSocket == null && switched == null) {
+            detectingDisconnect = true;
+            detectDisconnect();
         }
     }
 
     /** Starts disconnect detection, which has a cost and is therefore enabled only on demand. */
-    private void lookAfterClient() {
+    private void detectDisconnect() {
         request.addIdleTimeoutListener(_ -> false);
         request.addFailureListener(_ -> departure.happen());
         try {
             boolean nothingMoreToRead = body.ended();
             if (nothingMoreToRead && request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_2
                     && request.getConnectionMetaData().getConnection().getEndPoint() instanceof AbstractEndPoint end) {
-                DepartureProbe begun = new DepartureProbe(end, departure);
+                DisconnectProbe begun = new DisconnectProbe(end, departure);
                 probe = begun;
                 begun.start();
             }
@@ -321,7 +321,7 @@ final class JettyExchange implements Exchange {
 
     /** Closes the connection if it was upgraded, and returns whether it was. */
     private boolean closeSwitched() {
-        SwitchedConnection changed = switched;
+        UpgradedConnection changed = switched;
         if (changed != null) {
             changed.close();
         }

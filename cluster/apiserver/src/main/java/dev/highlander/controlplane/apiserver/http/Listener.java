@@ -12,8 +12,8 @@ import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
 import org.eclipse.jetty.http.HttpCompliance;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.http2.HTTP2Cipher;
-import org.eclipse.jetty.io.WindowRateControl;
 import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
+import org.eclipse.jetty.io.WindowRateControl;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -30,7 +30,7 @@ final class Listener extends ServerConnector {
      * The per-connection rate limit for HTTP/2 resets, pings and settings. It is high because a client's informers may
      * cancel hundreds of watches at once.
      */
-    private static final int ODD_FRAMES_PER_SECOND = 4_000;
+    private static final int CONTROL_FRAMES_PER_SECOND = 4_000;
     /** The TCP keep-alive idle time in seconds. With the next two values, a dead peer is detected in about a minute. */
     private static final int KEEP_ALIVE_IDLE = 30;
     private static final int KEEP_ALIVE_INTERVAL = 10;
@@ -93,7 +93,7 @@ final class Listener extends ServerConnector {
     /** A class of its own, so that it is not linked against Jetty 12.0. */
     private static final class SinceJetty121 {
         static void limitRate(HTTP2ServerConnectionFactory http2) {
-            http2.setRateControlFactory(new WindowRateControl.Factory(ODD_FRAMES_PER_SECOND));
+            http2.setRateControlFactory(new WindowRateControl.Factory(CONTROL_FRAMES_PER_SECOND));
         }
 
         static void tune(HttpConfiguration configuration) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a request body with size and time limits. Used by the request's thread. */
 final class RequestBody {
     /** The initial buffer size. It is small, so that a large Content-Length alone does not allocate memory. */
-    private static final int FIRST_ROOM = 16 << 10;
+    private static final int INITIAL_CAPACITY = 16 << 10;
     /** The maximum number of unread body bytes to discard, see {@link #drain}. */
     private static final int DRAINED_BYTES = 16 << 20;
     private static final Duration DRAIN_TIME = Duration.ofSeconds(2);
@@ -52,7 +52,7 @@ final class RequestBody {
             refused = true;
             throw new BodyTooLargeException(limit);
         }
-        byte[] bytes = new byte[Math.clamp(announced, 0, Math.min(limit, FIRST_ROOM))];
+        byte[] bytes = new byte[Math.clamp(announced, 0, Math.min(limit, INITIAL_CAPACITY))];
         int size = 0;
         long end = System.nanoTime() + time.toNanos();
         while (!ended || ahead != null) {
@@ -121,7 +121,7 @@ final class RequestBody {
             if (left <= 0) {
                 throw new TooSlowException("sending the body took longer than " + time.toMillis() + " ms");
             }
-            Waiting more = new Waiting();
+            BlockingCallback more = new BlockingCallback();
             request.demand(more::succeeded);
             try {
                 more.await("sending the body", Duration.ofNanos(left));

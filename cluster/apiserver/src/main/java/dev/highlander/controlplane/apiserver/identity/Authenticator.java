@@ -28,7 +28,7 @@ public final class Authenticator {
     private static final String BEARER = "bearer ";
 
     /** The certificate cache is cleared at this size. Certificate clients are few and long-lived. */
-    private static final int REMEMBERED = 1024;
+    private static final int MAX_CACHED = 1024;
 
     private final Tokens tokens;
     /** Caches the user of each certificate. The transport has already verified it. */
@@ -68,7 +68,7 @@ public final class Authenticator {
             return user;
         }
         if (peer.certificate() != null) {
-            return remembered(peer.certificate());
+            return cachedSubject(peer.certificate());
         }
         if (exchange.certificateProblem() != null) {
             log.info("event=certificate-refused address={} problem=\"{}\"", peer.address(),
@@ -78,11 +78,11 @@ public final class Authenticator {
         return User.ANONYMOUS;
     }
 
-    private User remembered(X509Certificate certificate) {
+    private User cachedSubject(X509Certificate certificate) {
         User known = subjects.get(certificate);
         if (known == null) {
             known = subject(certificate);
-            if (subjects.size() >= REMEMBERED) {
+            if (subjects.size() >= MAX_CACHED) {
                 subjects.clear();
             }
             subjects.put(certificate, known);

@@ -21,7 +21,7 @@ public record Storage(String collection, GroupVersion groupVersion, UnaryOperato
         List<ObjectNode> all(List<ObjectNode> objects);
     }
 
-    private record AsItIs() implements UnaryOperator<ObjectNode> {
+    private record Identity() implements UnaryOperator<ObjectNode> {
         @Override
         public ObjectNode apply(ObjectNode object) {
             return object;
@@ -30,11 +30,11 @@ public record Storage(String collection, GroupVersion groupVersion, UnaryOperato
 
     /** Stores objects in the served version, without conversion. */
     public static Storage same(String collection, GroupVersion groupVersion) {
-        return new Storage(collection, groupVersion, new AsItIs(), new AsItIs());
+        return new Storage(collection, groupVersion, new Identity(), new Identity());
     }
 
     /** Whether stored bytes can be served without conversion. */
     public boolean isAsServed() {
-        return fromStorage instanceof AsItIs;
+        return fromStorage instanceof Identity;
     }
 }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeLoop.class);
-    private static final int MANY = 256;
+    private static final int MAX_EVENTS = 256;
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
     private final Store store;
@@ -53,7 +53,7 @@ public final class ChangeLoop implements AutoCloseable {
         while (!closed) {
             try (Watch changes = store.watch(range, store.view().revision())) {
                 while (!closed && !changes.isClosed()) {
-                    changes.poll(look(), MANY);
+                    changes.poll(reconcile(), MAX_EVENTS);
                 }
             } catch (InterruptedException e) {
                 return;
@@ -66,7 +66,7 @@ public final class ChangeLoop implements AutoCloseable {
         }
     }
 
-    private Duration look() {
+    private Duration reconcile() {
         try {
             return task.run();
         } catch (StoreException e) {

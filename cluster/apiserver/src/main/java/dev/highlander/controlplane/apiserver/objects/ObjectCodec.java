@@ -32,9 +32,9 @@ public final class ObjectCodec {
      */
     public static Document encode(ObjectNode object, Kind kind, Registry.Snapshot registry) {
         ObjectNode kept = kind.storage().toStorage().apply(object);
-        Kind keptKind = keptKind(kind, registry);
+        Kind storageKind = storageKind(kind, registry);
         SplitObject split = SplitObject.encode(kept);
-        return new Document(split.head(), split.tail(), index(kept, keptKind));
+        return new Document(split.head(), split.tail(), index(kept, storageKind));
     }
 
     /** Decodes an entry into the kind's version, with its resourceVersion. */
@@ -54,7 +54,7 @@ public final class ObjectCodec {
 
     /** Decodes one entry at a time, or in batches if the converter may call a webhook. */
     private static final class Decoding implements Iterator<ObjectNode> {
-        private static final int TOGETHER = 500;
+        private static final int BATCH_SIZE = 500;
 
         private final List<Entry> entries;
         private final Kind kind;
@@ -80,7 +80,7 @@ public final class ObjectCodec {
                 return decode(entries.get(next++), kind);
             }
             List<ObjectNode> kept = new ArrayList<>();
-            for (; next < entries.size() && kept.size() < TOGETHER; next++) {
+            for (; next < entries.size() && kept.size() < BATCH_SIZE; next++) {
                 kept.add(Json.readObject(entries.get(next).bytes()));
             }
             ready = converter.all(kept).iterator();
@@ -94,7 +94,7 @@ public final class ObjectCodec {
     }
 
     /** The kind in its storage version. */
-    private static Kind keptKind(Kind kind, Registry.Snapshot registry) {
+    private static Kind storageKind(Kind kind, Registry.Snapshot registry) {
         if (kind.storage().groupVersion().equals(kind.groupVersion())) {
             return kind;
         }

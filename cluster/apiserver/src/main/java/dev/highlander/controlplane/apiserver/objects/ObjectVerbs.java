@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 /** The API verbs on top of a store, like Kubernetes' generic registry. Thread-safe. */
 public final class ObjectVerbs {
     /** The conflict message for a stale resourceVersion. */
-    public static final String MODIFIED = Updating.MODIFIED;
+    public static final String MODIFIED = UpdateVerb.MODIFIED;
 
     private final BiConsumer<Kind, Result> written;
-    private final ObjectRules rules;
+    private final WritePipeline rules;
     private final Reading reading;
     private final Watching watching;
-    private final Creation creation;
-    private final Updating updating;
-    private final Applying applying;
-    private final Deletion deletion;
+    private final CreateVerb creation;
+    private final UpdateVerb updating;
+    private final ApplyVerb applying;
+    private final DeleteVerb deletion;
 
     /**
      * Creates the verbs without a storage quota.
@@ -50,13 +50,13 @@ public final class ObjectVerbs {
             RandomGenerator random, BiConsumer<Kind, Result> written) {
         this.written = written;
         Commits commits = new Commits(store, quota, clock);
-        this.rules = new ObjectRules(admission, clock);
+        this.rules = new WritePipeline(admission, clock);
         this.reading = new Reading(store, clock);
         this.watching = new Watching(store, reading);
-        this.creation = new Creation(commits, rules, random);
-        this.updating = new Updating(commits, rules, creation);
-        this.applying = new Applying(updating, rules);
-        this.deletion = new Deletion(commits, rules);
+        this.creation = new CreateVerb(commits, rules, random);
+        this.updating = new UpdateVerb(commits, rules, creation);
+        this.applying = new ApplyVerb(updating, rules);
+        this.deletion = new DeleteVerb(commits, rules);
     }
 
     /**
@@ -92,7 +92,7 @@ public final class ObjectVerbs {
      * @throws StatusException if the request is rejected
      */
     public Result create(WriteRequest request, ObjectNode object) {
-        return told(request, creation.create(request, object));
+        return afterWrite(request, creation.create(request, object));
     }
 
     /**
@@ -106,7 +106,7 @@ public final class ObjectVerbs {
             Metadata.of(object).node().put("namespace", request.namespace());
         }
         boolean mayCreate = request.subresource().isEmpty() && request.kind().strategy().allowsCreateOnUpdate();
-        return told(request, updating.update(request, mayCreate, _ -> object.deepCopy()));
+        return afterWrite(request, updating.update(request, mayCreate, _ -> object.deepCopy()));
     }
 
     /**
@@ -131,7 +131,7 @@ public final class ObjectVerbs {
      * @throws StatusException if the request is rejected
      */
     public Result modify(WriteRequest request, UnaryOperator<ObjectNode> change) {
-        return told(request, updating.update(request, false, old -> change.apply(copy(old))));
+        return afterWrite(request, updating.update(request, false, old -> change.apply(copy(old))));
     }
 
     /**
@@ -142,7 +142,7 @@ public final class ObjectVerbs {
      * @throws StatusException 409 for field conflicts unless forced, or another error if the request is rejected
      */
     public Result apply(WriteRequest request, ObjectNode configuration) {
-        return told(request, applying.apply(request, configuration));
+        return afterWrite(request, applying.apply(request, configuration));
     }
 
     /**
@@ -151,7 +151,7 @@ public final class ObjectVerbs {
      * @throws StatusException if it does not exist or the request is rejected
      */
     public Result delete(WriteRequest request, DeleteOptions options) {
-        return told(request, deletion.delete(request, options));
+        return afterWrite(request, deletion.delete(request, options));
     }
 
     /**
@@ -185,7 +185,7 @@ public final class ObjectVerbs {
         rules.admit(request, creation, asked);
     }
 
-    private Result told(WriteRequest request, Result result) {
+    private Result afterWrite(WriteRequest request, Result result) {
         written.accept(request.kind(), result);
         return result;
     }

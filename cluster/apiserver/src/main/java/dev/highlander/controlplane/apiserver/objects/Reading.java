@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Implements get and list, including pagination. Each read uses one immutable in-memory view. */
 public final class Reading {
     /** How long a read waits for a revision that is not there yet; Kubernetes waits 3 s. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** Kubernetes compacts its history after this time, and clients rely on a continue token expiring within twice as long. */
     private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(5);
@@ -128,7 +128,7 @@ public final class Reading {
         }
         try (Watch wake = store.watch(Range.collection("\u0000"), store.view().revision())) {
             // This range is always empty. The watch serves only as a wait between checks of the revision.
-            long waits = PATIENCE.toMillis() / 100;
+            long waits = TIMEOUT.toMillis() / 100;
             for (int i = 0; i < waits && wanted.isAfter(store.view().revision()); i++) {
                 wake.poll(Duration.ofMillis(100), 1);
             }

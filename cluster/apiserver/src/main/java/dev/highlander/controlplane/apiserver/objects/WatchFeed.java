@@ -36,19 +36,19 @@ public final class WatchFeed implements AutoCloseable {
     /**
      * Waits for events.
      *
-     * @param patience the timeout
+     * @param timeout the timeout
      * @return the next events in order; empty on timeout or if the feed is closed
      * @throws dev.highlander.controlplane.apiserver.status.StatusException 410 if the watch has fallen behind
      *     compaction
      * @throws InterruptedException if the thread is interrupted
      */
-    public List<WatchEvent> next(Duration patience) throws InterruptedException {
+    public List<WatchEvent> next(Duration timeout) throws InterruptedException {
         if (initial != null) {
             return initialEvents(initial);
         }
         List<Event> changes;
         try {
-            changes = watch.poll(patience, BATCH);
+            changes = watch.poll(timeout, BATCH);
         } catch (CompactedException e) {
             throw Watching.tooOld(e);
         }

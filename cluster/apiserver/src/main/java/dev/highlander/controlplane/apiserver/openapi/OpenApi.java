@@ -114,7 +114,7 @@ public final class OpenApi {
             return Document.of(new DocumentWriter(builtIn, customKinds(null)).v2());
         }
         if (path.equals(BINARY)) {
-            return Document.of(path, BinaryDocument.of(new DocumentWriter(builtIn, customKinds(null)).v2()));
+            return Document.of(path, ProtobufDocument.of(new DocumentWriter(builtIn, customKinds(null)).v2()));
         }
         GroupVersion groupVersion = groupVersion(registry, path);
         return Document.of(groupVersion == null

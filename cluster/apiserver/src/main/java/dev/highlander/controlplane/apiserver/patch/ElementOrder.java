@@ -74,7 +74,7 @@ record ElementOrder(@Nullable String key) {
                 at++;
             }
             if (at++ >= order.size()) {
-                throw Refusals.malformed(
+                throw PatchErrors.malformed(
                         "The order in patch list:\n" + changes + "\n doesn't match $setElementOrder list:\n" + order);
             }
         }

@@ -50,11 +50,11 @@ public final class JsonPatch {
      */
     public static JsonPatch parse(JsonNode patch) {
         if (!patch.isArray()) {
-            throw Refusals.malformed(
+            throw PatchErrors.malformed(
                     "error decoding patch: json: cannot unmarshal object into Go value of type jsonpatch.Patch");
         }
         if (patch.size() > MAX_OPERATIONS) {
-            throw Refusals.tooMuch(
+            throw PatchErrors.tooMuch(
                     "The allowed maximum operations in a JSON patch is " + MAX_OPERATIONS + ", got " + patch.size());
         }
         List<Operation> operations = new ArrayList<>(patch.size());
@@ -66,7 +66,7 @@ public final class JsonPatch {
 
     private static Operation operation(JsonNode source) {
         if (!source.isObject()) {
-            throw Refusals.malformed("error decoding patch: an operation is not an object");
+            throw PatchErrors.malformed("error decoding patch: an operation is not an object");
         }
         Pointer path = pointer(source, "path");
         return switch (source.path("op").asText("")) {
@@ -76,14 +76,14 @@ public final class JsonPatch {
             case "move" -> new Operation.Move(pointer(source, "from"), path);
             case "copy" -> new Operation.Copy(pointer(source, "from"), path);
             case "test" -> new Operation.Test(path, value(source));
-            case String unknown -> throw Refusals.inapplicable("Unexpected kind: " + unknown);
+            case String unknown -> throw PatchErrors.inapplicable("Unexpected kind: " + unknown);
         };
     }
 
     private static Pointer pointer(JsonNode source, String name) {
         JsonNode text = source.path(name);
         if (!text.isTextual()) {
-            throw Refusals.inapplicable("operation is missing " + name);
+            throw PatchErrors.inapplicable("operation is missing " + name);
         }
         return Pointer.parse(text.textValue());
     }
@@ -112,7 +112,7 @@ public final class JsonPatch {
                     JsonNode value = existing(document, from).deepCopy();
                     copied += value.toString().length();
                     if (copied > MAX_COPIED) {
-                        throw Refusals.tooMuch("unable to copy, the accumulated size increase of copy is " + copied
+                        throw PatchErrors.tooMuch("unable to copy, the accumulated size increase of copy is " + copied
                                 + ", exceeding the limit " + MAX_COPIED);
                     }
                     add(document, path, value);
@@ -125,7 +125,7 @@ public final class JsonPatch {
 
     private static void move(ObjectNode document, Pointer from, Pointer path) {
         if (path.startsWith(from) && !path.equals(from)) {
-            throw Refusals.inapplicable("cannot move " + from + " into itself at " + path);
+            throw PatchErrors.inapplicable("cannot move " + from + " into itself at " + path);
         }
         JsonNode value = existing(document, from);
         remove(document, from);
@@ -135,7 +135,7 @@ public final class JsonPatch {
     private static JsonNode existing(ObjectNode document, Pointer path) {
         JsonNode value = path.in(document);
         if (value == null) {
-            throw Refusals.inapplicable("path " + path + " is missing");
+            throw PatchErrors.inapplicable("path " + path + " is missing");
         }
         return value;
     }
@@ -145,7 +145,7 @@ public final class JsonPatch {
         JsonNode present = path.in(document);
         boolean same = present == null ? wanted.isNull() : Pointer.same(present, wanted);
         if (!same) {
-            throw Refusals.inapplicable("testing path " + path + " failed");
+            throw PatchErrors.inapplicable("testing path " + path + " failed");
         }
     }
 
@@ -156,7 +156,7 @@ public final class JsonPatch {
                 int index = path.last().equals("-") ? array.size() : index(path, array.size());
                 array.insert(index, value);
             }
-            default -> throw Refusals.inapplicable("path " + path + " does not lead into an object or a list");
+            default -> throw PatchErrors.inapplicable("path " + path + " does not lead into an object or a list");
         }
     }
 
@@ -165,7 +165,7 @@ public final class JsonPatch {
         switch (holder(document, path)) {
             case ObjectNode object -> object.set(path.last(), value);
             case ArrayNode array -> array.set(index(path, array.size() - 1), value);
-            default -> throw Refusals.inapplicable("path " + path + " does not lead into an object or a list");
+            default -> throw PatchErrors.inapplicable("path " + path + " does not lead into an object or a list");
         }
     }
 
@@ -174,17 +174,17 @@ public final class JsonPatch {
         switch (holder(document, path)) {
             case ObjectNode object -> object.remove(path.last());
             case ArrayNode array -> array.remove(index(path, array.size() - 1));
-            default -> throw Refusals.inapplicable("path " + path + " does not lead into an object or a list");
+            default -> throw PatchErrors.inapplicable("path " + path + " does not lead into an object or a list");
         }
     }
 
     private static JsonNode holder(ObjectNode document, Pointer path) {
         if (path.isRoot()) {
-            throw Refusals.inapplicable("the document as a whole cannot be changed by a JSON patch");
+            throw PatchErrors.inapplicable("the document as a whole cannot be changed by a JSON patch");
         }
         JsonNode holder = path.parent().in(document);
         if (holder == null) {
-            throw Refusals.inapplicable("path " + path + " is missing");
+            throw PatchErrors.inapplicable("path " + path + " is missing");
         }
         return holder;
     }
@@ -192,7 +192,7 @@ public final class JsonPatch {
     private static int index(Pointer path, int most) {
         int index = Pointer.index(path.last());
         if (index < 0 || index > most) {
-            throw Refusals.inapplicable("invalid index in " + path);
+            throw PatchErrors.inapplicable("invalid index in " + path);
         }
         return index;
     }

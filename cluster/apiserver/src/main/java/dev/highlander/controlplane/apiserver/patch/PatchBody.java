@@ -19,7 +19,7 @@ public final class PatchBody {
         if (read(body) instanceof ObjectNode patch) {
             return patch;
         }
-        throw Refusals
+        throw PatchErrors
                 .malformed("error decoding patch: json: cannot unmarshal a value that is not an object into a patch");
     }
 
@@ -27,7 +27,7 @@ public final class PatchBody {
         try {
             return RawDocuments.json(body);
         } catch (DocumentException e) {
-            throw Refusals.malformed("error decoding patch: " + e.getMessage());
+            throw PatchErrors.malformed("error decoding patch: " + e.getMessage());
         }
     }
 }

@@ -23,7 +23,7 @@ record Pointer(List<String> steps) {
             return new Pointer(List.of());
         }
         if (text.charAt(0) != '/') {
-            throw Refusals.inapplicable("path \"" + text + "\" does not begin with a slash");
+            throw PatchErrors.inapplicable("path \"" + text + "\" does not begin with a slash");
         }
         List<String> steps = new ArrayList<>();
         int start = 1;

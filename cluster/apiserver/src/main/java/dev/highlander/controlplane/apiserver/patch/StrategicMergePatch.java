@@ -67,7 +67,7 @@ public final class StrategicMergePatch {
                 yield (ObjectNode) Directives.without(patch);
             }
             case "delete" -> patch.objectNode();
-            default -> throw Refusals.malformed("unknown patch type: " + directive.asText() + " in map: " + patch);
+            default -> throw PatchErrors.malformed("unknown patch type: " + directive.asText() + " in map: " + patch);
         };
     }
 
@@ -96,7 +96,7 @@ public final class StrategicMergePatch {
             return;
         }
         if (!wanted.isArray()) {
-            throw Refusals.malformed("invalid patch format of retainKeys");
+            throw PatchErrors.malformed("invalid patch format of retainKeys");
         }
         Set<String> kept = new HashSet<>();
         wanted.forEach(name -> kept.add(name.asText()));
@@ -105,7 +105,7 @@ public final class StrategicMergePatch {
             boolean addsNothing = entry.getValue().isNull() || name.startsWith(DELETE_VALUES)
                     || name.startsWith(ELEMENT_ORDER);
             if (!addsNothing && !kept.contains(name)) {
-                throw Refusals.malformed("invalid patch format of retainKeys");
+                throw PatchErrors.malformed("invalid patch format of retainKeys");
             }
         });
         original.properties().removeIf(entry -> !kept.contains(entry.getKey()));
@@ -120,7 +120,7 @@ public final class StrategicMergePatch {
             patch.remove(entry.getKey());
             String name = entry.getKey().substring(ELEMENT_ORDER.length());
             if (!(entry.getValue() instanceof ArrayNode order)) {
-                throw Refusals.malformed("invalid patch format of setElementOrder list");
+                throw PatchErrors.malformed("invalid patch format of setElementOrder list");
             }
             Schema list = field(schema, name);
             JsonNode before = original.get(name);
@@ -137,7 +137,7 @@ public final class StrategicMergePatch {
                     ArrayNode serverOrder = before instanceof ArrayNode array ? array : items.arrayNode();
                     original.set(name, new ElementOrder(key).arrange(items, order, serverOrder));
                 } else {
-                    throw Refusals.malformed("invalid patch format of setElementOrder list");
+                    throw PatchErrors.malformed("invalid patch format of setElementOrder list");
                 }
             }
         }
@@ -145,7 +145,7 @@ public final class StrategicMergePatch {
 
     private static void deleteValues(ObjectNode original, String name, JsonNode values) {
         if (!(values instanceof ArrayNode doomed)) {
-            throw Refusals.malformed("invalid patch format of primitive list");
+            throw PatchErrors.malformed("invalid patch format of primitive list");
         }
         if (original.get(name) instanceof ArrayNode list) {
             Set<JsonNode> gone = new HashSet<>();
@@ -177,7 +177,7 @@ public final class StrategicMergePatch {
     private static ArrayNode values(ArrayNode original, ArrayNode patch) {
         for (JsonNode value : patch) {
             if (value.isContainerNode()) {
-                throw Refusals.malformed("cannot merge lists without merge key");
+                throw PatchErrors.malformed("cannot merge lists without merge key");
             }
         }
         ArrayNode merged = original.arrayNode();
@@ -200,7 +200,7 @@ public final class StrategicMergePatch {
             boolean replace = false;
             for (JsonNode item : patch) {
                 if (!(item instanceof ObjectNode change)) {
-                    throw Refusals.malformed("list elements in the patch must be objects with the merge key " + key);
+                    throw PatchErrors.malformed("list elements in the patch must be objects with the merge key " + key);
                 }
                 JsonNode directive = change.get(DIRECTIVE);
                 if (directive == null) {
@@ -210,9 +210,9 @@ public final class StrategicMergePatch {
                 } else if (directive.asText().equals("replace")) {
                     replace = true;
                 } else if (directive.asText().equals("merge")) {
-                    throw Refusals.malformed("merging lists cannot yet be specified in the patch");
+                    throw PatchErrors.malformed("merging lists cannot yet be specified in the patch");
                 } else {
-                    throw Refusals.malformed("unknown patch type: " + directive.asText() + " in map: " + change);
+                    throw PatchErrors.malformed("unknown patch type: " + directive.asText() + " in map: " + change);
                 }
             }
             if (replace) {
@@ -224,7 +224,7 @@ public final class StrategicMergePatch {
         private JsonNode keyOf(ObjectNode item) {
             JsonNode value = item.get(key);
             if (value == null) {
-                throw Refusals.malformed("map: " + item + " does not contain declared merge key: " + key);
+                throw PatchErrors.malformed("map: " + item + " does not contain declared merge key: " + key);
             }
             return value;
         }

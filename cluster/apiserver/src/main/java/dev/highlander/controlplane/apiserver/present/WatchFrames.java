@@ -30,11 +30,11 @@ public final class WatchFrames {
      * The size of the frame cache, a power of two. A late watcher rebuilds its frame. Kept small, because the garbage
      * collector copies every cached frame.
      */
-    private static final int REMEMBERED = 16;
+    private static final int CACHE_SLOTS = 16;
     private static final byte[] FRAME_END = {'}', '\n'};
 
-    private final AtomicReferenceArray<Shared> objects = new AtomicReferenceArray<>(REMEMBERED);
-    private final AtomicReferenceArray<Shared> metadata = new AtomicReferenceArray<>(REMEMBERED);
+    private final AtomicReferenceArray<Shared> objects = new AtomicReferenceArray<>(CACHE_SLOTS);
+    private final AtomicReferenceArray<Shared> metadata = new AtomicReferenceArray<>(CACHE_SLOTS);
     private final InstantSource clock;
 
     /** Uses {@code clock} for the ages in tables. */
@@ -63,7 +63,7 @@ public final class WatchFrames {
         private final IncludeObject include;
         /** The frame cache for this representation, or null if its frames are not shared. */
         private final @Nullable AtomicReferenceArray<Shared> shared;
-        private boolean columnsTold;
+        private boolean columnsSent;
 
         private Session(Kind kind, Representation representation, IncludeObject include) {
             this.kind = kind;
@@ -98,7 +98,7 @@ public final class WatchFrames {
         }
 
         private byte[] shared(AtomicReferenceArray<Shared> recent, WatchEvent event) {
-            int slot = (int) (event.shownAt().value() & (REMEMBERED - 1));
+            int slot = (int) (event.shownAt().value() & (CACHE_SLOTS - 1));
             Shared found = recent.get(slot);
             if (found != null && found.is(kind, event)) {
                 return found.frame();
@@ -127,11 +127,11 @@ public final class WatchFrames {
         /** As in Kubernetes, only the first event includes the column definitions. */
         private ObjectNode row(WatchEvent event, ObjectNode object) {
             ObjectNode table = ObjectPresenter.tableHead(event.shownAt().toString());
-            if (columnsTold) {
+            if (columnsSent) {
                 table.putNull("columnDefinitions");
             } else {
                 table.set("columnDefinitions", ObjectPresenter.columns(kind));
-                columnsTold = true;
+                columnsSent = true;
             }
             table.putArray("rows").add(ObjectPresenter.row(kind, object, include, clock.instant()));
             return table;

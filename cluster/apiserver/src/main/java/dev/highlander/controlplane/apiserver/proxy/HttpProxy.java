@@ -40,7 +40,7 @@ public final class HttpProxy {
      * Headers that are not forwarded: hop-by-hop headers (RFC 9110, section 7.6.1), framing, and the client's
      * credentials.
      */
-    private static final Set<String> OWN = Set.of("connection", "keep-alive", "proxy-authenticate",
+    private static final Set<String> NOT_FORWARDED = Set.of("connection", "keep-alive", "proxy-authenticate",
             "proxy-authorization", "te", "trailer", "transfer-encoding", "upgrade", "authorization", "host",
             "content-length", "expect", "http2-settings");
 
@@ -50,13 +50,13 @@ public final class HttpProxy {
 
     /** Creates a proxy that does not verify the upstream's certificate. */
     public HttpProxy() {
-        this.security = () -> ToAnybody.SECURITY;
+        this.security = () -> InsecureClient.SECURITY;
         this.serverName = "";
-        this.client = () -> ToAnybody.CLIENT;
+        this.client = () -> InsecureClient.CLIENT;
     }
 
     /** Initialized on first use, because most clusters never proxy a request. */
-    private static final class ToAnybody {
+    private static final class InsecureClient {
         static final SSLContext SECURITY = ClientContext.ofAnybody(null);
         static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER).connectTimeout(CONNECT).sslContext(SECURITY)
@@ -95,7 +95,7 @@ public final class HttpProxy {
      */
     public void forward(Upstream upstream, String prefix, Exchange exchange,
             UnaryOperator<Map<String, List<String>>> change) throws IOException {
-        Map<String, List<String>> headers = change.apply(passedOn(exchange));
+        Map<String, List<String>> headers = change.apply(forwardedHeaders(exchange));
         String path = exchange.rawPath().substring(prefix.length());
         boolean reads = exchange.method().equals("GET") || exchange.method().equals("HEAD");
         if (path.isEmpty() && reads && !exchange.wants("websocket")) {
@@ -138,13 +138,13 @@ public final class HttpProxy {
     }
 
     /** Returns the headers to forward, with lowercase names and {@code X-Forwarded-*} added. */
-    static Map<String, List<String>> passedOn(Exchange exchange) {
+    static Map<String, List<String>> forwardedHeaders(Exchange exchange) {
         Map<String, List<String>> headers = new LinkedHashMap<>();
         List<String> named = exchange.headers("Connection").stream()
                 .flatMap(header -> Arrays.stream(header.split(",", -1)))
                 .map(name -> name.strip().toLowerCase(Locale.ROOT)).toList();
         for (String name : exchange.headerNames()) {
-            if (!OWN.contains(name) && !named.contains(name) && !name.startsWith(":")) {
+            if (!NOT_FORWARDED.contains(name) && !named.contains(name) && !name.startsWith(":")) {
                 headers.put(name, exchange.headers(name));
             }
         }
@@ -177,11 +177,11 @@ public final class HttpProxy {
             Exchange exchange) throws IOException {
         Map<String, String> headers = new LinkedHashMap<>();
         response.headers().map().forEach((name, values) -> {
-            if (!OWN.contains(name.toLowerCase(Locale.ROOT)) && !name.startsWith(":")) {
+            if (!NOT_FORWARDED.contains(name.toLowerCase(Locale.ROOT)) && !name.startsWith(":")) {
                 headers.put(name, String.join(", ", values));
             }
         });
-        Links links = new Links(prefix, upstream);
+        LinkRewriter links = new LinkRewriter(prefix, upstream);
         headers.computeIfPresent("location", (_, location) -> links.rewrite(location));
         boolean empty = exchange.method().equals("HEAD") || response.statusCode() == 204
                 || response.statusCode() == 304;
@@ -199,7 +199,7 @@ public final class HttpProxy {
     }
 
     /** Decompresses an HTML body and rewrites the links in its first 4 MiB. Other bodies are unchanged. */
-    private static InputStream withLinks(Links links, Map<String, String> headers, InputStream body)
+    private static InputStream withLinks(LinkRewriter links, Map<String, String> headers, InputStream body)
             throws IOException {
         String encoding = headers.getOrDefault("content-encoding", "");
         if (!headers.getOrDefault("content-type", "").toLowerCase(Locale.ROOT).startsWith("text/html")

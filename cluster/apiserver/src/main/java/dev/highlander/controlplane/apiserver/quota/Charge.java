@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param object the new object
  * @param usage the added usage; for an update, the difference from the old object
  */
-record Charge(boolean pod, ObjectNode object, Amounts usage) {
+record Charge(boolean pod, ObjectNode object, ResourceList usage) {
     /** If a quota limits one of these, every container must specify it. */
-    private static final Set<String> TO_BE_SAID = Set.of("cpu", "memory", "requests.cpu", "requests.memory",
+    private static final Set<String> MUST_BE_SPECIFIED = Set.of("cpu", "memory", "requests.cpu", "requests.memory",
             "limits.cpu", "limits.memory");
 
     /** A quota rejects the write. */
@@ -41,18 +41,18 @@ record Charge(boolean pod, ObjectNode object, Amounts usage) {
      * @throws RefusedException if the quota rejects the write
      */
     @Nullable
-    Amounts addTo(ObjectNode quota, Amounts used) throws RefusedException {
+    ResourceList addTo(ObjectNode quota, ResourceList used) throws RefusedException {
         String name = quota.path("metadata").path("name").asText();
         // As in Kubernetes, a quota is not enforced until its controller has set status.hard.
-        Amounts hard = Amounts.read(quota.path("status").path("hard"));
-        Amounts bounded = hard.only(usage.all().keySet());
+        ResourceList hard = ResourceList.read(quota.path("status").path("hard"));
+        ResourceList bounded = hard.only(usage.all().keySet());
         if (!QuotaScopes.match(quota, pod, object)) {
             return null;
         }
         if (pod) {
-            requireSaid(name, hard);
+            requireSpecified(name, hard);
         }
-        Amounts added = usage.withoutZeros().only(bounded.all().keySet());
+        ResourceList added = usage.withoutZeros().only(bounded.all().keySet());
         if (added.isEmpty()) {
             return null;
         }
@@ -62,7 +62,7 @@ record Charge(boolean pod, ObjectNode object, Amounts usage) {
             throw new RefusedException(
                     "status unknown for quota: " + name + ", resources: " + String.join(",", uncounted));
         }
-        Amounts after = used.plus(added);
+        ResourceList after = used.plus(added);
         Set<String> exceeded = new TreeSet<>();
         for (Map.Entry<String, Quantity> one : added.all().entrySet()) {
             Quantity limit = bounded.all().get(one.getKey());
@@ -79,9 +79,9 @@ record Charge(boolean pod, ObjectNode object, Amounts usage) {
         return after;
     }
 
-    private void requireSaid(String quota, Amounts hard) throws RefusedException {
+    private void requireSpecified(String quota, ResourceList hard) throws RefusedException {
         Set<String> asked = new TreeSet<>(hard.all().keySet());
-        asked.retainAll(TO_BE_SAID);
+        asked.retainAll(MUST_BE_SPECIFIED);
         Map<String, Set<String>> missing = new TreeMap<>();
         for (String list : List.of("containers", "initContainers")) {
             for (JsonNode container : object.path("spec").path(list)) {

@@ -102,17 +102,17 @@ public final class LimitRanges implements AdmissionStep {
         String type = limit.path("type").asText();
         if (claim) {
             if (type.equals("PersistentVolumeClaim")) {
-                Bounds.of(limit).checkRequests(PodResources.of(object.path("spec"), "requests"), problems);
+                LimitRangeItem.of(limit).checkRequests(PodResources.of(object.path("spec"), "requests"), problems);
             }
             return;
         }
         if (type.equals("Pod")) {
             PodResources sum = PodResources.of(object);
-            Bounds.of(limit).check(sum.requests(), sum.limits(), problems);
+            LimitRangeItem.of(limit).check(sum.requests(), sum.limits(), problems);
         } else if (type.equals("Container")) {
             for (String list : List.of("containers", "initContainers")) {
                 for (JsonNode container : object.path("spec").path(list)) {
-                    Bounds.of(limit).check(PodResources.of(container, "requests"),
+                    LimitRangeItem.of(limit).check(PodResources.of(container, "requests"),
                             PodResources.of(container, "limits"), problems);
                 }
             }

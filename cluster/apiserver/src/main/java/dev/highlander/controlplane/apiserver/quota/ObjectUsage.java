@@ -28,11 +28,11 @@ final class ObjectUsage {
      * @param group its API group; empty for the core group
      * @param plural its resource name
      */
-    static Amounts of(String group, String plural, ObjectNode object) {
+    static ResourceList of(String group, String plural, ObjectNode object) {
         Map<String, Quantity> used = new HashMap<>();
-        used.put("count/" + plural + (group.isEmpty() ? "" : "." + group), Amounts.ONE);
+        used.put("count/" + plural + (group.isEmpty() ? "" : "." + group), ResourceList.ONE);
         if (group.isEmpty() && KNOWN_BY_NAME.contains(plural)) {
-            used.put(plural, Amounts.ONE);
+            used.put(plural, ResourceList.ONE);
             switch (plural) {
                 case "pods" -> pod(object, used);
                 case "services" -> service(object.path("spec"), used);
@@ -42,7 +42,7 @@ final class ObjectUsage {
                 }
             }
         }
-        return new Amounts(used);
+        return new ResourceList(used);
     }
 
     private static void pod(ObjectNode pod, Map<String, Quantity> used) {
@@ -51,7 +51,7 @@ final class ObjectUsage {
     }
 
     /** Records compute usage. Requests also count under their bare names, except for extended resources. */
-    static void compute(Amounts requests, Amounts limits, Map<String, Quantity> used) {
+    static void compute(ResourceList requests, ResourceList limits, Map<String, Quantity> used) {
         requests.all().forEach((name, amount) -> {
             used.put("requests." + name, amount);
             if (STANDARD.contains(name) || name.startsWith(HUGE_PAGES)) {
@@ -69,7 +69,7 @@ final class ObjectUsage {
         String type = spec.path("type").asText();
         int ports = spec.path("ports").size();
         if (type.equals("LoadBalancer")) {
-            used.put("services.loadbalancers", Amounts.ONE);
+            used.put("services.loadbalancers", ResourceList.ONE);
             if (!spec.path("allocateLoadBalancerNodePorts").asBoolean(true)) {
                 ports = 0;
                 for (JsonNode port : spec.path("ports")) {
@@ -88,10 +88,10 @@ final class ObjectUsage {
                         .asText());
         String ofClass = storageClass + ".storageclass.storage.k8s.io/";
         if (!storageClass.isEmpty()) {
-            used.put(ofClass + "persistentvolumeclaims", Amounts.ONE);
+            used.put(ofClass + "persistentvolumeclaims", ResourceList.ONE);
         }
-        Amounts storage = Amounts.read(claim.path("spec").path("resources").path("requests"))
-                .max(Amounts.read(claim.path("status").path("allocatedResources"))).only(List.of("storage"));
+        ResourceList storage = ResourceList.read(claim.path("spec").path("resources").path("requests"))
+                .max(ResourceList.read(claim.path("status").path("allocatedResources"))).only(List.of("storage"));
         storage.all().values().forEach(amount -> {
             used.put("requests.storage", amount);
             if (!storageClass.isEmpty()) {

@@ -9,24 +9,24 @@ import com.fasterxml.jackson.databind.JsonNode;
  * @param requests the effective requests
  * @param limits the effective limits; omits resources that no container limits
  */
-record PodResources(Amounts requests, Amounts limits) {
+record PodResources(ResourceList requests, ResourceList limits) {
     static PodResources of(JsonNode pod) {
         JsonNode spec = pod.path("spec");
-        Amounts overhead = Amounts.read(spec.path("overhead"));
-        Amounts limits = sum(spec, "limits");
+        ResourceList overhead = ResourceList.read(spec.path("overhead"));
+        ResourceList limits = sum(spec, "limits");
         return new PodResources(sum(spec, "requests").plus(overhead),
                 limits.plus(overhead.only(limits.all().keySet())));
     }
 
-    private static Amounts sum(JsonNode spec, String side) {
-        Amounts together = Amounts.NONE;
+    private static ResourceList sum(JsonNode spec, String side) {
+        ResourceList together = ResourceList.NONE;
         for (JsonNode container : spec.path("containers")) {
             together = together.plus(of(container, side));
         }
-        Amounts running = Amounts.NONE;
-        Amounts beginning = Amounts.NONE;
+        ResourceList running = ResourceList.NONE;
+        ResourceList beginning = ResourceList.NONE;
         for (JsonNode container : spec.path("initContainers")) {
-            Amounts own = of(container, side);
+            ResourceList own = of(container, side);
             if (container.path("restartPolicy").asText().equals("Always")) {
                 together = together.plus(own);
                 running = running.plus(own);
@@ -39,7 +39,7 @@ record PodResources(Amounts requests, Amounts limits) {
     }
 
     /** Returns a container's {@code requests} or {@code limits}. */
-    static Amounts of(JsonNode container, String side) {
-        return Amounts.read(container.path("resources").path(side));
+    static ResourceList of(JsonNode container, String side) {
+        return ResourceList.read(container.path("resources").path(side));
     }
 }

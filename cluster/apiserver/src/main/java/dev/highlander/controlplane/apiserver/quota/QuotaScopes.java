@@ -63,7 +63,7 @@ final class QuotaScopes {
         for (String list : List.of("containers", "initContainers")) {
             for (JsonNode container : spec.path(list)) {
                 for (String side : List.of("requests", "limits")) {
-                    Amounts amounts = PodResources.of(container, side).only(List.of("cpu", "memory"));
+                    ResourceList amounts = PodResources.of(container, side).only(List.of("cpu", "memory"));
                     if (!amounts.withoutZeros().isEmpty()) {
                         return false;
                     }

@@ -21,10 +21,10 @@ public final class Quotas implements AdmissionStep {
     /** The resources whose usage can grow on update. */
     private static final Set<String> GROWING = Set.of("services", "persistentvolumeclaims");
 
-    private final Charging charging;
+    private final QuotaEvaluator evaluator;
 
     public Quotas(QuotaBook book) {
-        this.charging = new Charging(book);
+        this.evaluator = new QuotaEvaluator(book);
     }
 
     @Override
@@ -39,7 +39,7 @@ public final class Quotas implements AdmissionStep {
             return;
         }
         try {
-            charging.add(request.namespace(), charge, request.dryRun());
+            evaluator.add(request.namespace(), charge, request.dryRun());
         } catch (Charge.RefusedException e) {
             throw ApiStatus.forbidden(request.kind().group(), request.kind().plural(), request.name(),
                     String.valueOf(e.getMessage()));
@@ -49,7 +49,7 @@ public final class Quotas implements AdmissionStep {
     private static @Nullable Charge charge(AdmissionRequest request, ObjectNode object) {
         String group = request.kind().group();
         String plural = request.kind().plural();
-        Amounts usage = ObjectUsage.of(group, plural, object);
+        ResourceList usage = ObjectUsage.of(group, plural, object);
         boolean pod = request.isAbout("", "pods");
         if (request.operation() == Operation.CREATE) {
             return new Charge(pod, object, usage);
@@ -57,7 +57,7 @@ public final class Quotas implements AdmissionStep {
         if (request.old() == null || !group.isEmpty() || !GROWING.contains(plural)) {
             return null;
         }
-        Amounts more = usage.minus(ObjectUsage.of(group, plural, request.old())).withoutZeros();
+        ResourceList more = usage.minus(ObjectUsage.of(group, plural, request.old())).withoutZeros();
         return more.isEmpty() ? null : new Charge(pod, object, more);
     }
 }

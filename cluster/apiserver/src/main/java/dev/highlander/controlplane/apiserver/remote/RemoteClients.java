@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An LRU cache of HTTP clients, one per TLS trust configuration, so that connections are reused. Thread-safe. */
 public final class RemoteClients implements AutoCloseable {
-    private static final int KEPT = 64;
+    private static final int MAX_CLIENTS = 64;
     private static final Duration CONNECT = Duration.ofSeconds(10);
 
     private final Executor threads = Executors
@@ -82,7 +82,7 @@ public final class RemoteClients implements AutoCloseable {
         if (client == null) {
             client = make(trust);
             clients.put(trust, client);
-            if (clients.size() > KEPT) {
+            if (clients.size() > MAX_CLIENTS) {
                 Trust eldest = clients.keySet().iterator().next();
                 Client closed = clients.remove(eldest);
                 if (closed != null) {

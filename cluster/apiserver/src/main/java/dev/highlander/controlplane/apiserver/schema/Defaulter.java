@@ -78,7 +78,7 @@ public final class Defaulter {
             return !schema.nullable();
         }
         return switch (schema.presence()) {
-            case OMIT_EMPTY, ALWAYS -> !schema.custom() && Zeros.isEmpty(schema, present);
+            case OMIT_EMPTY, ALWAYS -> !schema.custom() && ZeroValues.isEmpty(schema, present);
             case AS_GIVEN, NULL_IF_MISSING -> false;
         };
     }

@@ -28,7 +28,7 @@ public final class Normalizer {
     /** Returns the type's zero value as a new tree. */
     public static ObjectNode zero(Schema schema) {
         return schema instanceof SchemaNode node && !node.custom()
-                ? Zeros.object(node)
+                ? ZeroValues.object(node)
                 : Documents.JSON.createObjectNode();
     }
 

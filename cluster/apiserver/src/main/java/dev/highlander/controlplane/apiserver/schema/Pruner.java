@@ -27,13 +27,13 @@ final class Pruner {
      * A path in two notations. Kubernetes writes a map key after a dot for a pruned field, and in brackets for an
      * embedded resource.
      */
-    private record Place(FieldPath dotted, FieldPath keyed) {
-        Place child(String name, boolean key) {
-            return new Place(dotted.field(name), key ? keyed.key(name) : keyed.field(name));
+    private record Location(FieldPath dotted, FieldPath keyed) {
+        Location child(String name, boolean key) {
+            return new Location(dotted.field(name), key ? keyed.key(name) : keyed.field(name));
         }
 
-        Place index(int position) {
-            return new Place(dotted.index(position), keyed.index(position));
+        Location index(int position) {
+            return new Location(dotted.index(position), keyed.index(position));
         }
     }
 
@@ -42,7 +42,7 @@ final class Pruner {
     /** Prunes an object and returns the pruner, which holds the warnings and errors. */
     static Pruner prune(SchemaNode schema, ObjectNode object) {
         Pruner pruner = new Pruner();
-        pruner.object(schema, object, new Place(FieldPath.ROOT, FieldPath.ROOT), schema.preservesUnknown());
+        pruner.object(schema, object, new Location(FieldPath.ROOT, FieldPath.ROOT), schema.preservesUnknown());
         return pruner;
     }
 
@@ -60,7 +60,7 @@ final class Pruner {
     }
 
     /** A list that preserves unknown fields passes that on to its items. */
-    private void value(@Nullable SchemaNode schema, JsonNode value, Place path, boolean inherited) {
+    private void value(@Nullable SchemaNode schema, JsonNode value, Location path, boolean inherited) {
         boolean preserve = inherited || (schema != null && schema.preservesUnknown());
         if (value instanceof ObjectNode object) {
             object(schema, object, path, preserve);
@@ -74,7 +74,7 @@ final class Pruner {
         }
     }
 
-    private void object(@Nullable SchemaNode schema, ObjectNode object, Place path, boolean preserve) {
+    private void object(@Nullable SchemaNode schema, ObjectNode object, Location path, boolean preserve) {
         for (Iterator<Map.Entry<String, JsonNode>> fields = object.properties().iterator(); fields.hasNext();) {
             Map.Entry<String, JsonNode> field = fields.next();
             String name = field.getKey();
@@ -95,7 +95,7 @@ final class Pruner {
         }
     }
 
-    private void embedded(SchemaNode schema, ObjectNode object, Place path) {
+    private void embedded(SchemaNode schema, ObjectNode object, Location path) {
         for (String name : List.of("apiVersion", "kind")) {
             if (object.has(name) && !object.get(name).isTextual()) {
                 reject(object, name, path, "must be a string");
@@ -115,7 +115,7 @@ final class Pruner {
         }
     }
 
-    private void reject(ObjectNode object, String name, Place path, String why) {
+    private void reject(ObjectNode object, String name, Location path, String why) {
         malformed.add(
                 path.keyed.field(name) + ": Invalid value: " + GoSyntax.badValue(object.remove(name)) + ": " + why);
     }

@@ -36,7 +36,7 @@ final class TreeReader {
 
     private final JsonParser parser;
     private final boolean complete;
-    private final Trail trail = new Trail();
+    private final ReadPath readPath = new ReadPath();
     private List<String> faults = List.of();
 
     /**
@@ -57,13 +57,13 @@ final class TreeReader {
 
     /** Reads the root object. The current token must be its opening brace. */
     ObjectNode root(SchemaNode schema) throws IOException {
-        trail.owner(schema);
+        readPath.owner(schema);
         return object(schema);
     }
 
     /** Reads the value at the current token as a struct of its own, which is empty if the token is null. */
     JsonNode struct(SchemaNode schema) throws IOException {
-        trail.owner(schema);
+        readPath.owner(schema);
         return element(schema);
     }
 
@@ -105,7 +105,7 @@ final class TreeReader {
         for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
             SchemaNode field = body.fields().get(name);
             parser.nextToken();
-            trail.enter(name);
+            readPath.enter(name);
             if (field != null) {
                 JsonNode value = isSchemaUnion(field) ? schemaUnion(schema, field) : value(field);
                 droppable |= drops(field, value);
@@ -115,10 +115,10 @@ final class TreeReader {
             } else if (body.preservesUnknown() || body.custom()) {
                 put(object, name, anything());
             } else {
-                fault(UNKNOWN_FIELD, trail.toString());
+                fault(UNKNOWN_FIELD, readPath.toString());
                 parser.skipChildren();
             }
-            trail.leave();
+            readPath.leave();
         }
         return body.custom() || !complete ? object : shaped(body, object, droppable);
     }
@@ -143,14 +143,14 @@ final class TreeReader {
             return other.isArray() ? other : NullNode.instance;
         }
         if (!other.isBoolean() && !other.isNull()) {
-            throw new DocumentException(trail + ": boolean or JSON schema expected");
+            throw new DocumentException(readPath + ": boolean or JSON schema expected");
         }
         return other;
     }
 
     private void put(ObjectNode object, String name, JsonNode value) {
         if (object.replace(name, value) != null) {
-            fault("duplicate field", trail.toString());
+            fault("duplicate field", readPath.toString());
         }
     }
 
@@ -166,14 +166,14 @@ final class TreeReader {
         for (Slot slot : body.always()) {
             JsonNode present = object.get(slot.name());
             if (present == null || (present.isNull() && slot.schema().presence() == Presence.ALWAYS)) {
-                object.set(slot.name(), Zeros.fill(slot.schema()));
+                object.set(slot.name(), ZeroValues.fill(slot.schema()));
             }
         }
         return object;
     }
 
     static boolean drops(SchemaNode field, JsonNode value) {
-        return value.isNull() || (field.presence() == Presence.OMIT_EMPTY && Zeros.isEmpty(field, value));
+        return value.isNull() || (field.presence() == Presence.OMIT_EMPTY && ZeroValues.isEmpty(field, value));
     }
 
     private ObjectNode map(SchemaNode schema) throws IOException {
@@ -181,9 +181,9 @@ final class TreeReader {
         SchemaNode values = schema.mapValues();
         for (String key = parser.nextFieldName(); key != null; key = parser.nextFieldName()) {
             parser.nextToken();
-            trail.enter(key);
+            readPath.enter(key);
             put(map, Scalars.wellFormed(key), element(values));
-            trail.leave();
+            readPath.leave();
         }
         return map;
     }
@@ -192,9 +192,9 @@ final class TreeReader {
         ArrayNode array = NODES.arrayNode();
         SchemaNode items = schema.listItems();
         for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
-            trail.enter(i);
+            readPath.enter(i);
             array.add(element(items));
-            trail.leave();
+            readPath.leave();
         }
         return array;
     }
@@ -202,7 +202,7 @@ final class TreeReader {
     /** Go decodes a null element of a list or map as the zero value. */
     private JsonNode element(SchemaNode schema) throws IOException {
         JsonNode value = value(schema);
-        return value.isNull() && !schema.custom() ? Zeros.of(schema) : value;
+        return value.isNull() && !schema.custom() ? ZeroValues.of(schema) : value;
     }
 
     private JsonNode text(SchemaNode schema) throws IOException {
@@ -222,11 +222,11 @@ final class TreeReader {
                 return LongNode.valueOf(value);
             }
         }
-        throw trail.wrongType("number " + parser.getText(), schema);
+        throw readPath.wrongType("number " + parser.getText(), schema);
     }
 
     private JsonNode mismatch(SchemaNode schema, JsonToken token) throws IOException {
-        throw trail.wrongType(described(token, schema), schema);
+        throw readPath.wrongType(described(token, schema), schema);
     }
 
     private String described(JsonToken token, SchemaNode schema) throws IOException {

@@ -9,7 +9,7 @@ import java.util.Queue;
 
 /** A bounded pipe between two threads. The writer blocks while more than 1 MiB is unread. */
 final class BytePipe extends InputStream {
-    private static final long BEHIND = 1 << 20;
+    private static final long MAX_BUFFERED = 1 << 20;
 
     // All fields are guarded by this.
     private final Queue<byte[]> pieces = new ArrayDeque<>();
@@ -20,7 +20,7 @@ final class BytePipe extends InputStream {
 
     /** Appends bytes without copying them. They are dropped if the pipe has ended. */
     synchronized void put(byte[] bytes) throws InterruptedException {
-        while (waiting > BEHIND && !ended) {
+        while (waiting > MAX_BUFFERED && !ended) {
             wait();
         }
         if (!ended && bytes.length > 0) {

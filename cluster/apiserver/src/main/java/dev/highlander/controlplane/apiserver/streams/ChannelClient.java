@@ -45,7 +45,7 @@ final class ChannelClient implements CommandClient {
                 byte[] content = protocol.content(message);
                 listener.input(content, 0, content.length);
             } else if (channel == SIZE) {
-                TerminalSize.tell(protocol.content(message), listener);
+                TerminalSize.forward(protocol.content(message), listener);
             } else if (channel == ChannelProtocol.CLOSE && protocol == ChannelProtocol.V5 && message.length > 1
                     && message[1] == INPUT && wanted.input()) {
                 listener.inputEnds();
@@ -69,7 +69,7 @@ final class ChannelClient implements CommandClient {
     }
 
     @Override
-    public void tell(ObjectNode status) throws IOException {
+    public void sendStatus(ObjectNode status) throws IOException {
         if (protocol.structured()) {
             byte[] bytes = Json.bytes(status);
             send(STATUS, bytes, 0, bytes.length);

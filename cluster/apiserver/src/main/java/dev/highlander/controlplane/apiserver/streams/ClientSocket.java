@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A blocking adapter for the JDK's WebSocket client. It reads ahead at most one message. */
 final class ClientSocket implements WebSocket.Listener, Exchange.WebSocket {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration FAREWELL = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
     // Accessed only from the HTTP client's callbacks.
     private final ByteArrayOutputStream partial = new ByteArrayOutputStream();
@@ -107,7 +107,7 @@ final class ClientSocket implements WebSocket.Listener, Exchange.WebSocket {
     @Override
     public synchronized void sendBinary(byte[] message) throws IOException {
         try {
-            open.join().sendBinary(ByteBuffer.wrap(message), true).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            open.join().sendBinary(ByteBuffer.wrap(message), true).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             EOFException gone = new EOFException("the connection to the node was lost");
             gone.initCause(e);
@@ -125,6 +125,6 @@ final class ClientSocket implements WebSocket.Listener, Exchange.WebSocket {
         if (!socket.isOutputClosed()) {
             var _ = socket.sendClose(code, reason);
         }
-        CompletableFuture.delayedExecutor(FAREWELL.toMillis(), TimeUnit.MILLISECONDS).execute(socket::abort);
+        CompletableFuture.delayedExecutor(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).execute(socket::abort);
     }
 }

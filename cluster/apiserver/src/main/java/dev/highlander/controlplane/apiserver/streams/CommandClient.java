@@ -23,7 +23,7 @@ interface CommandClient extends AutoCloseable {
      *
      * @param status a {@code Status}
      */
-    void tell(ObjectNode status) throws IOException;
+    void sendStatus(ObjectNode status) throws IOException;
 
     /** Closes the connection, with a short grace period for data in flight. Idempotent. */
     @Override

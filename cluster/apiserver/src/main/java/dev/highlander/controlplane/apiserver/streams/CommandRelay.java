@@ -29,7 +29,7 @@ final class CommandRelay implements CommandClient.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(CommandRelay.class);
     private static final AtomicLong RELAYS = new AtomicLong();
     /** The keep-alive interval. kubectl disconnects after a minute without traffic. */
-    private static final Duration SILENCE = Duration.ofSeconds(20);
+    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(20);
     /**
      * How long a process may go on reading stdin after the client disconnects. A client that uploads a file disconnects
      * right after sending it.
@@ -62,10 +62,10 @@ final class CommandRelay implements CommandClient.Listener {
         start("in", this::listen);
         ObjectNode status;
         try {
-            Optional<Integer> code = session.await(SILENCE);
+            Optional<Integer> code = session.await(KEEP_ALIVE_INTERVAL);
             while (code.isEmpty()) {
                 client.showLife();
-                code = session.await(SILENCE);
+                code = session.await(KEEP_ALIVE_INTERVAL);
             }
             exited.countDown();
             output.join();
@@ -80,7 +80,7 @@ final class CommandRelay implements CommandClient.Listener {
                     ApiStatus.internal("error executing command in container: " + e.getMessage()).status());
         }
         if (!clientGone) {
-            client.tell(status);
+            client.sendStatus(status);
         }
     }
 

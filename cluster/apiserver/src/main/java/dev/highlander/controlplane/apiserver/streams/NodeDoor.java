@@ -91,13 +91,13 @@ public final class NodeDoor implements Handler {
     }
 
     private void serve(List<String> path, Query query, Exchange exchange) throws IOException, InterruptedException {
-        boolean conversation = exchange.wantsWebSocket();
+        boolean webSocket = exchange.wantsWebSocket();
         if (path.size() == 4 && path.getFirst().equals("containerLogs")) {
             log(new Target(path.get(1), path.get(2), path.get(3)), query, exchange);
-        } else if (conversation && path.size() == 4 && List.of("exec", "attach").contains(path.getFirst())) {
-            converse(path.getFirst().equals("exec"), new Target(path.get(1), path.get(2), path.get(3)), query,
+        } else if (webSocket && path.size() == 4 && List.of("exec", "attach").contains(path.getFirst())) {
+            execOrAttach(path.getFirst().equals("exec"), new Target(path.get(1), path.get(2), path.get(3)), query,
                     exchange);
-        } else if (conversation && path.size() == 3 && path.getFirst().equals("portForward")) {
+        } else if (webSocket && path.size() == 3 && path.getFirst().equals("portForward")) {
             var connection = streams.connect(node, path.get(1), path.get(2), PodPorts.port(query.get("port")));
             try (connection) {
                 Relay.run(new MessageDuplex(exchange.upgrade(PORT_PROTOCOL), true), connection);
@@ -119,7 +119,7 @@ public final class NodeDoor implements Handler {
         }
     }
 
-    private void converse(boolean exec, Target target, Query query, Exchange exchange)
+    private void execOrAttach(boolean exec, Target target, Query query, Exchange exchange)
             throws IOException, InterruptedException {
         Wanted wanted = new Wanted(query.flag("input"), query.flag("output"), query.flag("error"), query.flag("tty"));
         ChannelProtocol protocol = ChannelProtocol.choose(exchange);

@@ -69,16 +69,16 @@ public final class PodCommands {
     }
 
     /** Opens a session on a node. */
-    private interface Beginning {
+    private interface SessionOpener {
         Session on(String node) throws IOException;
     }
 
-    private void relay(Exchange exchange, ObjectNode pod, Wanted wanted, Beginning beginning) throws IOException {
+    private void relay(Exchange exchange, ObjectNode pod, Wanted wanted, SessionOpener opener) throws IOException {
         String node = PodNode.of(pod);
         // Do everything that can fail before the upgrade, while an HTTP error can still be sent.
         ChannelProtocol channels = exchange.wantsWebSocket() ? ChannelProtocol.choose(exchange) : null;
         String spdy = channels == null ? Upgrades.choose(exchange, SpdyClient.PROTOCOLS) : "";
-        Session session = begin(beginning, node);
+        Session session = begin(opener, node);
         try {
             CommandClient client = channels != null
                     ? ChannelClient.accept(exchange, channels, wanted)
@@ -97,9 +97,9 @@ public final class PodCommands {
         }
     }
 
-    private static Session begin(Beginning beginning, String node) {
+    private static Session begin(SessionOpener opener, String node) {
         try {
-            return beginning.on(node);
+            return opener.on(node);
         } catch (NotRunningException e) {
             throw ApiStatus.badRequest(String.valueOf(e.getMessage()));
         } catch (IOException e) {

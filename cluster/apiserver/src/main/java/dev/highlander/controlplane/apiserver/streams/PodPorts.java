@@ -22,7 +22,7 @@ import java.util.Map;
 public final class PodPorts {
     private static final String PORT_FORWARD = "portforward.k8s.io";
     private static final String TUNNELLED = Upgrades.SPDY + "+" + PORT_FORWARD;
-    private static final int HIGHEST = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     private final NodeStreams nodes;
 
@@ -93,12 +93,12 @@ public final class PodPorts {
     static int port(String text) {
         try {
             int port = Integer.parseInt(text);
-            if (port >= 1 && port <= HIGHEST) {
+            if (port >= 1 && port <= MAX_PORT) {
                 return port;
             }
         } catch (NumberFormatException e) {
             // Reported below, like a number out of range.
         }
-        throw ApiStatus.badRequest("port \"" + text + "\": expected a number from 1 to " + HIGHEST);
+        throw ApiStatus.badRequest("port \"" + text + "\": expected a number from 1 to " + MAX_PORT);
     }
 }

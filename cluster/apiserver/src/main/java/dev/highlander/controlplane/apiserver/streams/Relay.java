@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /** Copies bytes between two connections. */
 public final class Relay {
     private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
-    private static final Duration LAST_WORDS = Duration.ofSeconds(10);
+    private static final Duration HALF_CLOSE_TIMEOUT = Duration.ofSeconds(10);
     private static final int BUFFER = 32 << 10;
 
     private Relay() {}
@@ -45,7 +45,7 @@ public final class Relay {
 
     private static boolean ends(CountDownLatch client) {
         try {
-            return client.await(LAST_WORDS.toMillis(), TimeUnit.MILLISECONDS);
+            return client.await(HALF_CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -40,7 +40,7 @@ final class SpdyClient implements CommandClient {
     private static final String STRUCTURED = "v4.channel.k8s.io";
     private static final List<String> SIZED = List.of("v4.channel.k8s.io", "v3.channel.k8s.io");
     /** How long a client may take to open the streams that it has announced. */
-    private static final Duration OPENING = Duration.ofSeconds(30);
+    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
     private static final int BUFFER = 32 << 10;
 
     private final SpdySession session;
@@ -77,11 +77,11 @@ final class SpdyClient implements CommandClient {
         SpdyClient client = new SpdyClient(exchange, protocol, wanted);
         try {
             CompletableFuture.allOf(client.streams.values().toArray(CompletableFuture<?>[]::new))
-                    .get(OPENING.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(OPEN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return client;
         } catch (TimeoutException | ExecutionException e) {
             client.close();
-            throw new IOException("the client did not open its streams within " + OPENING.toSeconds() + " s", e);
+            throw new IOException("the client did not open its streams within " + OPEN_TIMEOUT.toSeconds() + " s", e);
         }
     }
 
@@ -112,7 +112,7 @@ final class SpdyClient implements CommandClient {
         try (BufferedReader sizes = new BufferedReader(
                 new InputStreamReader(stream("resize").input(), StandardCharsets.UTF_8))) {
             for (String size = sizes.readLine(); size != null; size = sizes.readLine()) {
-                TerminalSize.tell(size.getBytes(StandardCharsets.UTF_8), listener);
+                TerminalSize.forward(size.getBytes(StandardCharsets.UTF_8), listener);
             }
         } catch (IOException e) {
             LOG.debug("event=terminal-size-not-followed", e);
@@ -135,7 +135,7 @@ final class SpdyClient implements CommandClient {
     }
 
     @Override
-    public void tell(ObjectNode status) throws IOException {
+    public void sendStatus(ObjectNode status) throws IOException {
         output().close();
         error().close();
         try (OutputStream outcome = stream("error").output()) {

@@ -22,7 +22,7 @@ final class SpdyPorts {
     private final String pod;
     private final PortConnector connector;
     /** Unpaired streams by request ID. Accessed only by the session's reader thread. */
-    private final Map<String, SpdyStream> halves = new HashMap<>();
+    private final Map<String, SpdyStream> unpaired = new HashMap<>();
 
     SpdyPorts(String pod, PortConnector connector) {
         this.pod = pod;
@@ -38,9 +38,9 @@ final class SpdyPorts {
             return;
         }
         String request = stream.headers().getOrDefault("requestid", "");
-        SpdyStream other = halves.remove(request);
+        SpdyStream other = unpaired.remove(request);
         if (other == null) {
-            halves.put(request, stream);
+            unpaired.put(request, stream);
             return;
         }
         boolean dataLast = type.equals("data");
@@ -55,11 +55,11 @@ final class SpdyPorts {
             Relay.run(data, connection);
         } catch (IOException | StatusException e) {
             LOG.debug("event=port-not-forwarded port={}", port, e);
-            tell(error, "error forwarding port " + port + " to pod " + pod + ": " + e.getMessage());
+            sendError(error, "error forwarding port " + port + " to pod " + pod + ": " + e.getMessage());
         }
     }
 
-    private static void tell(SpdyStream error, String message) {
+    private static void sendError(SpdyStream error, String message) {
         try (OutputStream words = error.output()) {
             words.write(message.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {

@@ -9,7 +9,7 @@ import java.util.Map;
  * Parses terminal resize messages such as {@code {"Width":80,"Height":24}}. Some client libraries send lowercase keys.
  */
 final class TerminalSize {
-    private static final int MOST = 0xffff;
+    private static final int MAX_SIZE = 0xffff;
 
     private TerminalSize() {}
 
@@ -18,7 +18,7 @@ final class TerminalSize {
      *
      * @throws IOException if the listener fails
      */
-    static void tell(byte[] message, CommandClient.Listener listener) throws IOException {
+    static void forward(byte[] message, CommandClient.Listener listener) throws IOException {
         JsonNode size;
         try {
             size = Json.mapper().readTree(message);
@@ -35,7 +35,7 @@ final class TerminalSize {
     private static int number(JsonNode size, String name) {
         for (Map.Entry<String, JsonNode> field : size.properties()) {
             if (field.getKey().equalsIgnoreCase(name)) {
-                return Math.clamp(field.getValue().asInt(), 0, MOST);
+                return Math.clamp(field.getValue().asInt(), 0, MAX_SIZE);
             }
         }
         return 0;

@@ -20,7 +20,7 @@ final class Upgrades {
      * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if the request is not a SPDY upgrade or
      *     offers no supported protocol
      */
-    static String choose(Exchange exchange, List<String> spoken) {
+    static String choose(Exchange exchange, List<String> supported) {
         if (!exchange.wants(SPDY)) {
             throw ApiStatus.badRequest("Upgrade request required");
         }
@@ -31,10 +31,10 @@ final class Upgrades {
             }
         }
         for (String name : offered) {
-            if (spoken.contains(name)) {
+            if (supported.contains(name)) {
                 return name;
             }
         }
-        throw ApiStatus.badRequest("the header " + VERSION + " names " + offered + "; expected one of " + spoken);
+        throw ApiStatus.badRequest("the header " + VERSION + " names " + offered + "; expected one of " + supported);
     }
 }

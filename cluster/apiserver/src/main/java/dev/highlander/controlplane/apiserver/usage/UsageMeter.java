@@ -22,24 +22,24 @@ import org.slf4j.LoggerFactory;
 final class UsageMeter {
     private static final Logger LOG = LoggerFactory.getLogger(UsageMeter.class);
     /** The shortest window that gives a meaningful rate. */
-    static final Duration SHORTEST = Duration.ofMillis(900);
+    static final Duration MIN_WINDOW = Duration.ofMillis(900);
     /** Samples older than this are discarded. Autoscalers poll every 15 s. */
-    static final Duration LONGEST = Duration.ofSeconds(60);
+    static final Duration MAX_WINDOW = Duration.ofSeconds(60);
 
     private final NodeStreams nodes;
-    private final Waiting waiting;
-    private final Map<String, Looks> looks = new ConcurrentHashMap<>();
+    private final Sleeper sleeper;
+    private final Map<String, Samples> samples = new ConcurrentHashMap<>();
 
     /** Waits between two samples. */
     @FunctionalInterface
-    interface Waiting {
+    interface Sleeper {
         /** Blocks for the given time. */
         void pass(Duration time) throws InterruptedException;
     }
 
-    UsageMeter(NodeStreams nodes, Waiting waiting) {
+    UsageMeter(NodeStreams nodes, Sleeper sleeper) {
         this.nodes = nodes;
-        this.waiting = waiting;
+        this.sleeper = sleeper;
     }
 
     /**
@@ -54,54 +54,54 @@ final class UsageMeter {
     record Rate(Target container, Instant at, Duration window, long cpuNanos, long memoryBytes) {}
 
     /** One sample of a node's counters, by container. */
-    private record Look(Map<Target, Usage> usage, Instant at) {}
+    private record Sample(Map<Target, Usage> usage, Instant at) {}
 
     /** The last two samples of a node. Its monitor serializes sampling. */
-    private static final class Looks {
-        private @Nullable Look before;
-        private @Nullable Look last;
+    private static final class Samples {
+        private @Nullable Sample before;
+        private @Nullable Sample last;
     }
 
     /** The usage of a node and its containers, or an empty list if the node is unreachable. */
     List<Rate> rates(String node) throws InterruptedException {
-        Looks known = looks.computeIfAbsent(node, _ -> new Looks());
+        Samples known = samples.computeIfAbsent(node, _ -> new Samples());
         synchronized (known) {
             try {
-                look(known, node);
+                sample(known, node);
                 if (known.before == null) {
-                    waiting.pass(SHORTEST.plusMillis(100));
-                    look(known, node);
+                    sleeper.pass(MIN_WINDOW.plusMillis(100));
+                    sample(known, node);
                 }
                 return rates(known);
             } catch (IOException e) {
                 LOG.debug("event=node-usage-unknown node={} why={}", node, e.getMessage());
-                looks.remove(node);
+                samples.remove(node);
                 return List.of();
             }
         }
     }
 
-    private void look(Looks known, String node) throws IOException {
+    private void sample(Samples known, String node) throws IOException {
         Map<Target, Usage> usage = new HashMap<>();
         Instant at = Instant.EPOCH;
         for (Usage one : nodes.usage(node)) {
             usage.put(one.container(), one);
             at = one.at().isAfter(at) ? one.at() : at;
         }
-        Look now = new Look(usage, at);
-        Look last = known.last;
-        Duration age = last == null ? LONGEST.plusSeconds(1) : Duration.between(last.at, at);
-        if (last != null && age.compareTo(SHORTEST) < 0 && known.before != null) {
+        Sample now = new Sample(usage, at);
+        Sample last = known.last;
+        Duration age = last == null ? MAX_WINDOW.plusSeconds(1) : Duration.between(last.at, at);
+        if (last != null && age.compareTo(MIN_WINDOW) < 0 && known.before != null) {
             return; // The previous rates are recent enough.
         }
-        known.before = age.compareTo(LONGEST) > 0 ? null : last;
+        known.before = age.compareTo(MAX_WINDOW) > 0 ? null : last;
         known.last = now;
     }
 
-    private static List<Rate> rates(Looks known) {
+    private static List<Rate> rates(Samples known) {
         List<Rate> rates = new ArrayList<>();
-        Look before = known.before;
-        Look last = known.last;
+        Sample before = known.before;
+        Sample last = known.last;
         if (before == null || last == null) {
             return rates;
         }

@@ -14,7 +14,7 @@ final class Checks {
 
     private Checks() {}
 
-    static void check(WireRequest request, WireAnswer answer) {
+    static void check(WireRequest request, WireResponse answer) {
         String story = "%s%n→ %s".formatted(request, answer);
         if (!isFromTheFuture(answer)) {
             assertThat(answer.status()).as(story).isLessThan(500);
@@ -27,7 +27,7 @@ final class Checks {
     }
 
     /** Whether this is the error for a future resourceVersion, the only 5xx that a client may cause. */
-    private static boolean isFromTheFuture(WireAnswer answer) {
+    private static boolean isFromTheFuture(WireResponse answer) {
         return answer.status() == 504 && answer.text().contains("ResourceVersionTooLarge");
     }
 
@@ -41,11 +41,11 @@ final class Checks {
     }
 
     /** Kubernetes answers this in plain text. */
-    private static boolean isUnknownGroup(WireAnswer answer) {
+    private static boolean isUnknownGroup(WireResponse answer) {
         return answer.status() == 404 && answer.text().equals("404 page not found\n");
     }
 
-    private static void checkStatus(WireAnswer answer, String story) {
+    private static void checkStatus(WireResponse answer, String story) {
         if (!answer.isJson()) {
             assertThat(answer.text()).as(story).contains("kind: Status").contains("code: " + answer.status())
                     .contains("message: ").contains("reason: ");

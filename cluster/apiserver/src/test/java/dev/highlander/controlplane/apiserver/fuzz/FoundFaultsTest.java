@@ -31,13 +31,13 @@ class FoundFaultsTest {
     }
 
     private static ObjectNode ask(String method, String path, String body, int expected) throws IOException {
-        WireAnswer answer = client.ask(WireRequest.json(method, path, body));
+        WireResponse answer = client.ask(WireRequest.json(method, path, body));
         assertThat(answer.status()).as("%s", answer).isEqualTo(expected);
         return (ObjectNode) answer.json();
     }
 
     private static ObjectNode patch(String path, String body, int expected) throws IOException {
-        WireAnswer answer = client.ask(WireRequest.of("PATCH", path).with("Content-Type: application/merge-patch+json")
+        WireResponse answer = client.ask(WireRequest.of("PATCH", path).with("Content-Type: application/merge-patch+json")
                 .with(body.getBytes(StandardCharsets.UTF_8)));
         assertThat(answer.status()).as("%s", answer).isEqualTo(expected);
         return (ObjectNode) answer.json();
@@ -71,7 +71,7 @@ class FoundFaultsTest {
                 "{\"metadata\":{\"name\":\"silent\"},\"spec\":{\"nodeName\":\"n\",\"containers\":[{\"name\":\"c\",\"image\":\"i\"}]}}",
                 201);
         for (String subresource : new String[]{"exec?command=id&stdout=true", "attach?stdout=true", "portforward"}) {
-            WireAnswer refused = client
+            WireResponse refused = client
                     .ask(WireRequest.of("GET", "/api/v1/namespaces/fuzz/pods/silent/" + subresource));
             assertThat(refused.status()).as("%s", refused).isEqualTo(400);
             assertThat(refused.json().path("message").asText()).isEqualTo("Upgrade request required");
@@ -95,7 +95,7 @@ class FoundFaultsTest {
                          "automountServiceAccountToken":false,"containers":[{"name":"c","image":"i"}]}}""",
                 201);
         for (String grace : new String[]{"", "?gracePeriodSeconds=9223372036854775807"}) {
-            WireAnswer going = client.ask(WireRequest.of("DELETE", pods + "/patient" + grace));
+            WireResponse going = client.ask(WireRequest.of("DELETE", pods + "/patient" + grace));
             assertThat(going.status()).as("%s", going).isEqualTo(200);
             assertThat(going.json().path("metadata").path("deletionTimestamp").asText()).startsWith("20");
         }
@@ -111,7 +111,7 @@ class FoundFaultsTest {
                  "containers":[{"name":"c","image":"i"}]}}""", 201);
         for (String time : new String[]{"sinceTime=tomorrow", "sinceTime=-999999999-01-01T00:00:00Z",
             "sinceTime=%2B999999999-01-01T00:00:00Z"}) {
-            WireAnswer refused = client.ask(WireRequest.of("GET", pods + "/talks/log?" + time));
+            WireResponse refused = client.ask(WireRequest.of("GET", pods + "/talks/log?" + time));
             assertThat(refused.status()).as("%s", refused).isEqualTo(400);
             assertThat(refused.json().path("message").asText()).contains("sinceTime").contains("RFC 3339");
         }

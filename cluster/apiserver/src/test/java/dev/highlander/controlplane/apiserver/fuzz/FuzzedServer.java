@@ -55,7 +55,7 @@ final class FuzzedServer implements AutoCloseable {
     }
 
     private static void make(WireClient client, String path, String body) throws IOException {
-        WireAnswer made = client.ask(WireRequest.json("POST", path, body));
+        WireResponse made = client.ask(WireRequest.json("POST", path, body));
         assertThat(made.status()).as(made.toString()).isEqualTo(201);
     }
 

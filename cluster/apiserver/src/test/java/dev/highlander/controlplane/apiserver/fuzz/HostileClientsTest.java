@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("long")
 class HostileClientsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String MAPS = "/api/v1/namespaces/fuzz/configmaps";
     private static final HttpLimits SHORT = HttpLimits.defaults().withHeadTime(Duration.ofMillis(400))
             .withBodyTime(Duration.ofMillis(400)).withWriteTime(Duration.ofMillis(400))
@@ -52,14 +52,14 @@ class HostileClientsTest {
     void servesOn() throws IOException {
         assertThat(create("after").status()).isEqualTo(201);
         good.close();
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(server.exchanges()).isZero();
             assertThat(server.watches()).isEqualTo(watches);
         });
         server.close();
     }
 
-    private WireAnswer create(String name) throws IOException {
+    private WireResponse create(String name) throws IOException {
         return good.ask(WireRequest.json("POST", MAPS, "{\"metadata\":{\"name\":\"" + name + "\"}}"));
     }
 
@@ -69,7 +69,7 @@ class HostileClientsTest {
 
     /** Waits until the server closes an idle client's connection. */
     private static void awaitHangUp(WireClient client) throws IOException {
-        client.open().setSoTimeout((int) PATIENCE.toMillis());
+        client.open().setSoTimeout((int) TIMEOUT.toMillis());
         try {
             client.open().getInputStream().transferTo(OutputStream.nullOutputStream());
         } catch (SocketTimeoutException e) {
@@ -114,7 +114,7 @@ class HostileClientsTest {
         try (WireClient slow = server.client()) {
             slow.send("POST " + MAPS + " HTTP/1.1\r\nHost: fuzz\r\nContent-Length: 100\r\n\r\n"
                     + "{\"metadata\":{\"name\":\"half\"}}");
-            WireAnswer told = slow.receive();
+            WireResponse told = slow.receive();
             assertThat(told.status()).isEqualTo(408);
             assertThat(told.json().path("kind").asText()).isEqualTo("Status");
             assertThat(told.json().path("reason").asText()).isEqualTo("Timeout");
@@ -166,22 +166,22 @@ class HostileClientsTest {
     @Test
     void whoNeverReadsItsWatchIsCutOffAndHoldsUpNobody() throws Exception {
         String big = "{\"metadata\":{\"name\":\"big\"},\"data\":{\"a\":\"" + "x".repeat(900_000) + "\"}}";
-        try (WireClient deaf = server.client(); Following other = new Following(server.client(), MAPS)) {
+        try (WireClient deaf = server.client(); WatchedCollection other = new WatchedCollection(server.client(), MAPS)) {
             deaf.connect();
             deaf.open().setReceiveBufferSize(4_096);
             deaf.send("GET " + MAPS + "?watch=true HTTP/1.1\r\nHost: fuzz\r\n\r\n");
-            await().atMost(PATIENCE).until(() -> server.watches() == watches + 2);
+            await().atMost(TIMEOUT).until(() -> server.watches() == watches + 2);
             assertThat(good.ask(WireRequest.json("POST", MAPS, big)).status()).isEqualTo(201);
             for (int i = 0; i < 40; i++) {
-                WireAnswer changed = good.ask(WireRequest.of("PATCH", MAPS + "/big")
+                WireResponse changed = good.ask(WireRequest.of("PATCH", MAPS + "/big")
                         .with("Content-Type: application/merge-patch+json")
                         .with(("{\"data\":{\"n\":\"" + i + "\"}}").getBytes(StandardCharsets.UTF_8)));
                 assertThat(changed.status()).isEqualTo(200);
             }
             String newest = good.ask(WireRequest.of("GET", MAPS + "/big")).json().path("metadata")
                     .path("resourceVersion").asText();
-            await().atMost(PATIENCE).until(() -> newest.equals(other.view().get("fuzz/big")));
-            await().atMost(PATIENCE).until(() -> server.watches() == watches + 1);
+            await().atMost(TIMEOUT).until(() -> newest.equals(other.view().get("fuzz/big")));
+            await().atMost(TIMEOUT).until(() -> server.watches() == watches + 1);
         }
     }
 
@@ -193,7 +193,7 @@ class HostileClientsTest {
             assertThat(server.watches()).isEqualTo(watches + 1);
             watcher.open().setSoTimeout(1_000);
         }
-        await().atMost(PATIENCE).until(() -> server.watches() == watches);
+        await().atMost(TIMEOUT).until(() -> server.watches() == watches);
     }
 
     @Test

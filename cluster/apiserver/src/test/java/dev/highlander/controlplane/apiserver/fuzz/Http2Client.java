@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An HTTP/2 client. It can send only well-formed requests. */
 final class Http2Client implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern NOT_ITS_OWN = Pattern
             .compile("(?i)(connection|expect|upgrade|transfer-encoding|host).*");
 
@@ -36,7 +36,7 @@ final class Http2Client implements AutoCloseable {
      * expressed.
      */
     @Nullable
-    WireAnswer ask(WireRequest request) throws IOException {
+    WireResponse ask(WireRequest request) throws IOException {
         HttpRequest sayable = sayable(request);
         if (sayable == null) {
             return null;
@@ -48,7 +48,7 @@ final class Http2Client implements AutoCloseable {
                 response.headers().map().forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT),
                         String.join(",", values)));
                 boolean endless = request.isWatch() && !headers.containsKey("content-length");
-                return new WireAnswer(response.statusCode(), headers, endless ? new byte[0] : body.readAllBytes());
+                return new WireResponse(response.statusCode(), headers, endless ? new byte[0] : body.readAllBytes());
             }
         } catch (IOException e) {
             throw new IOException(request + " failed over HTTP/2: " + e, e);
@@ -67,7 +67,7 @@ final class Http2Client implements AutoCloseable {
         try {
             HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(
                     "https://" + InetAddress.getLoopbackAddress().getHostAddress() + ":" + port + request.target()))
-                    .timeout(PATIENCE)
+                    .timeout(TIMEOUT)
                     .method(request.method(), request.body().length == 0
                             ? BodyPublishers.noBody()
                             : BodyPublishers.ofByteArray(request.body()));

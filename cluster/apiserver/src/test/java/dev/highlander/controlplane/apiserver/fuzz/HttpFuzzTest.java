@@ -58,10 +58,10 @@ class HttpFuzzTest {
             Map<String, Integer> before = FuzzedServer.threads();
             long watches = server.watches();
             try (Http2Client second = server.secondClient();
-                    Following maps = new Following(server.client(), "/api/v1/configmaps");
-                    Following pods = new Following(server.client(), "/api/v1/pods");
-                    Following toys = new Following(server.client(), Subject.CUSTOM.replace("/namespaces/fuzz", ""))) {
-                List<Following> views = List.of(maps, pods, toys);
+                    WatchedCollection maps = new WatchedCollection(server.client(), "/api/v1/configmaps");
+                    WatchedCollection pods = new WatchedCollection(server.client(), "/api/v1/pods");
+                    WatchedCollection toys = new WatchedCollection(server.client(), Subject.CUSTOM.replace("/namespaces/fuzz", ""))) {
+                List<WatchedCollection> views = List.of(maps, pods, toys);
                 Integer only = Integer.getInteger("fuzz.seed");
                 int first = only == null ? Integer.getInteger("fuzz.from", 1) : only;
                 int last = only == null ? CASES * Integer.getInteger("fuzz.scale", 1) : only;
@@ -116,11 +116,11 @@ class HttpFuzzTest {
     }
 
     /** Asserts that the store, a list and a client that has watched from the start all agree. */
-    private static void audit(FuzzedServer server, WireClient client, List<Following> views) throws IOException {
+    private static void audit(FuzzedServer server, WireClient client, List<WatchedCollection> views) throws IOException {
         assertThat(client.ask(WireRequest.of("GET", "/readyz")).status()).isEqualTo(200);
         server.checkStore();
-        for (Following view : views) {
-            Map<String, String> listed = Following.versions(client.ask(WireRequest.of("GET", view.path())).json());
+        for (WatchedCollection view : views) {
+            Map<String, String> listed = WatchedCollection.versions(client.ask(WireRequest.of("GET", view.path())).json());
             await().atMost(Duration.ofSeconds(20)).untilAsserted(
                     () -> assertThat(new TreeMap<>(view.view())).as(view.path()).isEqualTo(listed));
         }
@@ -180,18 +180,18 @@ class HttpFuzzTest {
         void run() throws IOException {
             String path = subject.collection() + "/" + name;
             made.add(path);
-            WireAnswer created = client
+            WireResponse created = client
                     .ask(WireRequest.json("POST", subject.collection(), subject.named(name).toString()));
             assertThat(created.status()).as("a valid object: %s", created).isEqualTo(201);
-            WireAnswer before = get(path);
+            WireResponse before = get(path);
             for (int i = dice.below(3); i >= 0 && before.json() instanceof ObjectNode object
                     && before.isSuccess(); i--) {
                 WireRequest request = maker.next(name, object);
-                WireAnswer answer = answer(request);
+                WireResponse answer = answer(request);
                 asked++;
                 note(request, answer);
                 Checks.check(request, answer);
-                WireAnswer after = get(path);
+                WireResponse after = get(path);
                 String story = "%s%n→ %s%nbefore: %s%nafter: %s".formatted(request, answer, before, after);
                 if (mustNotChange(request, answer)) {
                     assertThat(after.text()).as(story).isEqualTo(before.text());
@@ -206,13 +206,13 @@ class HttpFuzzTest {
             }
         }
 
-        private WireAnswer answer(WireRequest request) throws IOException {
-            WireAnswer answer = second == null ? null : second.ask(request);
+        private WireResponse answer(WireRequest request) throws IOException {
+            WireResponse answer = second == null ? null : second.ask(request);
             return answer == null ? client.ask(request) : answer;
         }
 
         /** Records created objects for cleanup. */
-        private void note(WireRequest request, WireAnswer answer) {
+        private void note(WireRequest request, WireResponse answer) {
             if (answer.status() == 201 && answer.isJson()) {
                 String path = request.target().replaceAll("\\?.*", "");
                 JsonNode metadata = answer.json().path("metadata");
@@ -227,11 +227,11 @@ class HttpFuzzTest {
             return URLEncoder.encode(metadata.path("name").asText(), StandardCharsets.UTF_8).replace("+", "%20");
         }
 
-        private WireAnswer get(String path) throws IOException {
+        private WireResponse get(String path) throws IOException {
             return client.ask(WireRequest.of("GET", path));
         }
 
-        private static boolean mustNotChange(WireRequest request, WireAnswer answer) {
+        private static boolean mustNotChange(WireRequest request, WireResponse answer) {
             boolean cutOff = request.announced() > request.body().length;
             boolean refused = answer.status() >= 400 && request.isProper();
             boolean reads = List.of("GET", "HEAD", "OPTIONS").contains(request.method());
@@ -240,7 +240,7 @@ class HttpFuzzTest {
         }
 
         /** Asserts that a later read returns the object that the write's response showed. */
-        private void stored(WireRequest request, WireAnswer answer, WireAnswer after, String path, String story)
+        private void stored(WireRequest request, WireResponse answer, WireResponse after, String path, String story)
                 throws IOException {
             JsonNode shown = answer.json();
             String asked = request.target().replaceAll("\\?.*", "");
@@ -255,7 +255,7 @@ class HttpFuzzTest {
             }
             if (request.method().equals("POST") && asked.equals(subject.collection()) && answer.status() == 201) {
                 String other = asked + "/" + segment(shown.path("metadata"));
-                WireAnswer read = get(other);
+                WireResponse read = get(other);
                 assertThat(read.json()).as("%s%n%s: %s", story, other, read).isEqualTo(shown);
                 checkValid(other, read, story);
             }
@@ -265,18 +265,18 @@ class HttpFuzzTest {
          * Asserts that writing the stored object back in either encoding is a no-op, and that it can be read in all
          * other representations.
          */
-        private void checkValid(String path, WireAnswer stored, String story) throws IOException {
+        private void checkValid(String path, WireResponse stored, String story) throws IOException {
             String target = path + "?fieldValidation=Strict";
-            WireAnswer again = client.ask(WireRequest.json("PUT", target, stored.text()));
+            WireResponse again = client.ask(WireRequest.json("PUT", target, stored.text()));
             assertThat(again.status()).as("%s%nput back: %s", story, again).isEqualTo(200);
             assertThat(again.json()).as("%s%nput back: %s", story, again).isEqualTo(stored.json());
-            WireAnswer yaml = client.ask(WireRequest.of("GET", path).with("Accept: application/yaml"));
-            WireAnswer back = client.ask(WireRequest.of("PUT", target).with("Content-Type: application/yaml")
+            WireResponse yaml = client.ask(WireRequest.of("GET", path).with("Accept: application/yaml"));
+            WireResponse back = client.ask(WireRequest.of("PUT", target).with("Content-Type: application/yaml")
                     .with(yaml.body()));
             assertThat(back.status()).as("%s%nput back: %s%nas %s", story, yaml, back).isEqualTo(200);
             assertThat(back.json()).as("%s%nput back: %s", story, yaml).isEqualTo(stored.json());
             for (String form : List.of("Table", "PartialObjectMetadata")) {
-                WireAnswer presented = client.ask(WireRequest.of("GET", path)
+                WireResponse presented = client.ask(WireRequest.of("GET", path)
                         .with("Accept: application/json;as=" + form + ";v=v1;g=meta.k8s.io"));
                 assertThat(presented.status()).as("%s%n%s", story, presented).isEqualTo(200);
             }
@@ -292,12 +292,12 @@ class HttpFuzzTest {
                                     .getBytes(StandardCharsets.UTF_8)));
                     client.ask(WireRequest.of("DELETE", path + "?gracePeriodSeconds=0"));
                 }
-                WireAnswer namespace = get(path);
+                WireResponse namespace = get(path);
                 if (namespace.json() instanceof ObjectNode object && object.path("kind").asText().equals("Namespace")) {
                     object.withObject("/spec").remove("finalizers");
                     client.ask(WireRequest.json("PUT", path + "/finalize", object.toString()));
                 }
-                WireAnswer left = get(path);
+                WireResponse left = get(path);
                 assertThat(left.status()).as("%s is still there: %s", path, left).isEqualTo(404);
             }
         }

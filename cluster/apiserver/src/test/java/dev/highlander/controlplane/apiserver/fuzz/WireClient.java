@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A raw HTTP/1.1 client over TLS that sends requests verbatim and reconnects as needed. Not thread-safe. */
 final class WireClient implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     private final SSLContext tls;
     private final int port;
@@ -33,7 +33,7 @@ final class WireClient implements AutoCloseable {
     }
 
     /** Sends a request and reads the response. For a watch, it reads only the headers and disconnects. */
-    WireAnswer ask(WireRequest request) throws IOException {
+    WireResponse ask(WireRequest request) throws IOException {
         if (request.announced() > request.body().length) {
             return askCutOff(request);
         }
@@ -47,15 +47,15 @@ final class WireClient implements AutoCloseable {
         }
     }
 
-    private static WireAnswer lost(WireRequest request, IOException cause) throws IOException {
+    private static WireResponse lost(WireRequest request, IOException cause) throws IOException {
         if (cause instanceof SocketTimeoutException) {
-            throw new IOException("no answer within " + PATIENCE_MILLIS + " ms to " + request, cause);
+            throw new IOException("no answer within " + TIMEOUT_MILLIS + " ms to " + request, cause);
         }
-        return WireAnswer.NONE;
+        return WireResponse.NONE;
     }
 
     /** Sends fewer bytes than the Content-Length, then half-closes the connection. */
-    private WireAnswer askCutOff(WireRequest request) throws IOException {
+    private WireResponse askCutOff(WireRequest request) throws IOException {
         hangUp();
         connect();
         try {
@@ -64,23 +64,23 @@ final class WireClient implements AutoCloseable {
             open().shutdownOutput();
             return read(request);
         } catch (EOFException | SocketException | SSLException e) {
-            return WireAnswer.NONE;
+            return WireResponse.NONE;
         } finally {
             hangUp();
         }
     }
 
-    private WireAnswer exchange(WireRequest request) throws IOException {
+    private WireResponse exchange(WireRequest request) throws IOException {
         try {
             output().write(request.bytes());
             output().flush();
         } catch (IOException e) {
             // The server may have answered before all was sent.
-            WireAnswer early = read(request);
+            WireResponse early = read(request);
             hangUp();
             return early;
         }
-        WireAnswer answer = read(request);
+        WireResponse answer = read(request);
         if (request.announced() >= 0 || "close".equalsIgnoreCase(answer.headers().get("connection"))
                 || answer.status() == 101) {
             hangUp();
@@ -88,7 +88,7 @@ final class WireClient implements AutoCloseable {
         return answer;
     }
 
-    private WireAnswer read(WireRequest request) throws IOException {
+    private WireResponse read(WireRequest request) throws IOException {
         String line = line();
         while (line.startsWith("HTTP/1.1 100")) {
             skipHeaders();
@@ -101,13 +101,13 @@ final class WireClient implements AutoCloseable {
             headers.put(header.substring(0, colon).toLowerCase(Locale.ROOT), header.substring(colon + 1).strip());
         }
         if (request.method().equals("HEAD") || status == 304 || status == 204 || status == 101) {
-            return new WireAnswer(status, headers, new byte[0]);
+            return new WireResponse(status, headers, new byte[0]);
         }
         if (request.isWatch() && !headers.containsKey("content-length")) {
             hangUp();
-            return new WireAnswer(status, headers, new byte[0]);
+            return new WireResponse(status, headers, new byte[0]);
         }
-        return new WireAnswer(status, headers, body(headers));
+        return new WireResponse(status, headers, body(headers));
     }
 
     private byte[] body(Map<String, String> headers) throws IOException {
@@ -157,7 +157,7 @@ final class WireClient implements AutoCloseable {
             return false;
         }
         Socket made = tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
-        made.setSoTimeout(PATIENCE_MILLIS);
+        made.setSoTimeout(TIMEOUT_MILLIS);
         made.setTcpNoDelay(true);
         socket = made;
         in = new BufferedInputStream(made.getInputStream(), 16 << 10);
@@ -172,7 +172,7 @@ final class WireClient implements AutoCloseable {
     }
 
     /** Reads one response. */
-    WireAnswer receive() throws IOException {
+    WireResponse receive() throws IOException {
         return read(WireRequest.of("GET", "/"));
     }
 

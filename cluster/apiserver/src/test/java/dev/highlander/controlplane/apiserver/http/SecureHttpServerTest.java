@@ -161,7 +161,7 @@ class SecureHttpServerTest {
                 List.of("system:masters"));
         // A normal client would not present the certificate, because the server lists the CAs that it accepts.
         SSLContext stubborn = SSLContext.getInstance("TLS");
-        stubborn.init(new KeyManager[]{new Stubborn(stranger)}, trustOf(), null);
+        stubborn.init(new KeyManager[]{new ForcedKeyManager(stranger)}, trustOf(), null);
         try (HttpClient client = HttpClient.newBuilder().sslContext(stubborn).build()) {
             assertThat(get(client).body()).startsWith("nobody | certificate of CN=admin, O=system:masters: ");
         }
@@ -180,7 +180,7 @@ class SecureHttpServerTest {
     @Test
     void aServerCertificateIsNoClientCertificate() throws Exception {
         SSLContext stubborn = SSLContext.getInstance("TLS");
-        stubborn.init(new KeyManager[]{new Stubborn(pki.server)}, trustOf(), null);
+        stubborn.init(new KeyManager[]{new ForcedKeyManager(pki.server)}, trustOf(), null);
         try (HttpClient client = HttpClient.newBuilder().sslContext(stubborn).build()) {
             assertThat(get(client).body()).startsWith("nobody | certificate of CN=localhost: ");
         }
@@ -329,10 +329,10 @@ class SecureHttpServerTest {
     }
 
     /** Presents its certificate even if the server does not list its issuer. */
-    private static final class Stubborn extends X509ExtendedKeyManager {
+    private static final class ForcedKeyManager extends X509ExtendedKeyManager {
         private final Credential shown;
 
-        Stubborn(Credential shown) {
+        ForcedKeyManager(Credential shown) {
             this.shown = shown;
         }
 

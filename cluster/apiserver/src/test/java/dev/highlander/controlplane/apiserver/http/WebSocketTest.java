@@ -98,7 +98,7 @@ class WebSocketTest {
     }
 
     /** Records all received messages. */
-    private static final class Notes implements WebSocket.Listener {
+    private static final class RecordingListener implements WebSocket.Listener {
         final List<String> notes = Collections.synchronizedList(new ArrayList<>());
         private int bytes;
 
@@ -141,7 +141,7 @@ class WebSocketTest {
 
     @Test
     void messagesOfAllSizesPassBothWays() {
-        Notes notes = new Notes();
+        RecordingListener notes = new RecordingListener();
         WebSocket socket = open("/echo", notes, "v5.channel.k8s.io");
         assertThat(socket.getSubprotocol()).isEqualTo("v5.channel.k8s.io");
         socket.sendText("hel", false).join();
@@ -159,7 +159,7 @@ class WebSocketTest {
 
     @Test
     void manyMessagesKeepTheirOrderAndTheClientWaits() {
-        Notes notes = new Notes();
+        RecordingListener notes = new RecordingListener();
         WebSocket socket = open("/echo", notes);
         for (int i = 1; i <= 500; i++) {
             socket.sendBinary(ByteBuffer.wrap(new byte[i]), true).join();
@@ -170,7 +170,7 @@ class WebSocketTest {
 
     @Test
     void theServersFarewellArrives() {
-        Notes notes = new Notes();
+        RecordingListener notes = new RecordingListener();
         open("/farewell", notes);
         await().untilAsserted(() -> assertThat(notes.notes).containsExactly("close:4001:enough"));
         await().untilAsserted(() -> assertThat(server.inProgress()).isZero());
@@ -178,7 +178,7 @@ class WebSocketTest {
 
     @Test
     void aClientThatVanishesIsNoticed() {
-        WebSocket socket = open("/silent", new Notes());
+        WebSocket socket = open("/silent", new RecordingListener());
         assertThat(server.inProgress()).isEqualTo(1);
         socket.abort();
         await().untilAsserted(() -> assertThat(departed).hasValue(1));
@@ -187,7 +187,7 @@ class WebSocketTest {
 
     @Test
     void closingTheServerEndsTheSocket() {
-        Notes notes = new Notes();
+        RecordingListener notes = new RecordingListener();
         open("/silent", notes);
         server.close();
         await().untilAsserted(() -> assertThat(notes.notes).isNotEmpty());
@@ -195,7 +195,7 @@ class WebSocketTest {
 
     @Test
     void aMessageThatIsTooLargeEndsTheSocket() {
-        Notes notes = new Notes();
+        RecordingListener notes = new RecordingListener();
         WebSocket socket = open("/silent", notes);
         socket.sendBinary(ByteBuffer.wrap(new byte[1_100_000]), true).handle((_, _) -> true).join();
         await().untilAsserted(() -> assertThat(server.inProgress()).isZero());
@@ -215,7 +215,7 @@ class WebSocketTest {
 
     @Test
     void aRefusalIsAnOrdinaryAnswer() {
-        assertThatThrownBy(() -> open("/refuse", new Notes())).isInstanceOf(CompletionException.class)
+        assertThatThrownBy(() -> open("/refuse", new RecordingListener())).isInstanceOf(CompletionException.class)
                 .hasMessageContaining("WebSocketHandshakeException");
     }
 }

@@ -24,7 +24,7 @@ final class RecordedExchange implements Exchange {
     private final Map<String, String> answerHeaders = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final ByteArrayOutputStream answer = new ByteArrayOutputStream();
     private int status;
-    private boolean lookedAfter;
+    private boolean closeListenerSet;
     private boolean slow;
     private @Nullable String certificateProblem;
 
@@ -56,8 +56,8 @@ final class RecordedExchange implements Exchange {
     }
 
     /** Whether the handler registered a close listener. */
-    boolean isLookedAfter() {
-        return lookedAfter;
+    boolean hasCloseListener() {
+        return closeListenerSet;
     }
 
     int status() {
@@ -178,6 +178,6 @@ final class RecordedExchange implements Exchange {
     @Override
     public void onClose(Runnable action) {
         // This client disconnects only by failing a write, so the listener is never called.
-        lookedAfter = true;
+        closeListenerSet = true;
     }
 }

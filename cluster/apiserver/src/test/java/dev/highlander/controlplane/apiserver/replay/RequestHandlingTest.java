@@ -171,9 +171,9 @@ class RequestHandlingTest {
 
     @Test
     void onlyAFollowedLogLooksAfterItsReader() throws Exception {
-        assertThat(ask("GET", PODS + "/p/log", "").isLookedAfter()).isFalse();
-        assertThat(ask("GET", PODS + "/p", "").isLookedAfter()).isFalse();
-        assertThat(ask("GET", PODS + "/p/log?follow=true", "").isLookedAfter()).isTrue();
+        assertThat(ask("GET", PODS + "/p/log", "").hasCloseListener()).isFalse();
+        assertThat(ask("GET", PODS + "/p", "").hasCloseListener()).isFalse();
+        assertThat(ask("GET", PODS + "/p/log?follow=true", "").hasCloseListener()).isTrue();
     }
 
     @Test

@@ -79,7 +79,7 @@ class CommandProtocolsTest {
     }
 
     /** Records messages until the server closes. */
-    private static final class Notes implements WebSocket.Listener {
+    private static final class RecordingListener implements WebSocket.Listener {
         private final List<String> binary = Collections.synchronizedList(new ArrayList<>());
         private final List<String> text = Collections.synchronizedList(new ArrayList<>());
         private final CompletableFuture<Integer> closed = new CompletableFuture<>();
@@ -116,7 +116,7 @@ class CommandProtocolsTest {
         }
     }
 
-    private WebSocket open(String path, Notes notes, String protocol) {
+    private WebSocket open(String path, RecordingListener notes, String protocol) {
         WebSocket.Builder builder = client.newWebSocketBuilder();
         if (!protocol.isEmpty()) {
             builder.subprotocols(protocol);
@@ -130,7 +130,7 @@ class CommandProtocolsTest {
 
     @Test
     void theNewestProtocolEndsInputApart() throws Exception {
-        Notes notes = new Notes();
+        RecordingListener notes = new RecordingListener();
         WebSocket socket = open("/exec?command=3&stdin=true&stdout=true&stderr=true", notes, "v5.channel.k8s.io");
         socket.sendBinary(message(4, "{\"Width\":9,\"Height\":7}"), true).join();
         socket.sendBinary(message(0, "abc"), true).join();
@@ -145,7 +145,7 @@ class CommandProtocolsTest {
     @ParameterizedTest
     @ValueSource(strings = {"v4.channel.k8s.io", "v4.base64.channel.k8s.io"})
     void theOneBeforeTellsSuccessAsAStatus(String protocol) throws Exception {
-        Notes notes = new Notes();
+        RecordingListener notes = new RecordingListener();
         open("/exec?command=0&stdout=true&stderr=true", notes, protocol);
         notes.closed.get(30, TimeUnit.SECONDS);
         assertThat(notes.on(2)).isEqualTo("over");
@@ -156,7 +156,7 @@ class CommandProtocolsTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "channel.k8s.io", "base64.channel.k8s.io"})
     void theOldestTellFailuresInWords(String protocol) throws Exception {
-        Notes notes = new Notes();
+        RecordingListener notes = new RecordingListener();
         open("/exec?command=5&stderr=true", notes, protocol);
         notes.closed.get(30, TimeUnit.SECONDS);
         assertThat(notes.on(3)).isEqualTo("command terminated with non-zero exit code: exit status 5");
@@ -164,7 +164,7 @@ class CommandProtocolsTest {
 
     @Test
     void aTextClientSendsBase64() throws Exception {
-        Notes notes = new Notes();
+        RecordingListener notes = new RecordingListener();
         WebSocket socket = open("/exec?command=0&stdin=true&stdout=true", notes, "base64.channel.k8s.io");
         socket.sendText("0" + Base64.getEncoder().encodeToString("abc".getBytes(UTF_8)), true).join();
         await().until(() -> notes.on(1).equals("ABC"));
@@ -174,15 +174,15 @@ class CommandProtocolsTest {
 
     @Test
     void whoSpeaksNothingKnownIsRefused() {
-        assertThatThrownBy(() -> open("/exec?command=0&stdout=true", new Notes(), "v9.channel.k8s.io"))
+        assertThatThrownBy(() -> open("/exec?command=0&stdout=true", new RecordingListener(), "v9.channel.k8s.io"))
                 .isInstanceOf(CompletionException.class).hasStackTraceContaining("400");
-        assertThatThrownBy(() -> open("/exec?command=0", new Notes(), "v5.channel.k8s.io"))
+        assertThatThrownBy(() -> open("/exec?command=0", new RecordingListener(), "v5.channel.k8s.io"))
                 .isInstanceOf(CompletionException.class).hasStackTraceContaining("400");
     }
 
     @Test
     void portsShareASocketByChannels() throws Exception {
-        Notes notes = new Notes();
+        RecordingListener notes = new RecordingListener();
         WebSocket socket = open("/portforward?ports=80,1", notes, "v4.channel.k8s.io");
         socket.sendBinary(message(0, "get"), true).join();
         await().until(() -> notes.on(0).endsWith("GET"));
@@ -195,7 +195,7 @@ class CommandProtocolsTest {
     @ParameterizedTest
     @ValueSource(strings = {"binary.k8s.io", "base64.binary.k8s.io"})
     void aLogComesInMessagesAfterAnEmptyOne(String protocol) throws Exception {
-        Notes notes = new Notes();
+        RecordingListener notes = new RecordingListener();
         WebSocket socket = client.newWebSocketBuilder().subprotocols(protocol)
                 .buildAsync(URI.create("ws://localhost:" + server.port() + "/log"), notes).get();
         assertThat(socket.getSubprotocol()).isEqualTo(protocol);

@@ -24,7 +24,7 @@ final class Batch {
     /**
      * The event of each change, in order, or null for a rejected change. The list is null until the result is known.
      */
-    private volatile @Nullable List<@Nullable Event> landed;
+    private volatile @Nullable List<@Nullable Event> committed;
 
     private volatile boolean forgotten;
 
@@ -80,8 +80,8 @@ final class Batch {
      * until the batch has been seen in the log.
      */
     @Nullable
-    List<@Nullable Event> landed() {
-        return landed;
+    List<@Nullable Event> committed() {
+        return committed;
     }
 
     /** Records that the log was compacted, so it is no longer possible to tell whether the batch was committed. */
@@ -89,7 +89,7 @@ final class Batch {
         forgotten = true;
     }
 
-    boolean isForgotten() {
+    boolean isOutcomeUnknown() {
         return forgotten;
     }
 
@@ -121,7 +121,7 @@ final class Batch {
             found.add(event);
             reached = reached.after(event);
         }
-        landed = found;
+        committed = found;
         return events;
     }
 }

@@ -19,16 +19,16 @@ import org.slf4j.LoggerFactory;
  */
 final class Compaction implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /** The last minute of the log is always retained, so rows that one run skips can be deleted by the next. */
-    private static final Duration BETWEEN_DELETIONS = Duration.ofMinutes(1);
+    private static final Duration DELETE_INTERVAL = Duration.ofMinutes(1);
 
     private final Database database;
     private final SnapshotTable table;
     private final Replica replica;
     private final StoreOptions options;
-    private final Line line;
+    private final LazyConnection line;
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -40,7 +40,7 @@ final class Compaction implements AutoCloseable {
         this.table = table;
         this.replica = replica;
         this.options = options;
-        this.line = new Line(database);
+        this.line = new LazyConnection(database);
         this.thread = Thread.ofVirtual().name("store-compaction").unstarted(this::run);
     }
 
@@ -50,10 +50,10 @@ final class Compaction implements AutoCloseable {
 
     private void run() {
         long deleted = options.clock().getAsLong();
-        while (!awaitClose(BETWEEN_LOOKS)) {
+        while (!awaitClose(CHECK_INTERVAL)) {
             try {
                 boolean taken = replica.bytes() - counted >= options.snapshotBytes() && attempt();
-                if (taken || options.clock().getAsLong() - deleted >= BETWEEN_DELETIONS.toNanos()) {
+                if (taken || options.clock().getAsLong() - deleted >= DELETE_INTERVAL.toNanos()) {
                     delete();
                     deleted = options.clock().getAsLong();
                 }

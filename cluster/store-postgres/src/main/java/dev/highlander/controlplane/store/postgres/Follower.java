@@ -19,15 +19,15 @@ import org.slf4j.LoggerFactory;
  */
 final class Follower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(20);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
 
     /** How often to reread the log's identity: a connection to a pooler survives a failover of the server behind it. */
-    private static final int LOOKS_PER_PLACE = 64;
+    private static final int POLLS_PER_IDENTITY_CHECK = 64;
 
     /** Receives the log's identity on each new connection and periodically, as the database may have failed over. */
-    interface PlaceListener {
-        void at(String place);
+    interface LogIdentityListener {
+        void at(String logIdentity);
     }
 
     private final Database database;
@@ -35,7 +35,7 @@ final class Follower implements AutoCloseable {
     private final SnapshotTable snapshots;
     private final Replica replica;
     private final Outage outage;
-    private final Line line;
+    private final LazyConnection line;
     private final Thread thread;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -45,13 +45,13 @@ final class Follower implements AutoCloseable {
     // Guarded by lock. The number of the latest catch-up request.
     private long asked;
     private long served;
-    private boolean news;
+    private boolean pollRequested;
     private boolean closed;
 
     // Used only by the polling thread.
-    private long looks;
+    private long polls;
     // Set once, before the thread starts.
-    private PlaceListener places = _ -> {};
+    private LogIdentityListener identityListener = _ -> {};
     private LastSeen lastSeen = new LastSeen(null, System::nanoTime);
 
     Follower(Database database, LogTable table, SnapshotTable snapshots, Replica replica, Outage outage) {
@@ -60,7 +60,7 @@ final class Follower implements AutoCloseable {
         this.snapshots = snapshots;
         this.replica = replica;
         this.outage = outage;
-        this.line = new Line(database);
+        this.line = new LazyConnection(database);
         this.thread = Thread.ofPlatform().name("store-follower").daemon().unstarted(this::run);
     }
 
@@ -70,19 +70,19 @@ final class Follower implements AutoCloseable {
      * @param listener receives the log's identity
      * @param memory records the position reached
      */
-    void start(PlaceListener listener, LastSeen memory) throws SQLException {
-        places = listener;
+    void start(LogIdentityListener listener, LastSeen memory) throws SQLException {
+        identityListener = listener;
         lastSeen = memory;
-        look();
+        poll();
         memory.write(replica.state().position());
         thread.start();
     }
 
     /** Triggers a poll without waiting for it. */
-    void nudge() {
+    void requestPoll() {
         lock.lock();
         try {
-            news = true;
+            pollRequested = true;
             wanted.signal();
         } finally {
             lock.unlock();
@@ -123,14 +123,14 @@ final class Follower implements AutoCloseable {
     }
 
     private void run() {
-        Duration pause = SHORTEST_PAUSE;
+        Duration pause = MIN_BACKOFF;
         for (long round = await(database.config().pollInterval()); round >= 0;) {
             try {
-                look();
+                poll();
                 lastSeen.note(replica.state().position());
                 outage.over();
                 serve(round);
-                pause = SHORTEST_PAUSE;
+                pause = MIN_BACKOFF;
                 round = await(database.config().pollInterval());
             } catch (SQLException e) {
                 round = failed(database.failure("read the log", e), pause);
@@ -169,7 +169,7 @@ final class Follower implements AutoCloseable {
 
     private static Duration longer(Duration pause) {
         Duration twice = pause.multipliedBy(2);
-        return twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
+        return twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
     }
 
     /** Waits until a poll is due. Returns the latest catch-up request that the poll will satisfy, or -1 if closed. */
@@ -177,10 +177,10 @@ final class Follower implements AutoCloseable {
         lock.lock();
         try {
             long nanos = longest.toNanos();
-            while (!closed && !news && asked == served && nanos > 0) {
+            while (!closed && !pollRequested && asked == served && nanos > 0) {
                 nanos = wanted.awaitNanos(nanos);
             }
-            news = false;
+            pollRequested = false;
             return closed ? -1 : asked;
         } catch (InterruptedException e) {
             return endedBy(e);
@@ -215,19 +215,19 @@ final class Follower implements AutoCloseable {
     }
 
     /** Applies all new batches of the log. */
-    private void look() throws SQLException {
-        if (line.open() || ++looks % LOOKS_PER_PLACE == 0) {
-            places.at(line.call(table::place));
+    private void poll() throws SQLException {
+        if (line.open() || ++polls % POLLS_PER_IDENTITY_CHECK == 0) {
+            identityListener.at(line.call(table::logIdentity));
         }
         while (true) {
             Position from = replica.state().position();
             LogTable.Tail tail = line.call(connection -> table.tail(connection, from.revision()));
-            if (!leadsOn(from, tail)) {
-                beginAnew(from);
+            if (!continuesFrom(from, tail)) {
+                reload(from);
                 return;
             }
             for (LogRow row : tail.rows()) {
-                if (row.revision() > from.revision().value() && replica.offer(row) == Replica.Fit.MISFIT) {
+                if (row.revision() > from.revision().value() && replica.offer(row) == Replica.OfferResult.OUT_OF_SEQUENCE) {
                     // The replica has since applied batches of a diverged log, or this log has changed. The next poll
                     // finds out which.
                     break;
@@ -246,7 +246,7 @@ final class Follower implements AutoCloseable {
     }
 
     /** Whether the tail starts with the batch at {@code from} or with its successor. */
-    private static boolean leadsOn(Position from, LogTable.Tail tail) {
+    private static boolean continuesFrom(Position from, LogTable.Tail tail) {
         List<LogRow> rows = tail.rows();
         if (rows.isEmpty()) {
             return false;
@@ -258,7 +258,7 @@ final class Follower implements AutoCloseable {
     }
 
     /** Reloads the whole state, because the log was compacted past this server's position or has diverged from it. */
-    private void beginAnew(Position from) throws SQLException {
+    private void reload(Position from) throws SQLException {
         boolean lost = line.call(connection -> table.leap(connection, from.revision(), "leap"));
         if (lost) {
             LOG.error(
@@ -271,7 +271,7 @@ final class Follower implements AutoCloseable {
                             + " server reload'",
                     from.revision());
         }
-        Replica.State state = table.readOn(line, replica, snapshots.load(line));
+        Replica.State state = table.replay(line, replica, snapshots.load(line));
         replica.restart(state, lost);
     }
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LastSeen {
     private static final Logger LOG = LoggerFactory.getLogger(LastSeen.class);
-    private static final long BETWEEN_WRITES_NANOS = 1_000_000_000;
+    private static final long WRITE_INTERVAL_NANOS = 1_000_000_000;
 
     private final @Nullable Path file;
     private final LongSupplier clock;
@@ -64,7 +64,7 @@ final class LastSeen {
 
     /** Saves the position, unless the file was written less than a second ago. */
     void note(Position position) {
-        if (!position.equals(written) && (written == null || clock.getAsLong() - writtenAt >= BETWEEN_WRITES_NANOS)) {
+        if (!position.equals(written) && (written == null || clock.getAsLong() - writtenAt >= WRITE_INTERVAL_NANOS)) {
             write(position);
         }
     }

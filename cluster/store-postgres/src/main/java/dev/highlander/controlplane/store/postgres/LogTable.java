@@ -26,7 +26,7 @@ final class LogTable {
     private final String holds;
     private final String leap;
     private final String lost;
-    private final String place;
+    private final String logIdentity;
 
     LogTable(Database database) {
         // A procedure that commits must be the only statement in its round trip, and a pooled session's settings must
@@ -53,27 +53,27 @@ final class LogTable {
         lost = "select (select max(revision) from " + log + ") where not exists (select from " + log
                 + " where revision = ? and batch = ?) and exists (select from " + log + " where revision <= ?)";
         // A physical copy has the original's system identifier, but its server has another start time.
-        place = "select " + database.qualified("highlander_place_1")
+        logIdentity = "select " + database.qualified("highlander_place_1")
                 + "() || '-' || extract(epoch from pg_postmaster_start_time())";
     }
 
     /** The result of appending a batch. */
-    sealed interface Answer {
+    sealed interface AppendResult {
         /**
          * Some or all of the changes were committed.
          *
          * @param row the batch's row without its payload; its keys are null if all changes were committed
          */
-        record Kept(LogRow row) implements Answer {}
+        record Committed(LogRow row) implements AppendResult {}
 
         /** Nothing was committed, because other servers have changed all of the batch's keys. */
-        record Disputed() implements Answer {}
+        record Conflict() implements AppendResult {}
 
         /**
          * The log does not continue from the batch's base position. The batch was not committed, or has been compacted
          * away.
          */
-        record Elsewhere() implements Answer {}
+        record UnknownBase() implements AppendResult {}
     }
 
     /**
@@ -89,7 +89,7 @@ final class LogTable {
      *
      * @param notice the {@code NOTIFY} payload, or null to send none
      */
-    Answer append(Connection connection, Batch batch, @Nullable String notice) throws SQLException {
+    AppendResult append(Connection connection, Batch batch, @Nullable String notice) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(append)) {
             statement.setLong(1, batch.base().revision().value());
             statement.setObject(2, batch.base().batch());
@@ -106,17 +106,17 @@ final class LogTable {
                 String state = answer.getString(1);
                 return switch (state) {
                     case "kept" -> kept(batch, answer);
-                    case "disputed" -> new Answer.Disputed();
-                    case "elsewhere" -> new Answer.Elsewhere();
+                    case "disputed" -> new AppendResult.Conflict();
+                    case "elsewhere" -> new AppendResult.UnknownBase();
                     default -> throw new SQLException("highlander_append_1 answered '" + state + "'");
                 };
             }
         }
     }
 
-    private static Answer kept(Batch batch, ResultSet answer) throws SQLException {
+    private static AppendResult kept(Batch batch, ResultSet answer) throws SQLException {
         long[] keys = longs(answer.getArray(4));
-        return new Answer.Kept(new LogRow(answer.getLong(2), keys == null ? batch.keys().length : keys.length,
+        return new AppendResult.Committed(new LogRow(answer.getLong(2), keys == null ? batch.keys().length : keys.length,
                 batch.id(), uuid(answer, 3), batch.format(), keys, null));
     }
 
@@ -166,7 +166,7 @@ final class LogTable {
      *
      * @throws IllegalStateException if the log does not continue from that state
      */
-    Replica.State readOn(Line line, Replica replica, Replica.State from) throws SQLException {
+    Replica.State replay(LazyConnection line, Replica replica, Replica.State from) throws SQLException {
         Replica.State state = from;
         Tail read;
         do {
@@ -219,8 +219,8 @@ final class LogTable {
     }
 
     /** Returns an identity that distinguishes this log from its copies on other servers. */
-    String place(Connection connection) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(place);
+    String logIdentity(Connection connection) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(logIdentity);
                 ResultSet answer = statement.executeQuery()) {
             answer.next();
             return answer.getString(1);

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Outage {
     private static final Logger LOG = LoggerFactory.getLogger(Outage.class);
-    private static final Duration WORTH_TELLING = Duration.ofSeconds(1);
+    private static final Duration REPORT_AFTER = Duration.ofSeconds(1);
 
     /** A failure is no longer reported if the operation has not been retried for this long. */
     private static final Duration STALE = Duration.ofSeconds(15);
@@ -44,7 +44,7 @@ final class Outage {
             since = last;
         }
         reason = failure;
-        if (!told && lasts(WORTH_TELLING)) {
+        if (!told && lasts(REPORT_AFTER)) {
             told = true;
             LOG.warn("store=postgres event=outage what='{}' reason='{}' next='trying until it works again'", what,
                     failure.getMessage());
@@ -81,6 +81,6 @@ final class Outage {
 
     /** The failure to report in statistics, or null if the outage is over, too short or stale. */
     synchronized @Nullable StoreException trouble() {
-        return lasts(WORTH_TELLING) && clock.getAsLong() - last <= STALE.toNanos() ? reason : null;
+        return lasts(REPORT_AFTER) && clock.getAsLong() - last <= STALE.toNanos() ? reason : null;
     }
 }

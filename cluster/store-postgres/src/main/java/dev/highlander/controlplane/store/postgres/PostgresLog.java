@@ -33,7 +33,7 @@ public final class PostgresLog {
      * servers are writing.
      */
     public Optional<Contents> read() {
-        try (Line line = new Line(database)) {
+        try (LazyConnection line = new LazyConnection(database)) {
             return line.call(connection -> Schema.exists(database, connection))
                     ? Optional.of(read(line))
                     : Optional.empty();
@@ -42,13 +42,13 @@ public final class PostgresLog {
         }
     }
 
-    private Contents read(Line line) throws SQLException {
+    private Contents read(LazyConnection line) throws SQLException {
         Root reached = Root.EMPTY;
         try {
             Replica.State snapshot = new SnapshotTable(database).load(line);
             reached = snapshot.root();
             Replica replica = new Replica(new Timeline(reached, StoreOptions.defaults()), snapshot.position().batch());
-            return Contents.whole(new LogTable(database).readOn(line, replica, snapshot).root());
+            return Contents.whole(new LogTable(database).replay(line, replica, snapshot).root());
         } catch (RuntimeException e) {
             return new Contents(reached, "PostgreSQL at " + database.config() + ": " + e.getMessage(), List.of());
         }
@@ -79,7 +79,7 @@ public final class PostgresLog {
      * @return the new revision
      */
     public Revision replaceWith(Contents contents, Instant now) {
-        try (Line line = new Line(database)) {
+        try (LazyConnection line = new LazyConnection(database)) {
             Schema.ensure(database);
             Revision revision = line.call(connection -> replace(connection, contents, now));
             return line.call(connection -> {

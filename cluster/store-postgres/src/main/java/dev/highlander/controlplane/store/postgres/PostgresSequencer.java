@@ -41,24 +41,24 @@ import org.slf4j.LoggerFactory;
  */
 final class PostgresSequencer implements Sequencer {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresSequencer.class);
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(10);
+    private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
 
     /** The interval between attempts during a long outage. Writes in between fail fast. */
-    private static final Duration BETWEEN_TRIES = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     private final Database database;
     private final LogTable table;
     private final Replica replica;
     private final Follower follower;
-    private final Announcements announcements;
+    private final ChangeNotifier notifier;
     private final Compaction compaction;
     private final StoreOptions options;
     /** The database cannot be reached. */
-    private final Outage away;
+    private final Outage unreachable;
     /** The database is reachable but rejects writes, for example because its disk is full or it is a standby. */
     private final Outage refusing;
-    private final Line line;
+    private final LazyConnection line;
     private final Encoder encoder = new Encoder();
     private final Inbox inbox;
     private final Thread thread;
@@ -74,17 +74,17 @@ final class PostgresSequencer implements Sequencer {
     private boolean failedBefore;
 
     PostgresSequencer(Database database, LogTable table, Replica replica, Follower follower,
-            Announcements announcements, Compaction compaction, StoreOptions options, Outage away) {
+            ChangeNotifier notifier, Compaction compaction, StoreOptions options, Outage unreachable) {
         this.database = database;
         this.table = table;
         this.replica = replica;
         this.follower = follower;
-        this.announcements = announcements;
+        this.notifier = notifier;
         this.compaction = compaction;
         this.options = options;
-        this.away = away;
+        this.unreachable = unreachable;
         this.refusing = new Outage("appending to the log", options.clock());
-        this.line = new Line(database);
+        this.line = new LazyConnection(database);
         this.inbox = new Inbox(options.queueLength(), options.queueBytes());
         this.thread = Thread.ofPlatform().name("store-sequencer").daemon().unstarted(this::run);
     }
@@ -112,7 +112,7 @@ final class PostgresSequencer implements Sequencer {
     /** {@inheritDoc} A failure is reported only while the database is unreachable or rejects writes. */
     @Override
     public StoreStatistics.Writes writes() {
-        StoreException trouble = away.trouble();
+        StoreException trouble = unreachable.trouble();
         return new StoreStatistics.Writes(inbox.size(), commits.sum(), conflicts.sum(), batches.sum(), bytes.sum(),
                 nanos.sum(), trouble != null ? trouble : refusing.trouble());
     }
@@ -122,7 +122,7 @@ final class PostgresSequencer implements Sequencer {
         while (!waiting.isEmpty()) {
             List<Pending> again = List.of();
             try {
-                again = carryOut(waiting);
+                again = processBatch(waiting);
             } catch (StoreException e) {
                 fail(waiting, e);
             } catch (RuntimeException | Error e) {
@@ -143,7 +143,7 @@ final class PostgresSequencer implements Sequencer {
             return inbox.take();
         }
         boolean full = again.size() >= options.queueLength()
-                || again.stream().mapToLong(Pending::size).sum() >= Plan.BATCH_BYTES;
+                || again.stream().mapToLong(Pending::size).sum() >= BatchPlan.BATCH_BYTES;
         return full ? again : joined(again, inbox.poll());
     }
 
@@ -154,11 +154,11 @@ final class PostgresSequencer implements Sequencer {
     }
 
     /** Processes one batch, and returns the changes to retry in the next. */
-    private List<Pending> carryOut(List<Pending> waiting) {
+    private List<Pending> processBatch(List<Pending> waiting) {
         Replica.State state = replica.state();
-        Plan plan = Plan.of(waiting, state.root(), state.position(), encoder);
+        BatchPlan plan = BatchPlan.of(waiting, state.root(), state.position(), encoder);
         Batch batch = plan.batch();
-        List<@Nullable Event> landed = null;
+        List<@Nullable Event> committed = null;
         if (batch == null) {
             // The preconditions may have failed only because the replica is stale.
             try {
@@ -169,7 +169,7 @@ final class PostgresSequencer implements Sequencer {
         } else {
             replica.expect(batch);
             try {
-                landed = land(batch);
+                committed = land(batch);
             } finally {
                 replica.expect(null);
             }
@@ -178,7 +178,7 @@ final class PostgresSequencer implements Sequencer {
         List<Pending> again = new ArrayList<>();
         if (batch != null) {
             for (int i = 0; i < batch.changes().size(); i++) {
-                Event event = landed == null ? null : landed.get(i);
+                Event event = committed == null ? null : committed.get(i);
                 if (event == null) {
                     settle(batch.changes().get(i), root, again);
                 } else {
@@ -209,20 +209,20 @@ final class PostgresSequencer implements Sequencer {
      */
     private @Nullable List<@Nullable Event> land(Batch batch) {
         long began = options.clock().getAsLong();
-        LogTable.Answer answer = append(batch, began);
+        LogTable.AppendResult answer = append(batch, began);
         long time = options.clock().getAsLong() - began;
-        if (!(answer instanceof LogTable.Answer.Kept(LogRow row)) || replica.offer(row) == Replica.Fit.MISFIT) {
+        if (!(answer instanceof LogTable.AppendResult.Committed(LogRow row)) || replica.offer(row) == Replica.OfferResult.OUT_OF_SEQUENCE) {
             // Other servers have appended batches, which must be applied first.
             try {
                 follower.catchUp();
             } catch (StoreException e) {
-                throw unheard(e);
+                throw outcomeUnknown(e);
             }
         }
-        List<@Nullable Event> landed = batch.landed();
-        if (landed == null) {
-            if (batch.isForgotten() || answer instanceof LogTable.Answer.Kept) {
-                throw unheard(new StoreException(
+        List<@Nullable Event> committed = batch.committed();
+        if (committed == null) {
+            if (batch.isOutcomeUnknown() || answer instanceof LogTable.AppendResult.Committed) {
+                throw outcomeUnknown(new StoreException(
                         "PostgreSQL at " + database.config() + " no longer has that part of the log"));
             }
             if (replica.state().position().equals(batch.base())) {
@@ -232,27 +232,27 @@ final class PostgresSequencer implements Sequencer {
             }
             return null;
         }
-        long count = landed.stream().filter(event -> event != null).count();
+        long count = committed.stream().filter(event -> event != null).count();
         commits.add(count);
         batches.increment();
         bytes.add(batch.payload().length);
         nanos.add(time);
-        if (answer instanceof LogTable.Answer.Kept(LogRow row)) {
-            announcements.kept(row, row.keys() == null ? batch.payload() : null);
+        if (answer instanceof LogTable.AppendResult.Committed(LogRow row)) {
+            notifier.kept(row, row.keys() == null ? batch.payload() : null);
         }
         options.observer().batchKept((int) count, batch.payload().length, Duration.ofNanos(time));
-        return landed;
+        return committed;
     }
 
     /** Retries the append with backoff until the database responds or the timeout expires. */
-    private LogTable.Answer append(Batch batch, long began) {
+    private LogTable.AppendResult append(Batch batch, long began) {
         Duration patience = database.config().patience();
-        StoreException known = away.reason();
-        if (known != null && away.lasts(patience) && !away.isOlder(BETWEEN_TRIES)) {
+        StoreException known = unreachable.reason();
+        if (known != null && unreachable.lasts(patience) && !unreachable.isOlder(RETRY_INTERVAL)) {
             throw refused(known);
         }
         boolean sent = false;
-        for (Duration pause = SHORTEST_PAUSE;; pause = longer(pause)) {
+        for (Duration pause = MIN_BACKOFF;; pause = longer(pause)) {
             try {
                 boolean _ = line.open();
                 if (failedBefore) {
@@ -260,17 +260,17 @@ final class PostgresSequencer implements Sequencer {
                 }
                 boolean repeated = sent;
                 sent = true;
-                LogTable.Answer answer = line.call(connection -> send(connection, batch, repeated));
+                LogTable.AppendResult answer = line.call(connection -> send(connection, batch, repeated));
                 refusing.over();
                 return answer;
             } catch (SQLException e) {
                 failedBefore = true;
                 StoreException failure = database.failure("append " + batch.changes().size() + " changes", e);
-                (Database.isUnreachable(e) ? away : refusing).failed(failure);
-                boolean patient = options.clock().getAsLong() - began < patience.toNanos() && !away.lasts(patience)
+                (Database.isUnreachable(e) ? unreachable : refusing).failed(failure);
+                boolean mayRetry = options.clock().getAsLong() - began < patience.toNanos() && !unreachable.lasts(patience)
                         && !refusing.lasts(patience) && !Database.isForGood(e);
-                if (!patient || awaitClose(pause)) {
-                    throw sent ? unheard(failure) : refused(failure);
+                if (!mayRetry || awaitClose(pause)) {
+                    throw sent ? outcomeUnknown(failure) : refused(failure);
                 }
             }
         }
@@ -285,12 +285,12 @@ final class PostgresSequencer implements Sequencer {
         return true;
     }
 
-    private LogTable.Answer send(Connection connection, Batch batch, boolean repeated) throws SQLException {
-        LogTable.Answer answer = table.append(connection, batch, announcements.notice());
+    private LogTable.AppendResult send(Connection connection, Batch batch, boolean repeated) throws SQLException {
+        LogTable.AppendResult answer = table.append(connection, batch, notifier.notice());
         if (repeated) {
             // A retry that finds its batch already in the log writes nothing, so it has not waited for the standby.
             table.confirm(connection);
-            if (answer instanceof LogTable.Answer.Kept(LogRow row) && !table.holds(connection, row)) {
+            if (answer instanceof LogTable.AppendResult.Committed(LogRow row) && !table.holds(connection, row)) {
                 throw new SQLException("a pooler has switched to a server that lacks the batch", "08006");
             }
         }
@@ -301,14 +301,14 @@ final class PostgresSequencer implements Sequencer {
         return new StoreException("the change was not attempted: " + failure.getMessage(), failure);
     }
 
-    private static StoreException unheard(StoreException failure) {
+    private static StoreException outcomeUnknown(StoreException failure) {
         return StoreException.undecided("it is not known whether the change was kept: " + failure.getMessage(),
                 failure);
     }
 
     private static Duration longer(Duration pause) {
         Duration twice = pause.multipliedBy(2);
-        return twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
+        return twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
     }
 
     private boolean awaitClose(Duration longest) {
@@ -331,7 +331,7 @@ final class PostgresSequencer implements Sequencer {
         fail(inbox.close(reason), reason);
         closed.countDown();
         GroupCommit.join(thread);
-        announcements.close();
+        notifier.close();
         compaction.close();
         follower.close();
         line.close();

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PostgresStore {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresStore.class);
-    private static final long BETWEEN_TRIES_NANOS = 250_000_000;
+    private static final long RETRY_INTERVAL_NANOS = 250_000_000;
 
     private PostgresStore() {}
 
@@ -61,14 +61,14 @@ public final class PostgresStore {
                 Schema.ensure(database);
                 return open(database, lastSeen, options);
             } catch (SQLException e) {
-                boolean patient = options.clock().getAsLong() - began < config.startPatience().toNanos();
-                if (!patient || Database.isForGood(e) || Thread.currentThread().isInterrupted()) {
+                boolean mayRetry = options.clock().getAsLong() - began < config.startPatience().toNanos();
+                if (!mayRetry || Database.isForGood(e) || Thread.currentThread().isInterrupted()) {
                     throw database.failure("open the store", e);
                 }
                 if (!told) {
                     LOG.warn("store=postgres event=waiting database={} reason='{}'", config, database.reason(e));
                 }
-                LockSupport.parkNanos(BETWEEN_TRIES_NANOS);
+                LockSupport.parkNanos(RETRY_INTERVAL_NANOS);
             }
         }
     }
@@ -78,32 +78,32 @@ public final class PostgresStore {
         LogTable table = new LogTable(database);
         SnapshotTable snapshots = new SnapshotTable(database);
         Replica.State state;
-        try (Line line = new Line(database)) {
+        try (LazyConnection line = new LazyConnection(database)) {
             requireKnown(config, table, lastSeen, line);
             state = snapshots.load(line);
         }
         Timeline timeline = new Timeline(state.root(), options);
         Replica replica = new Replica(timeline, state.position().batch());
-        Outage away = new Outage("reaching the database", options.clock());
-        Follower follower = new Follower(database, table, snapshots, replica, away);
+        Outage unreachable = new Outage("reaching the database", options.clock());
+        Follower follower = new Follower(database, table, snapshots, replica, unreachable);
         Outage hearing = new Outage("receiving change notifications", options.clock());
         RedisURI events = config.events();
-        Announcements announcements = events == null
-                ? new DatabaseAnnouncements(database, follower, hearing)
-                : new StreamAnnouncements(config, events, replica, follower, hearing);
+        ChangeNotifier notifier = events == null
+                ? new PostgresNotifier(database, follower, hearing)
+                : new RedisNotifier(config, events, replica, follower, hearing);
         try {
-            follower.start(announcements::at, lastSeen);
+            follower.start(notifier::at, lastSeen);
         } catch (SQLException | RuntimeException e) {
-            announcements.close();
+            notifier.close();
             follower.close();
             throw e;
         }
-        announcements.start();
+        notifier.start();
         Compaction compaction = new Compaction(database, snapshots, replica, options);
         compaction.start();
-        PostgresSequencer sequencer = new PostgresSequencer(database, table, replica, follower, announcements,
+        PostgresSequencer sequencer = new PostgresSequencer(database, table, replica, follower, notifier,
                 compaction,
-                options, away);
+                options, unreachable);
         sequencer.start();
         LOG.info("store=postgres event=opened database={} schema={} snapshot={} revision={} entries={}", config,
                 database.schema(),
@@ -116,7 +116,7 @@ public final class PostgresStore {
      * Fails if the database has lost changes that this server saw, unless the loss is accepted. Clients may have seen
      * them too.
      */
-    private static void requireKnown(PostgresStoreConfig config, LogTable table, LastSeen lastSeen, Line line)
+    private static void requireKnown(PostgresStoreConfig config, LogTable table, LastSeen lastSeen, LazyConnection line)
             throws SQLException {
         Position before = lastSeen.read().orElse(null);
         OptionalLong newest = before == null

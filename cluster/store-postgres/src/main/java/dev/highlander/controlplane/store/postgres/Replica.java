@@ -37,13 +37,13 @@ final class Replica {
     }
 
     /** The result of offering a batch. */
-    enum Fit {
+    enum OfferResult {
         /** The batch was applied and is visible to readers. */
-        TAKEN,
+        APPLIED,
         /** The batch is not newer than the replica. */
         KNOWN,
         /** The batch is newer, but does not directly follow the replica's position. */
-        MISFIT
+        OUT_OF_SEQUENCE
     }
 
     /**
@@ -84,14 +84,14 @@ final class Replica {
     }
 
     /** Applies a batch if it directly follows the current position. */
-    Fit offer(LogRow row) {
+    OfferResult offer(LogRow row) {
         lock.lock();
         try {
             if (row.revision() <= position.revision().value()) {
-                return Fit.KNOWN;
+                return OfferResult.KNOWN;
             }
             if (!row.previous().equals(position.batch())) {
-                return Fit.MISFIT;
+                return OfferResult.OUT_OF_SEQUENCE;
             }
             Batch own = awaited != null && awaited.id().equals(row.batch()) ? awaited : null;
             Root root = timeline.newest();
@@ -110,7 +110,7 @@ final class Replica {
             position = new Position(timeline.newest().revision(), row.batch());
             byte[] payload = own != null ? own.payload() : row.payload();
             bytes += payload == null ? 0 : payload.length;
-            return Fit.TAKEN;
+            return OfferResult.APPLIED;
         } finally {
             lock.unlock();
         }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** Creates the store's tables and functions if they are missing. */
 final class Schema {
     private static final Logger LOG = LoggerFactory.getLogger(Schema.class);
-    private static final Duration LONGEST_MIGRATION = Duration.ofMinutes(2);
+    private static final Duration MIGRATION_TIMEOUT = Duration.ofMinutes(2);
     static final String HISTORY = "highlander_store_history";
     private static final Migrations MIGRATIONS = new Migrations(Schema.class, HISTORY, "V1__log.sql");
 
@@ -37,7 +37,7 @@ final class Schema {
             }
             // If the synchronous standby is down, the migration's commit would add one more blocked backend.
             SynchronousStandby.requireNoneWaiting(connection, database.config().answerTimeout());
-            connection.setNetworkTimeout(Runnable::run, Math.toIntExact(LONGEST_MIGRATION.toMillis()));
+            connection.setNetworkTimeout(Runnable::run, Math.toIntExact(MIGRATION_TIMEOUT.toMillis()));
             // Use a transaction-level lock: a pooler could pass a session-level one on to another client.
             connection.setAutoCommit(false);
             try (PreparedStatement statement = connection

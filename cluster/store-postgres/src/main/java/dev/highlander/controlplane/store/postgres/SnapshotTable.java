@@ -63,7 +63,7 @@ final class SnapshotTable {
     }
 
     /** Runs a call in a transaction that has a lock timeout and does not wait for the standby. */
-    <T> T housekeeping(Line line, Line.Call<T> call) throws SQLException {
+    <T> T housekeeping(LazyConnection line, LazyConnection.Call<T> call) throws SQLException {
         return line.call(connection -> {
             connection.setAutoCommit(false);
             try (Statement statement = connection.createStatement()) {
@@ -78,7 +78,7 @@ final class SnapshotTable {
 
     /** Runs a call in a transaction of the implementation's choice. */
     interface Calls {
-        int make(Line.Call<Integer> call) throws SQLException;
+        int make(LazyConnection.Call<Integer> call) throws SQLException;
     }
 
     private record Found(Revision revision, UUID batch, int format, long entries) {}
@@ -88,7 +88,7 @@ final class SnapshotTable {
      *
      * @throws StoreException if the snapshot is incomplete or has a newer format
      */
-    Replica.State load(Line line) throws SQLException {
+    Replica.State load(LazyConnection line) throws SQLException {
         return line.call(connection -> {
             connection.setAutoCommit(false);
             try (Statement statement = connection.createStatement()) {

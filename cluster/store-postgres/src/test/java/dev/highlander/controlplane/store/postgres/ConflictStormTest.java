@@ -59,14 +59,14 @@ class ConflictStormTest {
     @ValueSource(booleans = {false, true})
     void noWatchEverMissesAChangeOrWaitsForOneThatNeverComes(boolean redis) throws Exception {
         List<Store> stores = new ArrayList<>();
-        List<Follow> follows = new ArrayList<>();
+        List<EventRecorder> follows = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < SERVERS; i++) {
                 Store store = server.open(database,
                         config -> redis ? config.events(RedisServer.shared().uri()) : config,
                         StoreOptions.defaults());
                 stores.add(store);
-                follows.add(new Follow(store, Revision.ZERO));
+                follows.add(new EventRecorder(store, Revision.ZERO));
             }
             List<Future<?>> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
@@ -92,7 +92,7 @@ class ConflictStormTest {
             assertThat(seen).extracting(event -> event.revision().value())
                     .containsExactlyElementsOf(LongStream.rangeClosed(1, newest.value()).boxed().toList());
             checkAnswers(seen);
-            for (Follow follow : follows) {
+            for (EventRecorder follow : follows) {
                 assertThat(follow.upTo(newest)).extracting(ConflictStormTest::told)
                         .containsExactlyElementsOf(seen.stream().map(ConflictStormTest::told).toList());
             }
@@ -102,7 +102,7 @@ class ConflictStormTest {
                             (select from highlander_log p where p.revision = l.revision - l.changes and p.batch = l.previous)"""))
                     .containsExactly("0");
         } finally {
-            follows.forEach(Follow::close);
+            follows.forEach(EventRecorder::close);
             stores.forEach(Store::close);
         }
     }

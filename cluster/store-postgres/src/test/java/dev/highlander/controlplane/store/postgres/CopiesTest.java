@@ -51,7 +51,7 @@ class CopiesTest {
     private static final int WRITES_IN_A_STEP = 15;
     private static final int CLIENTS = 6;
     /** A short watch history, so that slow clients must relist. */
-    private static final StoreOptions FORGETFUL = StoreOptions.defaults().keeping(300, 1 << 20, Duration.ofDays(1))
+    private static final StoreOptions SHORT_HISTORY = StoreOptions.defaults().keeping(300, 1 << 20, Duration.ofDays(1))
             .writing(1 << 20, 30_000);
 
     private final AtomicReferenceArray<Store> servers = new AtomicReferenceArray<>(3);
@@ -66,7 +66,7 @@ class CopiesTest {
         Supplier<Store> start = () -> server.open(database,
                 config -> (redis ? config.events(RedisServer.shared().uri()) : config)
                         .pollInterval(Duration.ofMillis(100)),
-                FORGETFUL);
+                SHORT_HISTORY);
         for (int i = 0; i < servers.length(); i++) {
             servers.set(i, start.get());
         }
@@ -99,7 +99,7 @@ class CopiesTest {
 
     @Test
     void copiesOfClientsEndEqualToTheStoreInMemory() throws Exception {
-        Store store = MemoryStore.open(FORGETFUL);
+        Store store = MemoryStore.open(SHORT_HISTORY);
         for (int i = 0; i < servers.length(); i++) {
             servers.set(i, store);
         }

@@ -32,19 +32,19 @@ class ReconnectionTest {
     void anotherServerOnTheSameFilesHasAnotherStream(@TempDir Path folder) throws Exception {
         try (Server server = Server.in(folder)) {
             Database database = new Database(server.config(server.database()).build());
-            String original = place(database);
-            assertThat(place(database)).isEqualTo(original);
+            String original = logIdentity(database);
+            assertThat(logIdentity(database)).isEqualTo(original);
 
             server.stop();
             server.startAgain();
 
-            assertThat(place(database)).isNotEqualTo(original);
+            assertThat(logIdentity(database)).isNotEqualTo(original);
         }
     }
 
-    private static String place(Database database) throws SQLException {
+    private static String logIdentity(Database database) throws SQLException {
         try (Connection connection = database.connect()) {
-            return new LogTable(database).place(connection);
+            return new LogTable(database).logIdentity(connection);
         }
     }
 }

@@ -80,7 +80,7 @@ class RedisTroubleTest {
     }
 
     /** Asserts that the watcher saw every later revision once and in order. */
-    private void check(Follow follow, Revision after) throws Exception {
+    private void check(EventRecorder follow, Revision after) throws Exception {
         Revision written = writer.view().revision();
         assertThat(follow.upTo(written)).extracting(event -> event.revision().value())
                 .containsExactlyElementsOf(LongStream.rangeClosed(after.value() + 1, written.value()).boxed().toList());
@@ -91,7 +91,7 @@ class RedisTroubleTest {
         String stream = stream();
         awaitReader();
         Revision before = reader.view().revision();
-        try (Follow follow = new Follow(reader, before)) {
+        try (EventRecorder follow = new EventRecorder(reader, before)) {
             write(1, 20);
             check(follow, before);
         }
@@ -105,7 +105,7 @@ class RedisTroubleTest {
         String stream = stream();
         awaitReader();
         Revision before = reader.view().revision();
-        try (Follow follow = new Follow(reader, before)) {
+        try (EventRecorder follow = new EventRecorder(reader, before)) {
             write(1, 5);
             redis.raw(raw -> raw.del(stream));
             write(6, 10);
@@ -127,7 +127,7 @@ class RedisTroubleTest {
         awaitReader();
         Revision before = reader.view().revision();
         RedisClient client = RedisClient.create(redis.uri());
-        try (Follow follow = new Follow(reader, before);
+        try (EventRecorder follow = new EventRecorder(reader, before);
                 StatefulRedisConnection<String, byte[]> raw = client
                         .connect(RedisCodec.of(StringCodec.UTF8, ByteArrayCodec.INSTANCE))) {
             for (StreamMessage<String, byte[]> message : raw.sync().xrange(stream, Range.unbounded())) {

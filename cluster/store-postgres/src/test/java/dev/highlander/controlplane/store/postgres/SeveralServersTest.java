@@ -72,7 +72,7 @@ class SeveralServersTest {
     void everyWatchOnEveryServerSeesTheSameChanges(boolean redis) throws Exception {
         Store one = open(redis);
         Store other = open(redis);
-        try (Follow atOne = new Follow(one, Revision.ZERO); Follow atOther = new Follow(other, Revision.ZERO)) {
+        try (EventRecorder atOne = new EventRecorder(one, Revision.ZERO); EventRecorder atOther = new EventRecorder(other, Revision.ZERO)) {
             List<CompletableFuture<Outcome>> answers = new ArrayList<>();
             for (int i = 0; i < 1000; i++) {
                 answers.add(
@@ -141,7 +141,7 @@ class SeveralServersTest {
                 StoreOptions.defaults());
         opened.add(deaf);
         // The servers use different notification channels.
-        try (Follow follow = new Follow(deaf, Revision.ZERO)) {
+        try (EventRecorder follow = new EventRecorder(deaf, Revision.ZERO)) {
             Event event = add(one, KEY);
 
             assertThat(follow.upTo(event.revision())).hasSize(1);

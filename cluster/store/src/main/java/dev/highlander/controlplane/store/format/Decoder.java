@@ -21,7 +21,7 @@ public interface Decoder {
      */
     static Decoder of(int version, String path) {
         return switch (version) {
-            case 1 -> new DecoderOne();
+            case 1 -> new DecoderV1();
             default ->
                 throw new StoreException(path + " has version " + version + " of the format, which is newer than "
                         + Encoder.VERSION + ", the newest one known here; start a newer Highlander on it");

@@ -77,21 +77,21 @@ record FileHeader(Kind kind, int version, long salt, Revision revision) {
      * Reads a file's header.
      *
      * @param path the file's name in error messages
-     * @throws DamageException if the header is corrupt or has another kind or revision
+     * @throws CorruptFileException if the header is corrupt or has another kind or revision
      */
     static FileHeader read(Volume.OpenFile file, Kind kind, Revision revision, String path)
-            throws IOException, DamageException {
+            throws IOException, CorruptFileException {
         ByteBuffer buffer = ByteBuffer.allocate(SIZE);
         file.read(buffer, 0);
         boolean whole = !buffer.hasRemaining();
         buffer.clear();
         if (!whole || buffer.getLong(0) != kind.magic || buffer.getInt(SIZE - 4) != checksum(buffer)) {
-            throw new DamageException(path, 0, "the header is damaged");
+            throw new CorruptFileException(path, 0, "the header is damaged");
         }
         FileHeader header = new FileHeader(kind, buffer.getInt(8), buffer.getLong(12),
                 new Revision(buffer.getLong(20)));
         if (!header.revision.equals(revision)) {
-            throw new DamageException(path, 0, "it has been renamed: its header says revision " + header.revision);
+            throw new CorruptFileException(path, 0, "it has been renamed: its header says revision " + header.revision);
         }
         return header;
     }

@@ -41,7 +41,7 @@ final class JournalReader {
             try {
                 root = Recovery.readSnapshot(volume, revision);
                 break;
-            } catch (DamageException e) {
+            } catch (CorruptFileException e) {
                 warnings.add(String.valueOf(e.getMessage()));
             }
         }
@@ -66,14 +66,14 @@ final class JournalReader {
             }
             try {
                 replay(first, first.equals(segments.getLast()));
-            } catch (DamageException e) {
+            } catch (CorruptFileException e) {
                 return e.getMessage();
             }
         }
         return null;
     }
 
-    private void replay(Revision first, boolean isLast) throws IOException, DamageException {
+    private void replay(Revision first, boolean isLast) throws IOException, CorruptFileException {
         String name = FileHeader.Kind.SEGMENT.fileName(first);
         String path = volume.path(name);
         try (Volume.OpenFile file = volume.open(name)) {
@@ -88,7 +88,7 @@ final class JournalReader {
                         root = decoder.events(payload, root).root();
                     }
                 } catch (RuntimeException e) {
-                    throw new DamageException(path, offset,
+                    throw new CorruptFileException(path, offset,
                             "the checksum is correct, but the batch is invalid: " + e);
                 }
                 offset = end;
@@ -98,7 +98,7 @@ final class JournalReader {
                     // If the frame is valid on a second read, the first one raced with its write.
                     || (frames.hasFrameAfter(start)
                             && !(new FrameReader(file, header).at(start) instanceof Frame.Whole)))) {
-                throw new DamageException(path, start, what);
+                throw new CorruptFileException(path, start, what);
             }
         }
     }

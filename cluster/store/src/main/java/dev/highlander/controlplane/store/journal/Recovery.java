@@ -106,7 +106,7 @@ final class Recovery {
             String name = FileHeader.Kind.SNAPSHOT.fileName(revision);
             try {
                 return readSnapshot(volume, revision);
-            } catch (DamageException e) {
+            } catch (CorruptFileException e) {
                 damagedSnapshots.add(name);
                 LOG.warn("skipped a corrupt snapshot: {}", e.getMessage());
                 if (damaged == null) {
@@ -123,13 +123,13 @@ final class Recovery {
     }
 
     /** Reads a snapshot, and reports decoding errors as corruption. */
-    static Root readSnapshot(Volume volume, Revision revision) throws IOException, DamageException {
+    static Root readSnapshot(Volume volume, Revision revision) throws IOException, CorruptFileException {
         try {
             return SnapshotFile.read(volume, revision);
         } catch (StoreException e) {
             throw e;
         } catch (RuntimeException e) {
-            throw new DamageException(volume.path(FileHeader.Kind.SNAPSHOT.fileName(revision)), 0,
+            throw new CorruptFileException(volume.path(FileHeader.Kind.SNAPSHOT.fileName(revision)), 0,
                     "it is invalid: " + e);
         }
     }
@@ -178,7 +178,7 @@ final class Recovery {
             FileHeader header = FileHeader.read(file, FileHeader.Kind.SEGMENT, first, path);
             end = FrameWriter.resume(file, header, replayFrames(file, header, timeline, path, isLast));
             return end;
-        } catch (DamageException e) {
+        } catch (CorruptFileException e) {
             throw new StoreException(e.getMessage() + "; " + advice(), e);
         } finally {
             if (end == null) {
@@ -195,7 +195,7 @@ final class Recovery {
     }
 
     private long replayFrames(Volume.OpenFile file, FileHeader header, Timeline timeline, String path, boolean isLast)
-            throws IOException, DamageException {
+            throws IOException, CorruptFileException {
         Decoder decoder = Decoder.of(header.version(), path);
         FrameReader frames = new FrameReader(file, header);
         long offset = FileHeader.SIZE;
@@ -215,7 +215,7 @@ final class Recovery {
                 }
                 case Frame.Broken(long start, String what) -> {
                     if (!isLast || frames.hasFrameAfter(start)) {
-                        throw new DamageException(path, start, what);
+                        throw new CorruptFileException(path, start, what);
                     }
                     LOG.warn("truncated a torn write at the end of the journal file={} offset={} bytes={} reason={}",
                             path, start, file.size() - start, what);
@@ -239,7 +239,7 @@ final class Recovery {
     }
 
     private void publish(Decoder decoder, ByteBuffer payload, Timeline timeline, String path, long offset)
-            throws DamageException {
+            throws CorruptFileException {
         Root root = timeline.newest();
         try {
             if (decoder.firstRevision(payload) <= root.revision().value()) {
@@ -249,7 +249,7 @@ final class Recovery {
             Decoder.Batch batch = decoder.events(payload, root);
             timeline.publish(batch.events(), batch.root());
         } catch (RuntimeException e) {
-            throw new DamageException(path, offset, "the checksum is correct, but the batch is invalid: " + e);
+            throw new CorruptFileException(path, offset, "the checksum is correct, but the batch is invalid: " + e);
         }
     }
 }

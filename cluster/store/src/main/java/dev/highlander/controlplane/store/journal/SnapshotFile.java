@@ -79,9 +79,9 @@ final class SnapshotFile {
     /**
      * Reads a snapshot.
      *
-     * @throws DamageException if the file is corrupt
+     * @throws CorruptFileException if the file is corrupt
      */
-    static Root read(Volume volume, Revision revision) throws IOException, DamageException {
+    static Root read(Volume volume, Revision revision) throws IOException, CorruptFileException {
         String name = FileHeader.Kind.SNAPSHOT.fileName(revision);
         String path = volume.path(name);
         try (Volume.OpenFile file = volume.open(name)) {
@@ -99,16 +99,16 @@ final class SnapshotFile {
                             entries.add(decoder.entry(payload));
                         }
                     }
-                    case Frame.End(long offset) -> throw new DamageException(path, offset, "the file ends early");
-                    case Frame.Broken(long offset, String what) -> throw new DamageException(path, offset, what);
+                    case Frame.End(long offset) -> throw new CorruptFileException(path, offset, "the file ends early");
+                    case Frame.Broken(long offset, String what) -> throw new CorruptFileException(path, offset, what);
                 }
             }
         }
     }
 
-    private static Root root(Revision revision, List<Entry> entries, long count, String path) throws DamageException {
+    private static Root root(Revision revision, List<Entry> entries, long count, String path) throws CorruptFileException {
         if (entries.size() != count) {
-            throw new DamageException(path, 0, "it has " + entries.size() + " entries instead of " + count);
+            throw new CorruptFileException(path, 0, "it has " + entries.size() + " entries instead of " + count);
         }
         long bytes = entries.stream().mapToLong(entry -> entry.document().size()).sum();
         return new Root(revision, EntryTree.of(entries.iterator()), bytes);

@@ -43,7 +43,7 @@ public final class GroupCommit implements Sequencer {
      * How long waking the watchers may be delayed under load, in nanoseconds. One wake-up for several batches costs the
      * writers less. With an empty queue there is no delay.
      */
-    private static final long LONGEST_SILENCE = 1_000_000;
+    private static final long MAX_WAKE_DELAY_NANOS = 1_000_000;
     /**
      * The number of concurrent writers from which a commit waits for more changes, like PostgreSQL's
      * {@code commit_siblings}. Otherwise a fast disk is synced every two or three changes, which takes CPU from the
@@ -57,7 +57,7 @@ public final class GroupCommit implements Sequencer {
     private static final int WANTED_BATCH = 8;
     private static final Duration COMMIT_DELAY = Duration.ofMillis(1);
 
-    private static final Duration BETWEEN_REOPENINGS = Duration.ofSeconds(1);
+    private static final Duration REOPEN_INTERVAL = Duration.ofSeconds(1);
 
     private final Timeline timeline;
     private final Log log;
@@ -75,7 +75,7 @@ public final class GroupCommit implements Sequencer {
     /** When watchers were last woken, and the number of events since. Used only by the sequencer thread. */
     private long woken;
 
-    private int unheard;
+    private int unnotified;
 
     private GroupCommit(Timeline timeline, Log log, StoreOptions options) {
         this.timeline = timeline;
@@ -138,7 +138,7 @@ public final class GroupCommit implements Sequencer {
     private List<Pending> nextWhileFailing() {
         wakeFollowers();
         while (failure != null) {
-            inbox.await(1, BETWEEN_REOPENINGS);
+            inbox.await(1, REOPEN_INTERVAL);
             if (inbox.size() > 0 || inbox.isClosed()) {
                 break;
             }
@@ -195,7 +195,7 @@ public final class GroupCommit implements Sequencer {
         }
         List<Pending> waiting = inbox.poll();
         long now = options.clock().getAsLong();
-        if (!waiting.isEmpty() && now - woken < LONGEST_SILENCE && unheard < options.keepEvents() / 8) {
+        if (!waiting.isEmpty() && now - woken < MAX_WAKE_DELAY_NANOS && unnotified < options.keepEvents() / 8) {
             return waiting;
         }
         wakeFollowers();
@@ -205,7 +205,7 @@ public final class GroupCommit implements Sequencer {
     private void wakeFollowers() {
         timeline.wakeFollowers();
         woken = options.clock().getAsLong();
-        unheard = 0;
+        unnotified = 0;
     }
 
     private void commit(List<Pending> batch) throws IOException {
@@ -236,7 +236,7 @@ public final class GroupCommit implements Sequencer {
         long written = log.append(events);
         long time = options.clock().getAsLong() - began;
         timeline.show(events, root);
-        unheard += events.size();
+        unnotified += events.size();
         commits.add(events.size());
         batches.increment();
         bytes.add(written);

@@ -34,12 +34,12 @@ public final class Timeline {
     private final ReentrantLock lock = new ReentrantLock();
 
     // The history, by each span's base revision. This and the next two fields are guarded by lock.
-    private final TreeMap<Long, Span> spans = new TreeMap<>();
-    private final Map<Range, Topic> topics = new HashMap<>();
+    private final TreeMap<Long, HistorySpan> spans = new TreeMap<>();
+    private final Map<Range, EventBuffer> topics = new HashMap<>();
     private boolean closed;
 
     /** Topics whose watchers have not been woken for their newest events. Used only by the publisher. */
-    private final Set<Topic> unheard = new LinkedHashSet<>();
+    private final Set<EventBuffer> unnotified = new LinkedHashSet<>();
 
     // Written under lock, read without it.
     private volatile Root newest;
@@ -53,7 +53,7 @@ public final class Timeline {
         this.spanLength = Math.clamp(options.keepEvents() / 8, 1, SPAN);
         this.newest = base;
         this.oldest = base.revision();
-        spans.put(base.revision().value(), new Span(base, options.clock().getAsLong()));
+        spans.put(base.revision().value(), new HistorySpan(base, options.clock().getAsLong()));
     }
 
     /** The newest root. */
@@ -118,22 +118,22 @@ public final class Timeline {
                                 + root.revision());
             }
             long now = options.clock().getAsLong();
-            Span span = spans.lastEntry().getValue();
+            HistorySpan span = spans.lastEntry().getValue();
             long before = span.bytes();
             for (Event event : events) {
                 span.add(event, now);
                 for (Range range : ranges(event)) {
-                    Topic topic = topics.computeIfAbsent(range, _ -> new Topic());
+                    EventBuffer topic = topics.computeIfAbsent(range, _ -> new EventBuffer());
                     topic.append(event);
                     if (topic.isFollowed()) {
-                        unheard.add(topic);
+                        unnotified.add(topic);
                     }
                 }
             }
             keptBytes.addAndGet(span.bytes() - before);
             newest = root;
             if (span.events().size() >= spanLength || span.bytes() >= options.keepBytes() / 8) {
-                spans.put(root.revision().value(), new Span(root, now));
+                spans.put(root.revision().value(), new HistorySpan(root, now));
             }
             forgetExcess(now);
         } finally {
@@ -143,8 +143,8 @@ public final class Timeline {
 
     /** Wakes the watchers of all ranges that have changed since the last call. For the publisher only. */
     public void wakeFollowers() {
-        unheard.forEach(Topic::wake);
-        unheard.clear();
+        unnotified.forEach(EventBuffer::wake);
+        unnotified.clear();
     }
 
     /**
@@ -160,11 +160,11 @@ public final class Timeline {
                 throw new IllegalArgumentException(
                         "revision " + root.revision() + " cannot come after revision " + newest.revision());
             }
-            topics.values().forEach(Topic::loseAll);
+            topics.values().forEach(EventBuffer::expireAll);
             topics.clear();
             watches.set(0);
             spans.clear();
-            spans.put(root.revision().value(), new Span(root, options.clock().getAsLong()));
+            spans.put(root.revision().value(), new HistorySpan(root, options.clock().getAsLong()));
             keptBytes.set(0);
             newest = root;
             oldest = root.revision();
@@ -181,7 +181,7 @@ public final class Timeline {
 
     private void forgetExcess(long now) {
         while (spans.size() > 1) {
-            Span first = spans.firstEntry().getValue();
+            HistorySpan first = spans.firstEntry().getValue();
             if (keptEvents() <= options.keepEvents()
                     && keptBytes.get() <= options.keepBytes()
                     && now - first.touched() <= options.keepFor().toNanos()) {
@@ -192,7 +192,7 @@ public final class Timeline {
     }
 
     private void forgetFirst() {
-        Span first = spans.pollFirstEntry().getValue();
+        HistorySpan first = spans.pollFirstEntry().getValue();
         oldest = spans.firstEntry().getValue().base().revision();
         keptBytes.addAndGet(-first.bytes());
         for (Event event : first.events()) {
@@ -202,7 +202,7 @@ public final class Timeline {
 
     private void forget(Event event) {
         for (Range range : ranges(event)) {
-            Topic topic = topics.get(range);
+            EventBuffer topic = topics.get(range);
             if (topic == null) {
                 throw new IllegalStateException(
                         "the event of revision " + event.revision() + " is in no topic " + range);
@@ -229,7 +229,7 @@ public final class Timeline {
         lock.lock();
         try {
             check(revision);
-            Span span = spans.floorEntry(revision.value()).getValue();
+            HistorySpan span = spans.floorEntry(revision.value()).getValue();
             root = span.base();
             events = span.eventsTo(revision);
         } finally {
@@ -256,8 +256,8 @@ public final class Timeline {
                 throw new StoreException("cannot watch " + range + ": the store is closed");
             }
             check(after);
-            Topic topic = topics.computeIfAbsent(range, _ -> new Topic());
-            Cursor cursor = new Cursor(this, range, topic, interest, topic.firstAfter(after), after);
+            EventBuffer topic = topics.computeIfAbsent(range, _ -> new EventBuffer());
+            WatchCursor cursor = new WatchCursor(this, range, topic, interest, topic.firstAfter(after), after);
             topic.register(cursor);
             watches.incrementAndGet();
             return cursor;
@@ -277,7 +277,7 @@ public final class Timeline {
     }
 
     /** Drops a watch that has been closed. */
-    void forget(Cursor cursor) {
+    void forget(WatchCursor cursor) {
         lock.lock();
         try {
             if (cursor.topic().unregister(cursor)) {
@@ -314,13 +314,13 @@ public final class Timeline {
     }
 
     /** Trims the oldest span so that it starts at the revision. */
-    private void shorten(Span span, Revision revision) {
+    private void shorten(HistorySpan span, Revision revision) {
         Root base = span.base();
         List<Event> gone = span.eventsTo(revision);
         for (Event event : gone) {
             base = base.after(event);
         }
-        Span rest = new Span(base, span.touched());
+        HistorySpan rest = new HistorySpan(base, span.touched());
         for (Event event : span.events().subList(gone.size(), span.events().size())) {
             rest.add(event, span.touched());
         }
@@ -335,7 +335,7 @@ public final class Timeline {
         lock.lock();
         try {
             closed = true;
-            topics.values().forEach(Topic::endAll);
+            topics.values().forEach(EventBuffer::endAll);
             watches.set(0);
         } finally {
             lock.unlock();

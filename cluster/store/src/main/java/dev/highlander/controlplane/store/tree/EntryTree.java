@@ -51,12 +51,12 @@ public final class EntryTree {
     /** Returns a tree with the entry added or replaced. */
     public EntryTree with(Entry entry) {
         Node node = root.with(entry);
-        if (node.width() <= Node.MOST) {
+        if (node.width() <= Node.MAX_WIDTH) {
             return new EntryTree(node);
         }
         int half = node.width() / 2;
         return new EntryTree(
-                new Inner(new Key[]{node.separator(half)}, new Node[]{node.left(half), node.right(half)}));
+                new InnerNode(new Key[]{node.separator(half)}, new Node[]{node.left(half), node.right(half)}));
     }
 
     /** Returns a tree without the key, or this instance if the key is absent. */
@@ -65,7 +65,7 @@ public final class EntryTree {
         if (node == root) {
             return this;
         }
-        return new EntryTree(node instanceof Inner inner && inner.width() == 1 ? inner.child(0) : node);
+        return new EntryTree(node instanceof InnerNode inner && inner.width() == 1 ? inner.child(0) : node);
     }
 
     /** How many entries lie before a cut. */
@@ -83,13 +83,13 @@ public final class EntryTree {
         if (from < 0 || to > size()) {
             throw new IndexOutOfBoundsException("slice " + from + " to " + to + " of " + size() + " entries");
         }
-        return from >= to ? Collections.emptyList() : () -> new Slice(root, from, to);
+        return from >= to ? Collections.emptyList() : () -> new SliceIterator(root, from, to);
     }
 
     /** The depth of the tree: 1 if its root is a leaf. */
     int depth() {
         int depth = 1;
-        for (Node node = root; node instanceof Inner inner; node = inner.child(0)) {
+        for (Node node = root; node instanceof InnerNode inner; node = inner.child(0)) {
             depth++;
         }
         return depth;
@@ -101,12 +101,12 @@ public final class EntryTree {
     }
 
     private static int check(Node node, boolean isRoot) {
-        if (node.width() > Node.MOST || (!isRoot && node.width() < Node.FEWEST)) {
+        if (node.width() > Node.MAX_WIDTH || (!isRoot && node.width() < Node.MIN_WIDTH)) {
             throw new IllegalStateException("a node of width " + node.width());
         }
         return switch (node) {
             case Leaf _ -> 1;
-            case Inner inner -> {
+            case InnerNode inner -> {
                 List<Integer> depths = new ArrayList<>();
                 for (int i = 0; i < inner.width(); i++) {
                     depths.add(check(inner.child(i), false));

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  * <p>An operation may return a node that is one item too large or too small. Its parent, or the tree for the root,
  * splits or merges it before the result is published.
  */
-sealed interface Node permits Leaf, Inner {
+sealed interface Node permits Leaf, InnerNode {
     /**
      * The most items (entries of a leaf, children of an inner node) that a node holds. Wide nodes make a shallow tree and fast
      * reads, narrow ones cheap copies; 32 references are two cache lines.
      */
-    int MOST = 32;
+    int MAX_WIDTH = 32;
 
     /** The fewest items of any node but the root; low enough that a merged and split pair is not at either limit. */
-    int FEWEST = 12;
+    int MIN_WIDTH = 12;
 
     /** How many entries are below this node. */
     int size();

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Builds a tree from sorted entries, level by level, with nodes three quarters full so that there is room to grow. */
 final class TreeBuilder {
-    private static final int WIDTH = Node.MOST * 3 / 4;
+    private static final int WIDTH = Node.MAX_WIDTH * 3 / 4;
 
     private final List<Entry> entries = new ArrayList<>();
 
@@ -37,7 +37,7 @@ final class TreeBuilder {
         int from = 0;
         for (int width : widths(level.size())) {
             List<Node> children = level.subList(from, from + width);
-            parents.add(new Inner(
+            parents.add(new InnerNode(
                     children.stream().skip(1).map(TreeBuilder::first).toArray(Key[]::new),
                     children.toArray(Node[]::new)));
             from += width;
@@ -47,7 +47,7 @@ final class TreeBuilder {
 
     private static Key first(Node node) {
         Node lowest = node;
-        while (lowest instanceof Inner inner) {
+        while (lowest instanceof InnerNode inner) {
             lowest = inner.child(0);
         }
         return lowest.separator(0);

@@ -177,7 +177,7 @@ public abstract class WatchContract extends StoreContract {
     }
 
     @Test
-    void patienceEnds() throws Exception {
+    void pollTimesOut() throws Exception {
         Store store = open();
         try (Watch watch = store.watch(ALL, Revision.ZERO)) {
             assertThat(watch.poll(Duration.ofMillis(20), 10)).isEmpty();

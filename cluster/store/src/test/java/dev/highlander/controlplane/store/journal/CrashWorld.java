@@ -35,11 +35,11 @@ final class CrashWorld {
         this.timeline = found.timeline();
         this.attempted = timeline.newest();
         SnapshotTaker taker = new SnapshotTaker(volume, SMALL, found.snapshotBytes());
-        this.journal = new Journal(volume, SMALL, new AtOnce(taker), found.segment(), found.journalBytes());
+        this.journal = new Journal(volume, SMALL, new SynchronousSnapshots(taker), found.segment(), found.journalBytes());
     }
 
     /** Takes snapshots synchronously. */
-    private record AtOnce(SnapshotTaker taker) implements Snapshots {
+    private record SynchronousSnapshots(SnapshotTaker taker) implements Snapshots {
         @Override
         public boolean request(Root root) {
             taker.attempt(root, () -> false);

@@ -33,12 +33,12 @@ import org.junit.jupiter.api.Test;
 class GroupCommitTest {
     private static final Range ALL = Range.collection("configmaps");
 
-    private final HeldLog log = new HeldLog();
+    private final BlockingLog log = new BlockingLog();
     private final List<Integer> observed = new CopyOnWriteArrayList<>();
     private final Store store = open();
 
     /** A log whose writes block until the test releases them. */
-    private static final class HeldLog implements Log {
+    private static final class BlockingLog implements Log {
         private final Semaphore arrived = new Semaphore(0);
         private final Semaphore allowed = new Semaphore(0);
         private final List<Integer> batches = new CopyOnWriteArrayList<>();
@@ -183,7 +183,7 @@ class GroupCommitTest {
     void aWriterThatWaitsForRoomIsReleasedByTheClose() throws Exception {
         Semaphore stopped = new Semaphore(0);
         Timeline timeline = new Timeline(Root.EMPTY, StoreOptions.defaults());
-        HeldLog held = new HeldLog();
+        BlockingLog held = new BlockingLog();
         GroupCommit sequencer = GroupCommit.start(timeline, held, StoreOptions.defaults().queueing(1, 1 << 20));
         CompletableFuture<Outcome> first = sequencer.submit(Change.create(key("default", "a"), document("a")));
         held.arrived.acquire();

@@ -55,18 +55,18 @@ public final class AdmissionPolicies implements AdmissionStep {
                 || (request.kind().group().equals(GROUP) && EXEMPT.contains(request.kind().plural()))) {
             return;
         }
-        ReviewedWrite write = new ReviewedWrite(request);
+        VersionedRequest write = new VersionedRequest(request);
         @Nullable
         StatusException refusal = null;
         for (Policy policy : policies.now()) {
-            ReviewedWrite meant = policy.criteria().match(write, cluster);
-            if (meant == null) {
+            VersionedRequest matched = policy.criteria().match(write, cluster);
+            if (matched == null) {
                 continue;
             }
-            WriteFacts facts = meant.facts(cluster, authorizer);
+            WriteFacts facts = matched.facts(cluster, authorizer);
             for (Binding binding : bound) {
                 if (binding.policy().equals(policy.name()) && binding.criteria().match(write, cluster) != null) {
-                    StatusException said = check(policy, binding, meant, facts, cluster);
+                    StatusException said = check(policy, binding, matched, facts, cluster);
                     refusal = refusal == null ? said : refusal;
                 }
             }
@@ -77,7 +77,7 @@ public final class AdmissionPolicies implements AdmissionStep {
     }
 
     /** Evaluates a policy for one of its bindings, and returns the denial or null. */
-    private static @Nullable StatusException check(Policy policy, Binding binding, ReviewedWrite write,
+    private static @Nullable StatusException check(Policy policy, Binding binding, VersionedRequest write,
             WriteFacts facts, ClusterReader cluster) {
         if (policy.fault() != null) {
             return misconfigured(policy, binding, write, "failed to configure policy: " + policy.fault());
@@ -93,10 +93,10 @@ public final class AdmissionPolicies implements AdmissionStep {
         }
         noted.forEach((key, values) -> AuditNotes.add(write.request(), policy.name() + "/" + key,
                 String.join(", ", values.stream().distinct().toList())));
-        return failures.isEmpty() ? null : carryOut(policy, binding, write, failures);
+        return failures.isEmpty() ? null : applyActions(policy, binding, write, failures);
     }
 
-    private static @Nullable StatusException carryOut(Policy policy, Binding binding, ReviewedWrite write,
+    private static @Nullable StatusException applyActions(Policy policy, Binding binding, VersionedRequest write,
             List<Failure> failures) {
         StatusException refusal = null;
         for (Failure failure : failures) {
@@ -123,12 +123,12 @@ public final class AdmissionPolicies implements AdmissionStep {
         return "[" + note + "]";
     }
 
-    private static @Nullable StatusException misconfigured(Policy policy, Binding binding, ReviewedWrite write,
+    private static @Nullable StatusException misconfigured(Policy policy, Binding binding, VersionedRequest write,
             String why) {
         return policy.failsClosed() ? refusal(policy, binding, write, new Failure(-1, "Invalid", why)) : null;
     }
 
-    private static StatusException refusal(Policy policy, Binding binding, ReviewedWrite write, Failure failure) {
+    private static StatusException refusal(Policy policy, Binding binding, VersionedRequest write, Failure failure) {
         String why = "ValidatingAdmissionPolicy '" + policy.name() + "' with binding '" + binding.name()
                 + "' denied request: " + failure.message();
         String group = write.request().kind().group();

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param params its {@code paramRef}, or null
  * @param actions its {@code validationActions}: {@code Deny}, {@code Warn} or {@code Audit}
  */
-record Binding(String name, String policy, Criteria criteria, @Nullable JsonNode params, List<String> actions) {
+record Binding(String name, String policy, MatchCriteria criteria, @Nullable JsonNode params, List<String> actions) {
     static Binding read(ObjectNode binding) {
         JsonNode spec = binding.path("spec");
         return new Binding(binding.path("metadata").path("name").asText(), spec.path("policyName").asText(),
-                Criteria.ofPolicy(spec.path("matchResources")),
+                MatchCriteria.ofPolicy(spec.path("matchResources")),
                 spec.path("paramRef").isObject() ? spec.path("paramRef") : null,
                 spec.path("validationActions").valueStream().map(JsonNode::asText).toList());
     }
@@ -45,7 +45,7 @@ record Binding(String name, String policy, Criteria criteria, @Nullable JsonNode
      *
      * @param kind the policy's {@code paramKind}, or null
      */
-    List<@Nullable ObjectNode> parameters(@Nullable JsonNode kind, ReviewedWrite write, ClusterReader cluster)
+    List<@Nullable ObjectNode> parameters(@Nullable JsonNode kind, VersionedRequest write, ClusterReader cluster)
             throws MisconfiguredException {
         if (kind == null || params == null) {
             return Collections.singletonList(null);
@@ -64,7 +64,7 @@ record Binding(String name, String policy, Criteria criteria, @Nullable JsonNode
         return all;
     }
 
-    private static String namespace(JsonNode params, Kind kind, ReviewedWrite write) throws MisconfiguredException {
+    private static String namespace(JsonNode params, Kind kind, VersionedRequest write) throws MisconfiguredException {
         String named = params.path("namespace").asText("");
         if (!kind.namespaced()) {
             if (!named.isEmpty()) {

@@ -25,7 +25,7 @@ import java.util.Set;
  */
 public final class MutatingWebhooks implements AdmissionStep {
     private final Compiled<List<Webhook>> configurations;
-    private final Questions questions;
+    private final WebhookCaller caller;
     private final List<AdmissionStep> before;
     private final Authorizer authorizer;
 
@@ -40,7 +40,7 @@ public final class MutatingWebhooks implements AdmissionStep {
     public MutatingWebhooks(Store store, Reviewers reviewers, List<AdmissionStep> before, Authorizer authorizer) {
         this.configurations = new Compiled<>(store, "mutatingwebhookconfigurations.admissionregistration.k8s.io",
                 Webhook::read);
-        this.questions = new Questions(reviewers);
+        this.caller = new WebhookCaller(reviewers);
         this.before = List.copyOf(before);
         this.authorizer = authorizer;
     }
@@ -48,7 +48,7 @@ public final class MutatingWebhooks implements AdmissionStep {
     @Override
     public void mutate(AdmissionRequest request, ClusterReader cluster) {
         List<List<Webhook>> all = configurations.now();
-        if (all.isEmpty() || Questions.isExempt(request.kind().group(), request.kind().plural())) {
+        if (all.isEmpty() || WebhookCaller.isExempt(request.kind().group(), request.kind().plural())) {
             return;
         }
         Round first = new Round(request, cluster, null);
@@ -88,13 +88,13 @@ public final class MutatingWebhooks implements AdmissionStep {
         }
 
         void ask(Webhook webhook) {
-            ReviewedWrite write = all || only.contains(webhook.id())
-                    ? webhook.match(new ReviewedWrite(request), cluster, authorizer)
+            VersionedRequest write = all || only.contains(webhook.id())
+                    ? webhook.match(new VersionedRequest(request), cluster, authorizer)
                     : null;
             if (write == null) {
                 return;
             }
-            Verdict verdict = questions.ask(webhook, write, true);
+            WebhookResponse verdict = caller.ask(webhook, write, true);
             if (verdict != null) {
                 request.warnings().addAll(verdict.warnings());
                 if (verdict.refusal() != null) {
@@ -111,7 +111,7 @@ public final class MutatingWebhooks implements AdmissionStep {
             }
         }
 
-        private boolean apply(Webhook webhook, ReviewedWrite write, JsonPatch patch) {
+        private boolean apply(Webhook webhook, VersionedRequest write, JsonPatch patch) {
             if (write.object() == null) {
                 throw ApiStatus.internal("admission webhook \"" + webhook.name()
                         + "\" attempted to modify the object, which is not supported for this operation");

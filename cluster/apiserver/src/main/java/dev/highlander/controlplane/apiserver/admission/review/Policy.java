@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param notes its audit annotations, by key
  * @param fault the compilation error, or null; a stored policy has none
  */
-record Policy(String name, Criteria criteria, Conditions conditions, boolean failsClosed, @Nullable JsonNode paramKind,
+record Policy(String name, MatchCriteria criteria, MatchConditions conditions, boolean failsClosed, @Nullable JsonNode paramKind,
         Map<String, WriteExpression> variables, List<Validation> validations, Map<String, WriteExpression> notes,
         @Nullable String fault) {
     /**
@@ -55,13 +55,13 @@ record Policy(String name, Criteria criteria, Conditions conditions, boolean fai
     static Policy read(ObjectNode policy) {
         JsonNode spec = policy.path("spec");
         String name = policy.path("metadata").path("name").asText();
-        Criteria criteria = Criteria.ofPolicy(spec.path("matchConstraints"));
+        MatchCriteria criteria = MatchCriteria.ofPolicy(spec.path("matchConstraints"));
         boolean failsClosed = !spec.path("failurePolicy").asText().equals("Ignore");
         JsonNode paramKind = spec.path("paramKind").isObject() ? spec.path("paramKind") : null;
         try {
             WriteExpressions compiler = new WriteExpressions(paramKind != null);
             // Compile match conditions first: they cannot use variables.
-            Conditions conditions = Conditions.compile(spec.path("matchConditions"), compiler);
+            MatchConditions conditions = MatchConditions.compile(spec.path("matchConditions"), compiler);
             for (JsonNode variable : spec.path("variables")) {
                 compiler.define(variable.path("name").asText(), variable.path("expression").asText());
             }
@@ -73,7 +73,7 @@ record Policy(String name, Criteria criteria, Conditions conditions, boolean fai
             return new Policy(name, criteria, conditions, failsClosed, paramKind, compiler.variables(),
                     List.copyOf(validations), notes, null);
         } catch (MalformedExpressionException e) {
-            return new Policy(name, criteria, Conditions.NONE, failsClosed, paramKind, Map.of(), List.of(), Map.of(),
+            return new Policy(name, criteria, MatchConditions.NONE, failsClosed, paramKind, Map.of(), List.of(), Map.of(),
                     e.getMessage());
         }
     }
@@ -97,7 +97,7 @@ record Policy(String name, Criteria criteria, Conditions conditions, boolean fai
             if (!conditions.hold(facts)) {
                 return failures;
             }
-        } catch (Conditions.FailedException e) {
+        } catch (MatchConditions.FailedException e) {
             fail(failures, -1, String.valueOf(e.getMessage()));
             return failures;
         }

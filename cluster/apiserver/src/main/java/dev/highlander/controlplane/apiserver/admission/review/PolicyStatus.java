@@ -36,7 +36,7 @@ public final class PolicyStatus {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyStatus.class);
     private static final String GROUP = "admissionregistration.k8s.io";
     private static final String PLURAL = "validatingadmissionpolicies";
-    private static final Duration NOT_BY_ITSELF = Duration.ofHours(10);
+    private static final Duration RESYNC_INTERVAL = Duration.ofHours(10);
     /** The same limit as in Kubernetes. */
     private static final int MOST_KINDS = 10;
     private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
@@ -51,14 +51,14 @@ public final class PolicyStatus {
                 ObjectNode policy = Json.readObject(entry.bytes());
                 long generation = policy.path("metadata").path("generation").asLong();
                 if (policy.path("status").path("observedGeneration").asLong() != generation) {
-                    tell(policy, generation, registry.snapshot(), verbs);
+                    updateStatus(policy, generation, registry.snapshot(), verbs);
                 }
             }
-            return NOT_BY_ITSELF;
+            return RESYNC_INTERVAL;
         });
     }
 
-    private static void tell(ObjectNode policy, long generation, Registry.Snapshot registry, ObjectVerbs verbs) {
+    private static void updateStatus(ObjectNode policy, long generation, Registry.Snapshot registry, ObjectVerbs verbs) {
         Kind kind = registry.find(GROUP, "v1", PLURAL);
         if (kind == null) {
             throw new IllegalStateException("the registry has no " + PLURAL);

@@ -33,7 +33,7 @@ record ResourceRule(List<String> operations, List<String> groups, List<String> v
     }
 
     /** Whether the rule would match the request in the given group and version. */
-    boolean matches(ReviewedWrite write, String group, String version) {
+    boolean matches(VersionedRequest write, String group, String version) {
         return holds(operations, write.operation()) && holds(groups, group) && holds(versions, version)
                 && isResource(write.request().kind().plural(), write.request().subresource()) && isInScope(write)
                 && (names.isEmpty() || names.contains(write.request().name()));
@@ -55,7 +55,7 @@ record ResourceRule(List<String> operations, List<String> groups, List<String> v
         return false;
     }
 
-    private boolean isInScope(ReviewedWrite write) {
+    private boolean isInScope(VersionedRequest write) {
         return switch (scope) {
             case "Namespaced" -> write.request().kind().namespaced();
             case "Cluster" -> !write.request().kind().namespaced();

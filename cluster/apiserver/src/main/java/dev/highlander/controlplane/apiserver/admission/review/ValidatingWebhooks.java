@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ValidatingWebhooks implements AdmissionStep {
     private final Compiled<List<Webhook>> configurations;
-    private final Questions questions;
+    private final WebhookCaller caller;
     private final Authorizer authorizer;
 
     /**
@@ -36,29 +36,29 @@ public final class ValidatingWebhooks implements AdmissionStep {
     public ValidatingWebhooks(Store store, Reviewers reviewers, Authorizer authorizer) {
         this.configurations = new Compiled<>(store, "validatingwebhookconfigurations.admissionregistration.k8s.io",
                 Webhook::read);
-        this.questions = new Questions(reviewers);
+        this.caller = new WebhookCaller(reviewers);
         this.authorizer = authorizer;
     }
 
     @Override
     public void validate(AdmissionRequest request, ClusterReader cluster) {
         List<List<Webhook>> all = configurations.now();
-        if (all.isEmpty() || Questions.isExempt(request.kind().group(), request.kind().plural())) {
+        if (all.isEmpty() || WebhookCaller.isExempt(request.kind().group(), request.kind().plural())) {
             return;
         }
-        List<Callable<@Nullable Verdict>> asking = new ArrayList<>();
-        ReviewedWrite write = new ReviewedWrite(request);
+        List<Callable<@Nullable WebhookResponse>> asking = new ArrayList<>();
+        VersionedRequest write = new VersionedRequest(request);
         for (List<Webhook> webhooks : all) {
             for (Webhook webhook : webhooks) {
-                ReviewedWrite meant = webhook.match(write, cluster, authorizer);
-                if (meant != null) {
+                VersionedRequest matched = webhook.match(write, cluster, authorizer);
+                if (matched != null) {
                     // One instance per call, because it is not thread-safe.
-                    ReviewedWrite own = new ReviewedWrite(request).as(meant.kind());
-                    asking.add(() -> questions.ask(webhook, own, false));
+                    VersionedRequest own = new VersionedRequest(request).as(matched.kind());
+                    asking.add(() -> caller.ask(webhook, own, false));
                 }
             }
         }
-        for (Verdict verdict : verdicts(asking)) {
+        for (WebhookResponse verdict : verdicts(asking)) {
             request.warnings().addAll(verdict.warnings());
             if (verdict.refusal() != null) {
                 throw verdict.refusal();
@@ -66,14 +66,14 @@ public final class ValidatingWebhooks implements AdmissionStep {
         }
     }
 
-    private static List<Verdict> verdicts(List<Callable<@Nullable Verdict>> asking) {
-        List<Verdict> verdicts = new ArrayList<>();
+    private static List<WebhookResponse> verdicts(List<Callable<@Nullable WebhookResponse>> asking) {
+        List<WebhookResponse> verdicts = new ArrayList<>();
         if (asking.isEmpty()) {
             return verdicts;
         }
         try (ExecutorService together = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (Future<@Nullable Verdict> one : together.invokeAll(asking)) {
-                Verdict verdict = one.get();
+            for (Future<@Nullable WebhookResponse> one : together.invokeAll(asking)) {
+                WebhookResponse verdict = one.get();
                 if (verdict != null) {
                     verdicts.add(verdict);
                 }

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * @param client its {@code clientConfig}
  * @param version the {@code AdmissionReview} version to send
  */
-record Webhook(String id, String name, Criteria criteria, @Nullable Conditions conditions, boolean failsClosed,
+record Webhook(String id, String name, MatchCriteria criteria, @Nullable MatchConditions conditions, boolean failsClosed,
         Duration timeout, boolean dryRun, boolean again, JsonNode client, String version) {
-    private static final int USUAL_SECONDS = 10;
+    private static final int DEFAULT_TIMEOUT_SECONDS = 10;
 
     /** The webhooks of a configuration in order. */
     static List<Webhook> read(ObjectNode configuration) {
@@ -37,10 +37,10 @@ record Webhook(String id, String name, Criteria criteria, @Nullable Conditions c
         for (JsonNode webhook : configuration.path("webhooks")) {
             String name = webhook.path("name").asText();
             String effects = webhook.path("sideEffects").asText();
-            webhooks.add(new Webhook(owner + "/" + name, name, Criteria.ofWebhook(webhook),
+            webhooks.add(new Webhook(owner + "/" + name, name, MatchCriteria.ofWebhook(webhook),
                     conditions(webhook.path("matchConditions")),
                     !webhook.path("failurePolicy").asText().equals("Ignore"),
-                    Duration.ofSeconds(webhook.path("timeoutSeconds").asInt(USUAL_SECONDS)),
+                    Duration.ofSeconds(webhook.path("timeoutSeconds").asInt(DEFAULT_TIMEOUT_SECONDS)),
                     effects.equals("None") || effects.equals("NoneOnDryRun"),
                     webhook.path("reinvocationPolicy").asText().equals("IfNeeded"), webhook.path("clientConfig"),
                     version(webhook.path("admissionReviewVersions"))));
@@ -48,11 +48,11 @@ record Webhook(String id, String name, Criteria criteria, @Nullable Conditions c
         return List.copyOf(webhooks);
     }
 
-    private static @Nullable Conditions conditions(JsonNode conditions) {
+    private static @Nullable MatchConditions conditions(JsonNode conditions) {
         try {
             return conditions.isEmpty()
-                    ? Conditions.NONE
-                    : Conditions.compile(conditions, new WriteExpressions(false));
+                    ? MatchConditions.NONE
+                    : MatchConditions.compile(conditions, new WriteExpressions(false));
         } catch (MalformedExpressionException e) {
             return null;
         }
@@ -74,21 +74,21 @@ record Webhook(String id, String name, Criteria criteria, @Nullable Conditions c
      *     conditions cannot be evaluated
      */
     @Nullable
-    ReviewedWrite match(ReviewedWrite write, ClusterReader cluster, Authorizer authorizer) {
-        ReviewedWrite meant = criteria.match(write, cluster);
-        if (meant == null || conditions == null || conditions.all().isEmpty()) {
-            return conditions == null && meant != null
+    VersionedRequest match(VersionedRequest write, ClusterReader cluster, Authorizer authorizer) {
+        VersionedRequest matched = criteria.match(write, cluster);
+        if (matched == null || conditions == null || conditions.all().isEmpty()) {
+            return conditions == null && matched != null
                     ? refuseOrSkip(write, "its match conditions do not compile")
-                    : meant;
+                    : matched;
         }
         try {
-            return conditions.hold(meant.facts(cluster, authorizer)) ? meant : null;
-        } catch (Conditions.FailedException e) {
+            return conditions.hold(matched.facts(cluster, authorizer)) ? matched : null;
+        } catch (MatchConditions.FailedException e) {
             return refuseOrSkip(write, String.valueOf(e.getMessage()));
         }
     }
 
-    private @Nullable ReviewedWrite refuseOrSkip(ReviewedWrite write, String why) {
+    private @Nullable VersionedRequest refuseOrSkip(VersionedRequest write, String why) {
         if (failsClosed) {
             throw ApiStatus.forbidden(write.request().kind().group(), write.request().kind().plural(),
                     write.request().name(), why);

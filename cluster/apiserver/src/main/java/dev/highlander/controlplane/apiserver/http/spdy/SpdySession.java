@@ -30,7 +30,7 @@ public final class SpdySession implements AutoCloseable {
     /** The server's pings have even numbers. */
     private static final int PING = 2;
     /** How long to wait for the client to disconnect after GOAWAY. */
-    private static final Duration FAREWELL = Duration.ofSeconds(3);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
     private final Duplex transport;
     private final Consumer<SpdyStream> opened;
@@ -85,7 +85,7 @@ public final class SpdySession implements AutoCloseable {
                 last = newest;
             }
             send(Frame.control(Frame.GOAWAY, last, 0).bytes());
-            if (!ended.await(FAREWELL.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!ended.await(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.debug("event=spdy-client-stays");
             }
         } catch (IOException e) {
@@ -119,7 +119,7 @@ public final class SpdySession implements AutoCloseable {
             streams.clear();
             notifyAll();
         }
-        open.forEach(SpdyStream::otherSideEnds);
+        open.forEach(SpdyStream::onRemoteFin);
         transport.close();
         ended.countDown();
         synchronized (writing) {
@@ -139,7 +139,7 @@ public final class SpdySession implements AutoCloseable {
             case Frame.RST_STREAM -> {
                 SpdyStream stream = stream(frame.number());
                 if (stream != null) {
-                    stream.otherSideResets();
+                    stream.onRemoteReset();
                 }
             }
             // Echo the client's pings, which have odd ids.
@@ -169,7 +169,7 @@ public final class SpdySession implements AutoCloseable {
             transport.output().write(Frame.control(Frame.SYN_REPLY, 0, reply).bytes());
         }
         if (frame.last()) {
-            stream.otherSideEnds();
+            stream.onRemoteFin();
         }
         opened.accept(stream);
     }
@@ -191,7 +191,7 @@ public final class SpdySession implements AutoCloseable {
             unread += stream.add(frame.payload());
         }
         if (frame.last()) {
-            stream.otherSideEnds();
+            stream.onRemoteFin();
         }
     }
 

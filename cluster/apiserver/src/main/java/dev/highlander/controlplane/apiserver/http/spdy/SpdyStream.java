@@ -80,7 +80,7 @@ public final class SpdyStream implements Duplex {
     }
 
     /** Handles the client's FIN. */
-    void otherSideEnds() {
+    void onRemoteFin() {
         boolean over;
         synchronized (session) {
             inputEnded = true;
@@ -93,11 +93,11 @@ public final class SpdyStream implements Duplex {
     }
 
     /** Handles the client's RST_STREAM. */
-    void otherSideResets() {
+    void onRemoteReset() {
         synchronized (session) {
             outputEnded = true;
         }
-        otherSideEnds();
+        onRemoteFin();
     }
 
     /** Called with the session held. */

@@ -149,12 +149,12 @@ public final class CustomKinds {
         String collection = plural + "." + own.group();
         return own.equals(stored) && !mixed
                 ? Storage.same(collection, stored)
-                : new Storage(collection, stored, new To(stored.apiVersion(), converter),
-                        new To(own.apiVersion(), converter));
+                : new Storage(collection, stored, new ToVersion(stored.apiVersion(), converter),
+                        new ToVersion(own.apiVersion(), converter));
     }
 
     /** Converts objects to a version, skipping those that already have it. */
-    private record To(String apiVersion, VersionConverter converter) implements Storage.Together {
+    private record ToVersion(String apiVersion, VersionConverter converter) implements Storage.Together {
         @Override
         public ObjectNode apply(ObjectNode object) {
             return all(List.of(object)).getFirst();

@@ -81,14 +81,14 @@ public final class DefinitionStrategy extends WrappedStrategy {
 
     @Override
     public void validate(ObjectNode object, Problems problems) {
-        new DefinitionRules(object, schemas, problems).check();
+        new CrdRules(object, schemas, problems).check();
         inner.validate(object, problems);
     }
 
     @Override
     public void validateUpdate(ObjectNode updated, ObjectNode old, Problems problems) {
         if (CustomKinds.isEstablished(old)) {
-            DefinitionRules.checkUnchanged(updated, old, problems);
+            CrdRules.checkUnchanged(updated, old, problems);
         }
         inner.validateUpdate(updated, old, problems);
     }
@@ -96,7 +96,7 @@ public final class DefinitionStrategy extends WrappedStrategy {
     /** A schema that is stored already stays acceptable, whatever its rules cost. */
     @Override
     public void validateByRules(ObjectNode object, @Nullable ObjectNode old, Problems problems) {
-        new DefinitionRules(object, schemas, problems).checkExpressions(old);
+        new CrdRules(object, schemas, problems).checkExpressions(old);
     }
 
     @Override

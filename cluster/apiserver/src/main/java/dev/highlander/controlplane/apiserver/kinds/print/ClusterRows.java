@@ -14,9 +14,9 @@ final class ClusterRows {
     private ClusterRows() {}
 
     static void lease(ObjectNode lease, Instant now, Cells cells) {
-        cells.add(Texts.name(lease))
+        cells.add(CellText.name(lease))
                 .add(Tree.text(Tree.view(lease, "spec"), "holderIdentity"))
-                .add(Texts.age(lease, now));
+                .add(CellText.age(lease, now));
     }
 
     static void roleBinding(ObjectNode binding, Instant now, Cells cells) {
@@ -35,92 +35,92 @@ final class ClusterRows {
                 }
             }
         }
-        cells.add(Texts.name(binding))
+        cells.add(CellText.name(binding))
                 .add(Tree.text(role, "kind") + "/" + Tree.text(role, "name"))
-                .add(Texts.age(binding, now))
+                .add(CellText.age(binding, now))
                 .add(String.join(", ", users))
                 .add(String.join(", ", groups))
                 .add(String.join(", ", accounts));
     }
 
     static void priorityClass(ObjectNode priorityClass, Instant now, Cells cells) {
-        cells.add(Texts.name(priorityClass))
+        cells.add(CellText.name(priorityClass))
                 .add(Tree.number(priorityClass, "value"))
                 .add(Tree.flag(priorityClass, "globalDefault"))
-                .add(Texts.age(priorityClass, now))
+                .add(CellText.age(priorityClass, now))
                 .add(Tree.text(priorityClass, "preemptionPolicy"));
     }
 
     static void runtimeClass(ObjectNode runtimeClass, Instant now, Cells cells) {
-        cells.add(Texts.name(runtimeClass)).add(Tree.text(runtimeClass, "handler")).add(Texts.age(runtimeClass, now));
+        cells.add(CellText.name(runtimeClass)).add(Tree.text(runtimeClass, "handler")).add(CellText.age(runtimeClass, now));
     }
 
     static void storageClass(ObjectNode storageClass, Instant now, Cells cells) {
         ObjectNode annotations = Tree.view(Tree.view(storageClass, "metadata"), "annotations");
         boolean isDefault = Tree.text(annotations, "storageclass.kubernetes.io/is-default-class").equals("true")
                 || Tree.text(annotations, "storageclass.beta.kubernetes.io/is-default-class").equals("true");
-        cells.add(Texts.name(storageClass) + (isDefault ? " (default)" : ""))
+        cells.add(CellText.name(storageClass) + (isDefault ? " (default)" : ""))
                 .add(Tree.text(storageClass, "provisioner"))
-                .add(Texts.or(Tree.text(storageClass, "reclaimPolicy"), "Delete"))
-                .add(Texts.or(Tree.text(storageClass, "volumeBindingMode"), "Immediate"))
+                .add(CellText.or(Tree.text(storageClass, "reclaimPolicy"), "Delete"))
+                .add(CellText.or(Tree.text(storageClass, "volumeBindingMode"), "Immediate"))
                 .add(Tree.flag(storageClass, "allowVolumeExpansion"))
-                .add(Texts.age(storageClass, now));
+                .add(CellText.age(storageClass, now));
     }
 
     static void driver(ObjectNode driver, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(driver, "spec");
-        String audiences = Texts.join(Tree.list(spec, "tokenRequests"), ",", request -> Tree.text(request, "audience"));
-        cells.add(Texts.name(driver))
+        String audiences = CellText.join(Tree.list(spec, "tokenRequests"), ",", request -> Tree.text(request, "audience"));
+        cells.add(CellText.name(driver))
                 .add(!Tree.has(spec, "attachRequired") || Tree.flag(spec, "attachRequired"))
                 .add(Tree.flag(spec, "podInfoOnMount"))
                 .add(Tree.flag(spec, "storageCapacity"))
-                .add(Tree.list(spec, "tokenRequests").isEmpty() ? Texts.UNSET : audiences)
+                .add(Tree.list(spec, "tokenRequests").isEmpty() ? CellText.UNSET : audiences)
                 .add(Tree.flag(spec, "requiresRepublish"))
-                .add(Texts.or(Texts.join(Tree.list(spec, "volumeLifecycleModes"), ",", JsonNode::asText), Texts.NONE))
-                .add(Texts.age(driver, now));
+                .add(CellText.or(CellText.join(Tree.list(spec, "volumeLifecycleModes"), ",", JsonNode::asText), CellText.NONE))
+                .add(CellText.age(driver, now));
     }
 
     static void storageNode(ObjectNode node, Instant now, Cells cells) {
-        cells.add(Texts.name(node))
+        cells.add(CellText.name(node))
                 .add(Tree.list(Tree.view(node, "spec"), "drivers").size())
-                .add(Texts.age(node, now));
+                .add(CellText.age(node, now));
     }
 
     static void attachment(ObjectNode attachment, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(attachment, "spec");
-        cells.add(Texts.name(attachment))
+        cells.add(CellText.name(attachment))
                 .add(Tree.text(spec, "attacher"))
                 .add(Tree.text(Tree.view(spec, "source"), "persistentVolumeName"))
                 .add(Tree.text(spec, "nodeName"))
                 .add(Tree.flag(Tree.view(attachment, "status"), "attached"))
-                .add(Texts.age(attachment, now));
+                .add(CellText.age(attachment, now));
     }
 
     static void webhooks(ObjectNode configuration, Instant now, Cells cells) {
-        cells.add(Texts.name(configuration))
+        cells.add(CellText.name(configuration))
                 .add(Tree.list(configuration, "webhooks").size())
-                .add(Texts.age(configuration, now));
+                .add(CellText.age(configuration, now));
     }
 
     static void admissionPolicy(ObjectNode policy, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(policy, "spec");
         ObjectNode kind = Tree.object(spec, "paramKind");
-        cells.add(Texts.name(policy))
+        cells.add(CellText.name(policy))
                 .add(Tree.list(spec, "validations").size())
-                .add(kind == null ? Texts.UNSET : Tree.text(kind, "apiVersion") + "/" + Tree.text(kind, "kind"))
-                .add(Texts.age(policy, now));
+                .add(kind == null ? CellText.UNSET : Tree.text(kind, "apiVersion") + "/" + Tree.text(kind, "kind"))
+                .add(CellText.age(policy, now));
     }
 
     static void admissionPolicyBinding(ObjectNode binding, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(binding, "spec");
         ObjectNode parameter = Tree.object(spec, "paramRef");
-        String text = Texts.UNSET;
+        String text = CellText.UNSET;
         if (parameter != null) {
             String namespace = Tree.text(parameter, "namespace");
-            String name = Texts.or(Tree.text(parameter, "name"), "*");
+            String name = CellText.or(Tree.text(parameter, "name"), "*");
             text = namespace.isEmpty() ? name : namespace + "/" + name;
         }
-        cells.add(Texts.name(binding)).add(Tree.text(spec, "policyName")).add(text).add(Texts.age(binding, now));
+        cells.add(CellText.name(binding)).add(Tree.text(spec, "policyName")).add(text).add(CellText.age(binding, now));
     }
 
     static void apiService(ObjectNode service, Instant now, Cells cells) {
@@ -134,22 +134,22 @@ final class ClusterRows {
                 }
             }
         }
-        cells.add(Texts.name(service))
+        cells.add(CellText.name(service))
                 .add(reference == null
                         ? "Local"
                         : Tree.text(reference, "namespace") + "/" + Tree.text(reference, "name"))
                 .add(available)
-                .add(Texts.age(service, now));
+                .add(CellText.age(service, now));
     }
 
     static void signingRequest(ObjectNode request, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(request, "spec");
         String duration = Tree.has(spec, "expirationSeconds")
                 ? Age.human(Duration.ofSeconds(Tree.number(spec, "expirationSeconds")))
-                : Texts.NONE;
-        cells.add(Texts.name(request))
-                .add(Texts.age(request, now))
-                .add(Texts.or(Tree.text(spec, "signerName"), Texts.NONE))
+                : CellText.NONE;
+        cells.add(CellText.name(request))
+                .add(CellText.age(request, now))
+                .add(CellText.or(Tree.text(spec, "signerName"), CellText.NONE))
                 .add(Tree.text(spec, "username"))
                 .add(duration)
                 .add(approval(Tree.view(request, "status")));
@@ -163,11 +163,11 @@ final class ClusterRows {
                 dangling = Tree.text(condition, "status");
             }
         }
-        cells.add(Texts.name(schema))
-                .add(Texts.or(Tree.text(Tree.view(spec, "priorityLevelConfiguration"), "name"), Texts.NONE))
+        cells.add(CellText.name(schema))
+                .add(CellText.or(Tree.text(Tree.view(spec, "priorityLevelConfiguration"), "name"), CellText.NONE))
                 .add(Tree.number(spec, "matchingPrecedence"))
-                .add(Texts.or(Tree.text(Tree.view(spec, "distinguisherMethod"), "type"), Texts.NONE))
-                .add(Texts.age(schema, now))
+                .add(CellText.or(Tree.text(Tree.view(spec, "distinguisherMethod"), "type"), CellText.NONE))
+                .add(CellText.age(schema, now))
                 .add(dangling);
     }
 
@@ -175,19 +175,19 @@ final class ClusterRows {
         ObjectNode spec = Tree.view(level, "spec");
         ObjectNode limited = Tree.view(spec, "limited");
         ObjectNode queuing = Tree.view(Tree.view(limited, "limitResponse"), "queuing");
-        cells.add(Texts.name(level)).add(Tree.text(spec, "type"));
+        cells.add(CellText.name(level)).add(Tree.text(spec, "type"));
         numberOrNone(limited, "nominalConcurrencyShares", cells);
         numberOrNone(queuing, "queues", cells);
         numberOrNone(queuing, "handSize", cells);
         numberOrNone(queuing, "queueLengthLimit", cells);
-        cells.add(Texts.age(level, now));
+        cells.add(CellText.age(level, now));
     }
 
     private static void numberOrNone(ObjectNode object, String field, Cells cells) {
         if (Tree.has(object, field)) {
             cells.add(Tree.number(object, field));
         } else {
-            cells.add(Texts.NONE);
+            cells.add(CellText.NONE);
         }
     }
 

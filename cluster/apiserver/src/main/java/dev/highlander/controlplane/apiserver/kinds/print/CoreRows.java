@@ -2,9 +2,9 @@ package dev.highlander.controlplane.apiserver.kinds.print;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.apiserver.kinds.GroupVersion;
 import dev.highlander.controlplane.apiserver.kinds.print.RowPrinter.Cells;
 import dev.highlander.controlplane.apiserver.kinds.rules.Conversions;
-import dev.highlander.controlplane.apiserver.kinds.GroupVersion;
 import dev.highlander.controlplane.apiserver.kinds.rules.Tree;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,38 +21,38 @@ final class CoreRows {
     private CoreRows() {}
 
     static void namespace(ObjectNode namespace, Instant now, Cells cells) {
-        cells.add(Texts.name(namespace))
+        cells.add(CellText.name(namespace))
                 .add(Tree.text(Tree.view(namespace, "status"), "phase"))
-                .add(Texts.age(namespace, now));
+                .add(CellText.age(namespace, now));
     }
 
     static void node(ObjectNode node, Instant now, Cells cells) {
         ObjectNode status = Tree.view(node, "status");
         ObjectNode system = Tree.view(status, "nodeInfo");
-        cells.add(Texts.name(node)).add(readiness(node)).add(roles(node)).add(Texts.age(node, now));
+        cells.add(CellText.name(node)).add(readiness(node)).add(roles(node)).add(CellText.age(node, now));
         cells.add(Tree.text(system, "kubeletVersion"))
                 .add(address(status, "InternalIP"))
                 .add(address(status, "ExternalIP"))
-                .add(Texts.or(Tree.text(system, "osImage"), "<unknown>"))
-                .add(Texts.or(Tree.text(system, "kernelVersion"), "<unknown>"))
-                .add(Texts.or(Tree.text(system, "containerRuntimeVersion"), "<unknown>"));
+                .add(CellText.or(Tree.text(system, "osImage"), "<unknown>"))
+                .add(CellText.or(Tree.text(system, "kernelVersion"), "<unknown>"))
+                .add(CellText.or(Tree.text(system, "containerRuntimeVersion"), "<unknown>"));
     }
 
     static void configMap(ObjectNode map, Instant now, Cells cells) {
-        cells.add(Texts.name(map))
+        cells.add(CellText.name(map))
                 .add(Tree.view(map, "data").size() + Tree.view(map, "binaryData").size())
-                .add(Texts.age(map, now));
+                .add(CellText.age(map, now));
     }
 
     static void secret(ObjectNode secret, Instant now, Cells cells) {
-        cells.add(Texts.name(secret))
+        cells.add(CellText.name(secret))
                 .add(Tree.text(secret, "type"))
                 .add(Tree.view(secret, "data").size())
-                .add(Texts.age(secret, now));
+                .add(CellText.age(secret, now));
     }
 
     static void serviceAccount(ObjectNode account, Instant now, Cells cells) {
-        cells.add(Texts.name(account)).add(Tree.list(account, "secrets").size()).add(Texts.age(account, now));
+        cells.add(CellText.name(account)).add(Tree.list(account, "secrets").size()).add(CellText.age(account, now));
     }
 
     static void event(ObjectNode event, Instant now, Cells cells) {
@@ -69,8 +69,8 @@ final class CoreRows {
         String kind = Tree.text(about, "kind").toLowerCase(Locale.ROOT);
         String name = Tree.text(about, "name");
         ObjectNode source = Tree.view(event, "source");
-        String component = Texts.or(Tree.text(source, "component"), Tree.text(event, "reportingComponent"));
-        String host = Texts.or(Tree.text(source, "host"), Tree.text(event, "reportingInstance"));
+        String component = CellText.or(Tree.text(source, "component"), Tree.text(event, "reportingComponent"));
+        String host = CellText.or(Tree.text(source, "host"), Tree.text(event, "reportingInstance"));
         cells.add(last)
                 .add(Tree.text(event, "type"))
                 .add(Tree.text(event, "reason"))
@@ -80,7 +80,7 @@ final class CoreRows {
                 .add(Tree.text(event, "message").strip())
                 .add(first)
                 .add(count)
-                .add(Texts.name(event));
+                .add(CellText.name(event));
     }
 
     static void newEvent(ObjectNode event, Instant now, Cells cells) {
@@ -92,32 +92,32 @@ final class CoreRows {
         ObjectNode spec = Tree.view(volume, "spec");
         ObjectNode status = Tree.view(volume, "status");
         ObjectNode claim = Tree.object(spec, "claimRef");
-        cells.add(Texts.name(volume))
+        cells.add(CellText.name(volume))
                 .add(Tree.view(spec, "capacity").path("storage").asText("0"))
-                .add(Texts.accessModes(Tree.list(spec, "accessModes")))
+                .add(CellText.accessModes(Tree.list(spec, "accessModes")))
                 .add(Tree.text(spec, "persistentVolumeReclaimPolicy"))
-                .add(Texts.isDeleting(volume) ? "Terminating" : Tree.text(status, "phase"))
+                .add(CellText.isDeleting(volume) ? "Terminating" : Tree.text(status, "phase"))
                 .add(claim == null ? "" : Tree.text(claim, "namespace") + "/" + Tree.text(claim, "name"))
                 .add(Tree.text(spec, "storageClassName"))
-                .add(Texts.or(Tree.text(spec, "volumeAttributesClassName"), Texts.UNSET))
+                .add(CellText.or(Tree.text(spec, "volumeAttributesClassName"), CellText.UNSET))
                 .add(Tree.text(status, "reason"))
-                .add(Texts.age(volume, now))
-                .add(Texts.or(Tree.text(spec, "volumeMode"), Texts.UNSET));
+                .add(CellText.age(volume, now))
+                .add(CellText.or(Tree.text(spec, "volumeMode"), CellText.UNSET));
     }
 
     static void persistentVolumeClaim(ObjectNode claim, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(claim, "spec");
         ObjectNode status = Tree.view(claim, "status");
         String volume = Tree.text(spec, "volumeName");
-        cells.add(Texts.name(claim))
-                .add(Texts.isDeleting(claim) ? "Terminating" : Tree.text(status, "phase"))
+        cells.add(CellText.name(claim))
+                .add(CellText.isDeleting(claim) ? "Terminating" : Tree.text(status, "phase"))
                 .add(volume)
                 .add(volume.isEmpty() ? "" : Tree.view(status, "capacity").path("storage").asText("0"))
-                .add(volume.isEmpty() ? "" : Texts.accessModes(Tree.list(status, "accessModes")))
+                .add(volume.isEmpty() ? "" : CellText.accessModes(Tree.list(status, "accessModes")))
                 .add(Tree.text(spec, "storageClassName"))
-                .add(Texts.or(Tree.text(spec, "volumeAttributesClassName"), Texts.UNSET))
-                .add(Texts.age(claim, now))
-                .add(Texts.or(Tree.text(spec, "volumeMode"), Texts.UNSET));
+                .add(CellText.or(Tree.text(spec, "volumeAttributesClassName"), CellText.UNSET))
+                .add(CellText.age(claim, now))
+                .add(CellText.or(Tree.text(spec, "volumeMode"), CellText.UNSET));
     }
 
     static void resourceQuota(ObjectNode quota, Instant now, Cells cells) {
@@ -129,8 +129,8 @@ final class CoreRows {
         Tree.view(status, "hard").properties().forEach(entry -> hard.put(entry.getKey(), entry.getValue().asText()));
         hard.forEach((name, amount) -> (name.startsWith("limits.") ? limits : requests)
                 .add(name + ": " + used.path(name).asText("0") + "/" + amount));
-        cells.add(Texts.name(quota))
-                .add(Texts.age(quota, now))
+        cells.add(CellText.name(quota))
+                .add(CellText.age(quota, now))
                 .add(String.join(", ", requests))
                 .add(String.join(", ", limits));
     }
@@ -146,12 +146,12 @@ final class CoreRows {
                 error = Tree.text(condition, "error");
             }
         }
-        cells.add(Texts.name(component)).add(status).add(message).add(error);
+        cells.add(CellText.name(component)).add(status).add(message).add(error);
     }
 
     /** The row for kinds that show only a name and a creation time. */
     static void createdAt(ObjectNode object, Instant now, Cells cells) {
-        cells.add(Texts.name(object)).add(Tree.text(Tree.view(object, "metadata"), "creationTimestamp"));
+        cells.add(CellText.name(object)).add(Tree.text(Tree.view(object, "metadata"), "creationTimestamp"));
     }
 
     private static String readiness(ObjectNode node) {
@@ -174,7 +174,7 @@ final class CoreRows {
                 roles.add(label.getValue().asText());
             }
         }
-        return Texts.or(String.join(",", roles), Texts.NONE);
+        return CellText.or(String.join(",", roles), CellText.NONE);
     }
 
     private static String address(ObjectNode status, String type) {
@@ -183,6 +183,6 @@ final class CoreRows {
                 return Tree.text(address, "address");
             }
         }
-        return Texts.NONE;
+        return CellText.NONE;
     }
 }

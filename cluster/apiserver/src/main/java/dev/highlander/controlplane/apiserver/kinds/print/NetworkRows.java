@@ -17,14 +17,14 @@ final class NetworkRows {
 
     static void service(ObjectNode service, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(service, "spec");
-        String address = Texts.or(Tree.list(spec, "clusterIPs").path(0).asText(), Tree.text(spec, "clusterIP"));
-        cells.add(Texts.name(service))
+        String address = CellText.or(Tree.list(spec, "clusterIPs").path(0).asText(), Tree.text(spec, "clusterIP"));
+        cells.add(CellText.name(service))
                 .add(Tree.text(spec, "type"))
-                .add(Texts.or(address, Texts.NONE))
+                .add(CellText.or(address, CellText.NONE))
                 .add(outsideAddress(service, spec))
-                .add(Texts.or(Texts.join(Tree.list(spec, "ports"), ",", NetworkRows::port), Texts.NONE))
-                .add(Texts.age(service, now))
-                .add(Texts.labels(Tree.view(spec, "selector")));
+                .add(CellText.or(CellText.join(Tree.list(spec, "ports"), ",", NetworkRows::port), CellText.NONE))
+                .add(CellText.age(service, now))
+                .add(CellText.labels(Tree.view(spec, "selector")));
     }
 
     static void endpoints(ObjectNode endpoints, Instant now, Cells cells) {
@@ -41,9 +41,9 @@ final class NetworkRows {
                 }
             }
         }
-        cells.add(Texts.name(endpoints))
-                .add(Tree.list(endpoints, "subsets").isEmpty() ? Texts.NONE : Texts.few(all, FEW))
-                .add(Texts.age(endpoints, now));
+        cells.add(CellText.name(endpoints))
+                .add(Tree.list(endpoints, "subsets").isEmpty() ? CellText.NONE : CellText.few(all, FEW))
+                .add(CellText.age(endpoints, now));
     }
 
     static void endpointSlice(ObjectNode slice, Instant now, Cells cells) {
@@ -55,11 +55,11 @@ final class NetworkRows {
         for (JsonNode endpoint : Tree.list(slice, "endpoints")) {
             Tree.list(endpoint, "addresses").forEach(address -> addresses.add(address.asText()));
         }
-        cells.add(Texts.name(slice))
+        cells.add(CellText.name(slice))
                 .add(Tree.text(slice, "addressType"))
-                .add(Texts.or(Texts.few(ports, FEW), Texts.UNSET))
-                .add(Texts.or(Texts.few(addresses, FEW), Texts.UNSET))
-                .add(Texts.age(slice, now));
+                .add(CellText.or(CellText.few(ports, FEW), CellText.UNSET))
+                .add(CellText.or(CellText.few(addresses, FEW), CellText.UNSET))
+                .add(CellText.age(slice, now));
     }
 
     static void ingress(ObjectNode ingress, Instant now, Cells cells) {
@@ -71,43 +71,43 @@ final class NetworkRows {
                 hosts.add(host);
             }
         }
-        cells.add(Texts.name(ingress))
-                .add(Texts.or(Tree.text(spec, "ingressClassName"), Texts.NONE))
-                .add(hosts.isEmpty() ? "*" : Texts.few(hosts, FEW))
+        cells.add(CellText.name(ingress))
+                .add(CellText.or(Tree.text(spec, "ingressClassName"), CellText.NONE))
+                .add(hosts.isEmpty() ? "*" : CellText.few(hosts, FEW))
                 .add(balancer(ingress))
                 .add(Tree.list(spec, "tls").isEmpty() ? "80" : "80, 443")
-                .add(Texts.age(ingress, now));
+                .add(CellText.age(ingress, now));
     }
 
     static void ingressClass(ObjectNode ingressClass, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(ingressClass, "spec");
         ObjectNode parameters = Tree.object(spec, "parameters");
-        String text = Texts.NONE;
+        String text = CellText.NONE;
         if (parameters != null) {
             String group = Tree.text(parameters, "apiGroup");
             text = Tree.text(parameters, "kind") + (group.isEmpty() ? "" : "." + group) + "/"
                     + Tree.text(parameters, "name");
         }
-        cells.add(Texts.name(ingressClass)).add(Tree.text(spec, "controller")).add(text)
-                .add(Texts.age(ingressClass, now));
+        cells.add(CellText.name(ingressClass)).add(Tree.text(spec, "controller")).add(text)
+                .add(CellText.age(ingressClass, now));
     }
 
     static void networkPolicy(ObjectNode policy, Instant now, Cells cells) {
-        cells.add(Texts.name(policy))
-                .add(Texts.selector(Tree.view(Tree.view(policy, "spec"), "podSelector")))
-                .add(Texts.age(policy, now));
+        cells.add(CellText.name(policy))
+                .add(CellText.selector(Tree.view(Tree.view(policy, "spec"), "podSelector")))
+                .add(CellText.age(policy, now));
     }
 
     private static String outsideAddress(ObjectNode service, ObjectNode spec) {
-        String external = Texts.join(Tree.list(spec, "externalIPs"), ",", JsonNode::asText);
+        String external = CellText.join(Tree.list(spec, "externalIPs"), ",", JsonNode::asText);
         return switch (Tree.text(spec, "type")) {
-            case "ClusterIP", "NodePort" -> Texts.or(external, Texts.NONE);
+            case "ClusterIP", "NodePort" -> CellText.or(external, CellText.NONE);
             case "LoadBalancer" -> {
                 String balanced = balancer(service);
                 if (!external.isEmpty()) {
                     yield balanced.isEmpty() ? external : balanced + "," + external;
                 }
-                yield Texts.or(balanced, "<pending>");
+                yield CellText.or(balanced, "<pending>");
             }
             case "ExternalName" -> Tree.text(spec, "externalName");
             default -> "<unknown>";
@@ -116,7 +116,7 @@ final class NetworkRows {
 
     private static String balancer(ObjectNode object) {
         ArrayNode entries = Tree.list(Tree.view(Tree.view(object, "status"), "loadBalancer"), "ingress");
-        return Texts.join(entries, ",", entry -> Texts.or(Tree.text(entry, "ip"), Tree.text(entry, "hostname")));
+        return CellText.join(entries, ",", entry -> CellText.or(Tree.text(entry, "ip"), Tree.text(entry, "hostname")));
     }
 
     private static String port(JsonNode port) {

@@ -26,7 +26,7 @@ final class PodRow {
         this.pod = pod;
         this.spec = Tree.view(pod, "spec");
         this.status = Tree.view(pod, "status");
-        this.reason = Texts.or(Tree.text(status, "reason"), Tree.text(status, "phase"));
+        this.reason = CellText.or(Tree.text(status, "reason"), Tree.text(status, "phase"));
         this.total = Tree.list(spec, "containers").size();
     }
 
@@ -48,7 +48,7 @@ final class PodRow {
         if (!initializing || holds("Initialized")) {
             containers();
         }
-        if (Texts.isDeleting(pod)) {
+        if (CellText.isDeleting(pod)) {
             String phase = Tree.text(status, "phase");
             if (Tree.text(status, "reason").equals("NodeLost")) {
                 reason = "Unknown";
@@ -59,11 +59,11 @@ final class PodRow {
         String times = lastRestart == null || restarts == 0
                 ? Long.toString(restarts)
                 : restarts + " (" + Age.human(Duration.between(lastRestart, now)) + " ago)";
-        cells.add(Texts.name(pod)).add(ready + "/" + total).add(reason).add(times).add(Texts.age(pod, now));
+        cells.add(CellText.name(pod)).add(ready + "/" + total).add(reason).add(times).add(CellText.age(pod, now));
         JsonNode address = Tree.list(status, "podIPs").path(0);
-        cells.add(Texts.or(Tree.text(address, "ip"), Texts.or(Tree.text(status, "podIP"), Texts.NONE)))
-                .add(Texts.or(Tree.text(spec, "nodeName"), Texts.NONE))
-                .add(Texts.or(Tree.text(status, "nominatedNodeName"), Texts.NONE))
+        cells.add(CellText.or(Tree.text(address, "ip"), CellText.or(Tree.text(status, "podIP"), CellText.NONE)))
+                .add(CellText.or(Tree.text(spec, "nodeName"), CellText.NONE))
+                .add(CellText.or(Tree.text(status, "nominatedNodeName"), CellText.NONE))
                 .add(readinessGates());
     }
 
@@ -89,7 +89,7 @@ final class PodRow {
             }
             String waiting = Tree.text(Tree.view(state, "waiting"), "reason");
             if (terminated != null) {
-                reason = "Init:" + Texts.or(Tree.text(terminated, "reason"), end(terminated));
+                reason = "Init:" + CellText.or(Tree.text(terminated, "reason"), end(terminated));
             } else if (!waiting.isEmpty() && !waiting.equals("PodInitializing")) {
                 reason = "Init:" + waiting;
             } else {
@@ -114,7 +114,7 @@ final class PodRow {
             if (!waiting.isEmpty()) {
                 reason = waiting;
             } else if (terminated != null) {
-                reason = Texts.or(Tree.text(terminated, "reason"), end(terminated));
+                reason = CellText.or(Tree.text(terminated, "reason"), end(terminated));
             } else if (Tree.flag(container, "ready") && Tree.has(state, "running")) {
                 running = true;
                 ready++;
@@ -168,7 +168,7 @@ final class PodRow {
     private String readinessGates() {
         ArrayNode gates = Tree.list(spec, "readinessGates");
         if (gates.isEmpty()) {
-            return Texts.NONE;
+            return CellText.NONE;
         }
         int open = 0;
         for (JsonNode gate : gates) {

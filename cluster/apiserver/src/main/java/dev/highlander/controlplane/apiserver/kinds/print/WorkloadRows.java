@@ -21,56 +21,56 @@ final class WorkloadRows {
     static void deployment(ObjectNode deployment, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(deployment, "spec");
         ObjectNode status = Tree.view(deployment, "status");
-        cells.add(Texts.name(deployment))
+        cells.add(CellText.name(deployment))
                 .add(Tree.number(status, "readyReplicas") + "/" + Tree.number(spec, "replicas"))
                 .add(Tree.number(status, "updatedReplicas"))
                 .add(Tree.number(status, "availableReplicas"))
-                .add(Texts.age(deployment, now));
+                .add(CellText.age(deployment, now));
         containers(spec, cells);
-        cells.add(Texts.selector(Tree.view(spec, "selector")));
+        cells.add(CellText.selector(Tree.view(spec, "selector")));
     }
 
     static void replicaSet(ObjectNode set, Instant now, Cells cells) {
         replicas(set, now, cells);
-        cells.add(Texts.selector(Tree.view(Tree.view(set, "spec"), "selector")));
+        cells.add(CellText.selector(Tree.view(Tree.view(set, "spec"), "selector")));
     }
 
     static void replicationController(ObjectNode controller, Instant now, Cells cells) {
         replicas(controller, now, cells);
-        cells.add(Texts.labels(Tree.view(Tree.view(controller, "spec"), "selector")));
+        cells.add(CellText.labels(Tree.view(Tree.view(controller, "spec"), "selector")));
     }
 
     static void statefulSet(ObjectNode set, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(set, "spec");
-        cells.add(Texts.name(set))
+        cells.add(CellText.name(set))
                 .add(Tree.number(Tree.view(set, "status"), "readyReplicas") + "/" + Tree.number(spec, "replicas"))
-                .add(Texts.age(set, now));
+                .add(CellText.age(set, now));
         containers(spec, cells);
     }
 
     static void daemonSet(ObjectNode set, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(set, "spec");
         ObjectNode status = Tree.view(set, "status");
-        cells.add(Texts.name(set))
+        cells.add(CellText.name(set))
                 .add(Tree.number(status, "desiredNumberScheduled"))
                 .add(Tree.number(status, "currentNumberScheduled"))
                 .add(Tree.number(status, "numberReady"))
                 .add(Tree.number(status, "updatedNumberScheduled"))
                 .add(Tree.number(status, "numberAvailable"))
-                .add(Texts.labels(Tree.view(podSpec(spec), "nodeSelector")))
-                .add(Texts.age(set, now));
+                .add(CellText.labels(Tree.view(podSpec(spec), "nodeSelector")))
+                .add(CellText.age(set, now));
         containers(spec, cells);
-        cells.add(Texts.selector(Tree.view(spec, "selector")));
+        cells.add(CellText.selector(Tree.view(spec, "selector")));
     }
 
     static void podTemplate(ObjectNode template, Instant now, Cells cells) {
-        cells.add(Texts.name(template));
+        cells.add(CellText.name(template));
         containers(template, cells);
-        cells.add(Texts.labels(Tree.view(Tree.view(Tree.view(template, "template"), "metadata"), "labels")));
+        cells.add(CellText.labels(Tree.view(Tree.view(Tree.view(template, "template"), "metadata"), "labels")));
     }
 
     static void controllerRevision(ObjectNode revision, Instant now, Cells cells) {
-        String controller = Texts.NONE;
+        String controller = CellText.NONE;
         for (JsonNode owner : Tree.list(Tree.view(revision, "metadata"), "ownerReferences")) {
             if (Tree.flag(owner, "controller")) {
                 String group = GroupVersion.parse(Tree.text(owner, "apiVersion")).group();
@@ -78,10 +78,10 @@ final class WorkloadRows {
                 controller = (group.isEmpty() ? kind : kind + "." + group) + "/" + Tree.text(owner, "name");
             }
         }
-        cells.add(Texts.name(revision))
+        cells.add(CellText.name(revision))
                 .add(controller)
                 .add(Tree.number(revision, "revision"))
-                .add(Texts.age(revision, now));
+                .add(CellText.age(revision, now));
     }
 
     static void job(ObjectNode job, Instant now, Cells cells) {
@@ -94,41 +94,41 @@ final class WorkloadRows {
         Instant start = Age.parse(status.get("startTime"));
         Instant end = Age.parse(status.get("completionTime"));
         String duration = start == null ? "" : Age.human(Duration.between(start, end == null ? now : end));
-        cells.add(Texts.name(job))
+        cells.add(CellText.name(job))
                 .add(jobStatus(job, status))
                 .add(Tree.number(status, "succeeded") + wanted)
                 .add(duration)
-                .add(Texts.age(job, now));
+                .add(CellText.age(job, now));
         containers(spec, cells);
-        cells.add(Texts.selector(Tree.view(spec, "selector")));
+        cells.add(CellText.selector(Tree.view(spec, "selector")));
     }
 
     static void cronJob(ObjectNode cronJob, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(cronJob, "spec");
         ObjectNode status = Tree.view(cronJob, "status");
-        cells.add(Texts.name(cronJob))
+        cells.add(CellText.name(cronJob))
                 .add(Tree.text(spec, "schedule"))
-                .add(Texts.or(Tree.text(spec, "timeZone"), Texts.NONE))
+                .add(CellText.or(Tree.text(spec, "timeZone"), CellText.NONE))
                 .add(Tree.flag(spec, "suspend") ? "True" : "False")
                 .add(Tree.list(status, "active").size())
-                .add(Tree.has(status, "lastScheduleTime") ? Age.since(status.get("lastScheduleTime"), now) : Texts.NONE)
-                .add(Texts.age(cronJob, now));
+                .add(Tree.has(status, "lastScheduleTime") ? Age.since(status.get("lastScheduleTime"), now) : CellText.NONE)
+                .add(CellText.age(cronJob, now));
         ObjectNode job = Tree.view(Tree.view(spec, "jobTemplate"), "spec");
         containers(job, cells);
-        cells.add(Texts.selector(Tree.view(job, "selector")));
+        cells.add(CellText.selector(Tree.view(job, "selector")));
     }
 
     static void autoscaler(ObjectNode autoscaler, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(autoscaler, "spec");
         ObjectNode status = Tree.view(autoscaler, "status");
         ObjectNode target = Tree.view(spec, "scaleTargetRef");
-        cells.add(Texts.name(autoscaler))
+        cells.add(CellText.name(autoscaler))
                 .add(Tree.text(target, "kind") + "/" + Tree.text(target, "name"))
                 .add(metrics(spec, status))
-                .add(Tree.has(spec, "minReplicas") ? Long.toString(Tree.number(spec, "minReplicas")) : Texts.UNSET)
+                .add(Tree.has(spec, "minReplicas") ? Long.toString(Tree.number(spec, "minReplicas")) : CellText.UNSET)
                 .add(Tree.number(spec, "maxReplicas"))
                 .add(Tree.number(status, "currentReplicas"))
-                .add(Texts.age(autoscaler, now));
+                .add(CellText.age(autoscaler, now));
     }
 
     static void autoscalerV1(ObjectNode autoscaler, Instant now, Cells cells) {
@@ -138,27 +138,27 @@ final class WorkloadRows {
 
     static void disruptionBudget(ObjectNode budget, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(budget, "spec");
-        cells.add(Texts.name(budget))
+        cells.add(CellText.name(budget))
                 .add(spec.path("minAvailable").asText("N/A"))
                 .add(spec.path("maxUnavailable").asText("N/A"))
                 .add(Tree.number(Tree.view(budget, "status"), "disruptionsAllowed"))
-                .add(Texts.age(budget, now));
+                .add(CellText.age(budget, now));
     }
 
     private static void replicas(ObjectNode set, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(set, "spec");
         ObjectNode status = Tree.view(set, "status");
-        cells.add(Texts.name(set))
+        cells.add(CellText.name(set))
                 .add(Tree.number(spec, "replicas"))
                 .add(Tree.number(status, "replicas"))
                 .add(Tree.number(status, "readyReplicas"))
-                .add(Texts.age(set, now));
+                .add(CellText.age(set, now));
         containers(spec, cells);
     }
 
     private static void containers(ObjectNode spec, Cells cells) {
         ObjectNode pod = podSpec(spec);
-        cells.add(Texts.containerNames(pod)).add(Texts.images(pod));
+        cells.add(CellText.containerNames(pod)).add(CellText.images(pod));
     }
 
     private static ObjectNode podSpec(ObjectNode spec) {
@@ -168,7 +168,7 @@ final class WorkloadRows {
     private static String jobStatus(ObjectNode job, ObjectNode status) {
         for (String type : List.of("Complete", "Failed", "", "Suspended", "FailureTarget", "SuccessCriteriaMet")) {
             if (type.isEmpty()) {
-                if (Texts.isDeleting(job)) {
+                if (CellText.isDeleting(job)) {
                     return "Terminating";
                 }
                 continue;
@@ -190,7 +190,7 @@ final class WorkloadRows {
             texts.add(metric(metric, current));
         }
         if (texts.isEmpty()) {
-            return Texts.NONE;
+            return CellText.NONE;
         }
         String shown = String.join(", ", texts.subList(0, Math.min(MOST_METRICS, texts.size())));
         return texts.size() <= MOST_METRICS ? shown : shown + " + " + (texts.size() - MOST_METRICS) + " more...";

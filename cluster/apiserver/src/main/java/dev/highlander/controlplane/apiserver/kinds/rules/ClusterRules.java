@@ -12,7 +12,7 @@ import java.util.List;
 final class ClusterRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final long HIGHEST_PRIORITY = 1_000_000_000;
-    private static final List<String> WORDS_OF_SYSTEM_CLASSES = List.of("system-node-critical",
+    private static final List<String> SYSTEM_PRIORITY_CLASSES = List.of("system-node-critical",
             "system-cluster-critical");
 
     private ClusterRules() {}
@@ -20,7 +20,7 @@ final class ClusterRules {
     static void priorityClass(ObjectNode priorityClass, Problems problems) {
         String name = Tree.text(Tree.view(priorityClass, "metadata"), "name");
         if (name.startsWith("system-")) {
-            if (!WORDS_OF_SYSTEM_CLASSES.contains(name)) {
+            if (!SYSTEM_PRIORITY_CLASSES.contains(name)) {
                 problems.forbidden(FieldPath.of("metadata", "name"),
                         "priority class names with 'system-' prefix are reserved "
                                 + "for system use only. error: no system priority class with name \"" + name + "\"");

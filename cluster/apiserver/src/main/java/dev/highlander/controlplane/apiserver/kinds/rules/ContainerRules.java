@@ -39,7 +39,7 @@ final class ContainerRules {
         for (int i = 0; i < containers.size(); i++) {
             JsonNode container = containers.get(i);
             FieldPath here = path.index(i);
-            every(container, volumes, here, problems);
+            common(container, volumes, here, problems);
             unique(names, Tree.text(container, "name"), here, problems);
             ProbeRules.all(container, here, problems);
             if (Tree.has(container, "restartPolicy")) {
@@ -59,7 +59,7 @@ final class ContainerRules {
         for (int i = 0; i < containers.size(); i++) {
             JsonNode container = containers.get(i);
             FieldPath here = path.index(i);
-            every(container, volumes, here, problems);
+            common(container, volumes, here, problems);
             boolean sidecar = Tree.text(container, "restartPolicy").equals("Always");
             if (!sidecar && Tree.has(container, "restartPolicy")) {
                 problems.notSupported(here.field("restartPolicy"), container.get("restartPolicy"), List.of("Always"));
@@ -89,7 +89,7 @@ final class ContainerRules {
         for (int i = 0; i < containers.size(); i++) {
             JsonNode container = containers.get(i);
             FieldPath here = path.index(i);
-            every(container, volumes, here, problems);
+            common(container, volumes, here, problems);
             unique(names, Tree.text(container, "name"), here, problems);
             if (!Tree.view(container, "resources").isEmpty()) {
                 problems.forbidden(here.field("resources"), "cannot be set for an Ephemeral Container");
@@ -151,7 +151,7 @@ final class ContainerRules {
                     "can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode");
         }
         Check.required(device, "devicePath", path, problems);
-        VolumeRules.noStepsUp(Tree.text(device, "devicePath"), path.field("devicePath"), problems);
+        VolumeRules.noBacksteps(Tree.text(device, "devicePath"), path.field("devicePath"), problems);
         for (String field : List.of("name", "devicePath")) {
             JsonNode own = device.path(field);
             Check.invalidIf(
@@ -207,7 +207,7 @@ final class ContainerRules {
         }
     }
 
-    private static void every(JsonNode container, List<String> volumes, FieldPath path, Problems problems) {
+    private static void common(JsonNode container, List<String> volumes, FieldPath path, Problems problems) {
         Check.format(container, "name", path, problems, NameFormats::dnsLabel);
         Check.required(container, "image", path, problems);
         Check.oneOf(container, "terminationMessagePolicy", path, problems, MESSAGE_POLICIES);

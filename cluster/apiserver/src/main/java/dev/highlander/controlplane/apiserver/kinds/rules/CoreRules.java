@@ -19,7 +19,7 @@ final class CoreRules {
     private CoreRules() {}
 
     static void configMap(ObjectNode map, Problems problems) {
-        long size = bag(map, "data", "binaryData", problems) + bag(map, "binaryData", "data", problems);
+        long size = dataSize(map, "data", "binaryData", problems) + dataSize(map, "binaryData", "data", problems);
         if (size > LARGEST_DATA) {
             // Kubernetes names no field at all, and its empty path prints as a pair of brackets.
             problems.tooLong(FieldPath.ROOT.key(""), LARGEST_DATA);
@@ -121,7 +121,7 @@ final class CoreRules {
         }
     }
 
-    private static long bag(ObjectNode map, String field, String other, Problems problems) {
+    private static long dataSize(ObjectNode map, String field, String other, Problems problems) {
         long size = 0;
         ObjectNode both = Tree.view(map, other);
         for (Map.Entry<String, JsonNode> entry : Tree.view(map, field).properties()) {

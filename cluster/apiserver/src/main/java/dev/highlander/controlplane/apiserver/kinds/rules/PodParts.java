@@ -30,9 +30,9 @@ public final class PodParts {
     public static ObjectNode take(String subresource, ObjectNode old, ObjectNode wanted) {
         ObjectNode changed = old.deepCopy();
         ObjectNode spec = Tree.make(changed, "spec");
-        ObjectNode wish = Tree.view(wanted, "spec");
+        ObjectNode desired = Tree.view(wanted, "spec");
         if (subresource.equals(EPHEMERAL)) {
-            ArrayNode containers = Tree.list(wish, "ephemeralContainers");
+            ArrayNode containers = Tree.list(desired, "ephemeralContainers");
             if (containers.isEmpty()) {
                 spec.remove("ephemeralContainers");
             } else {
@@ -42,7 +42,7 @@ public final class PodParts {
         }
         for (String list : List.of("containers", "initContainers")) {
             for (JsonNode container : Tree.list(spec, list)) {
-                JsonNode like = named(Tree.list(wish, list), Tree.text(container, "name"));
+                JsonNode like = named(Tree.list(desired, list), Tree.text(container, "name"));
                 if (like != null && container instanceof ObjectNode here) {
                     for (String field : List.of("resources", "resizePolicy")) {
                         JsonNode value = Tree.value(like, field);

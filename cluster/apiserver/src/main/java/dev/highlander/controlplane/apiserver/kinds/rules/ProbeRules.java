@@ -26,7 +26,7 @@ final class ProbeRules {
         }
         if (container.get("livenessProbe") instanceof ObjectNode probe) {
             probe(probe, path.field("livenessProbe"), problems);
-            onceIsEnough(probe, path.field("livenessProbe"), problems);
+            requireSuccessThresholdOne(probe, path.field("livenessProbe"), problems);
         }
         if (container.get("readinessProbe") instanceof ObjectNode probe) {
             probe(probe, path.field("readinessProbe"), problems);
@@ -38,7 +38,7 @@ final class ProbeRules {
         }
         if (container.get("startupProbe") instanceof ObjectNode probe) {
             probe(probe, path.field("startupProbe"), problems);
-            onceIsEnough(probe, path.field("startupProbe"), problems);
+            requireSuccessThresholdOne(probe, path.field("startupProbe"), problems);
         }
     }
 
@@ -50,7 +50,7 @@ final class ProbeRules {
         Check.atLeast(probe, "terminationGracePeriodSeconds", 1, path, problems, "must be greater than 0");
     }
 
-    private static void onceIsEnough(ObjectNode probe, FieldPath path, Problems problems) {
+    private static void requireSuccessThresholdOne(ObjectNode probe, FieldPath path, Problems problems) {
         JsonNode threshold = Tree.value(probe, "successThreshold");
         if (threshold != null && threshold.longValue() != 1) {
             problems.invalid(path.field("successThreshold"), threshold, "must be 1");

@@ -58,7 +58,7 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
         boolean balanced = type.equals("LoadBalancer")
                 && (!Tree.has(spec, "allocateLoadBalancerNodePorts")
                         || Tree.flag(spec, "allocateLoadBalancerNodePorts"));
-        if (isOpen(spec)) {
+        if (hasNodePorts(spec)) {
             nodePorts(Tree.list(spec, "ports"), type.equals("NodePort") || balanced, portTaken, random, problems);
         }
         if (ServiceRules.needsHealthCheck(spec)) {
@@ -78,7 +78,7 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
         if (ServiceRules.needsHealthCheck(spec) && before.has("healthCheckNodePort")) {
             spec.putIfAbsent("healthCheckNodePort", before.get("healthCheckNodePort"));
         }
-        if (!isOpen(spec) || !isOpen(before)) {
+        if (!hasNodePorts(spec) || !hasNodePorts(before)) {
             return;
         }
         Set<Long> taken = new HashSet<>();
@@ -112,7 +112,7 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
     }
 
     /** Whether the Service's type has node ports. */
-    static boolean isOpen(ObjectNode spec) {
+    static boolean hasNodePorts(ObjectNode spec) {
         String type = Tree.text(spec, "type");
         return type.equals("NodePort") || type.equals("LoadBalancer");
     }

@@ -49,7 +49,7 @@ final class ServiceRules {
     static void updated(ObjectNode updated, ObjectNode old) {
         ObjectNode spec = Tree.make(updated, "spec");
         ObjectNode before = Tree.view(old, "spec");
-        dropWhatItsTypeHad(spec, before);
+        dropTypeSpecificFields(spec, before);
         String now = Tree.text(spec, "clusterIP");
         if (Tree.text(spec, "type").equals("ExternalName")) {
             if (!Tree.text(before, "type").equals("ExternalName")) {
@@ -76,8 +76,8 @@ final class ServiceRules {
      * On a type change, drops unchanged fields that the new type does not allow. Changed ones are left for validation
      * to reject.
      */
-    private static void dropWhatItsTypeHad(ObjectNode spec, ObjectNode before) {
-        if (ServiceAddresses.isOpen(before) && !ServiceAddresses.isOpen(spec)) {
+    private static void dropTypeSpecificFields(ObjectNode spec, ObjectNode before) {
+        if (ServiceAddresses.hasNodePorts(before) && !ServiceAddresses.hasNodePorts(spec)) {
             ArrayNode had = Tree.list(before, "ports");
             for (int i = 0; i < Tree.list(spec, "ports").size(); i++) {
                 if (Tree.list(spec, "ports").get(i) instanceof ObjectNode port
@@ -99,7 +99,7 @@ final class ServiceRules {
     }
 
     private static boolean isExternallyAccessible(ObjectNode spec) {
-        return ServiceAddresses.isOpen(spec)
+        return ServiceAddresses.hasNodePorts(spec)
                 || (Tree.text(spec, "type").equals("ClusterIP") && spec.has("externalIPs"));
     }
 

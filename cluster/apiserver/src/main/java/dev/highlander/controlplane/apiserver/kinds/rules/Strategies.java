@@ -30,14 +30,14 @@ public final class Strategies {
             Map.entry("v1/replicationcontrollers", RuleSet.rules(WorkloadRules::replicationController)),
             Map.entry("v1/podtemplates", RuleSet.rules(WorkloadRules::podTemplate)),
             Map.entry("apps/v1/deployments",
-                    RuleSet.rules(WorkloadRules::deployment).changes(WorkloadRules::selectorStays)),
+                    RuleSet.rules(WorkloadRules::deployment).changes(WorkloadRules::immutableSelector)),
             Map.entry("apps/v1/replicasets",
-                    RuleSet.rules(WorkloadRules::replicaSet).changes(WorkloadRules::selectorStays)),
+                    RuleSet.rules(WorkloadRules::replicaSet).changes(WorkloadRules::immutableSelector)),
             Map.entry("apps/v1/statefulsets",
                     RuleSet.rules(WorkloadRules::statefulSet).changes(WorkloadRules::statefulSetChange)
                             .warnings(WorkloadRules::statefulSetWarnings)),
             Map.entry("apps/v1/daemonsets",
-                    RuleSet.rules(WorkloadRules::daemonSet).changes(WorkloadRules::selectorStays)
+                    RuleSet.rules(WorkloadRules::daemonSet).changes(WorkloadRules::immutableSelector)
                             .onCreate(WorkloadRules::daemonSetCreated).onUpdate(WorkloadRules::daemonSetUpdated)),
             Map.entry("apps/v1/controllerrevisions",
                     RuleSet.rules(WorkloadRules::controllerRevision).changes(WorkloadRules::controllerRevisionChange)),
@@ -55,12 +55,12 @@ public final class Strategies {
                     RuleSet.rules(NetworkRules::endpointSlice).changes(NetworkRules::endpointSliceChange)),
             Map.entry("events.k8s.io/v1/events", RuleSet.rules(EventRules::events).changes(EventRules::eventsChange)),
             Map.entry("coordination.k8s.io/v1/leases", RuleSet.rules(CoreRules::lease)),
-            Map.entry("rbac.authorization.k8s.io/v1/roles", RuleSet.rules(AccessRules::role)),
-            Map.entry("rbac.authorization.k8s.io/v1/clusterroles", RuleSet.rules(AccessRules::clusterRole)),
+            Map.entry("rbac.authorization.k8s.io/v1/roles", RuleSet.rules(RbacRules::role)),
+            Map.entry("rbac.authorization.k8s.io/v1/clusterroles", RuleSet.rules(RbacRules::clusterRole)),
             Map.entry("rbac.authorization.k8s.io/v1/rolebindings",
-                    RuleSet.rules(AccessRules::roleBinding).changes(AccessRules::bindingChange)),
+                    RuleSet.rules(RbacRules::roleBinding).changes(RbacRules::bindingChange)),
             Map.entry("rbac.authorization.k8s.io/v1/clusterrolebindings",
-                    RuleSet.rules(AccessRules::clusterRoleBinding).changes(AccessRules::bindingChange)),
+                    RuleSet.rules(RbacRules::clusterRoleBinding).changes(RbacRules::bindingChange)),
             Map.entry("scheduling.k8s.io/v1/priorityclasses",
                     RuleSet.rules(ClusterRules::priorityClass).changes(ClusterRules::priorityClassChange)),
             Map.entry("node.k8s.io/v1/runtimeclasses",
@@ -118,6 +118,6 @@ public final class Strategies {
 
     /** Combines a kind's properties with its own rules, if it has any. */
     public static Strategy of(GroupVersion groupVersion, String plural, Row row) {
-        return new RowStrategy(row, RULES.getOrDefault(groupVersion.apiVersion() + "/" + plural, Strategy.PLAIN));
+        return new BuiltInStrategy(row, RULES.getOrDefault(groupVersion.apiVersion() + "/" + plural, Strategy.PLAIN));
     }
 }

@@ -28,9 +28,9 @@ final class VolumeRules {
             "DirectoryOrCreate", "File", "FileOrCreate", "Socket");
     private static final List<String> PULL_POLICIES = List.of("Always", "IfNotPresent", "Never");
     private static final int LARGEST_MODE = 0777;
-    private static final String TWO = "may not specify more than 1 volume type";
+    private static final String MULTIPLE_SOURCES = "may not specify more than 1 volume type";
     /** The required fields of each source. */
-    private static final Map<String, List<String>> NEEDS = Map.ofEntries(
+    private static final Map<String, List<String>> REQUIRED_FIELDS = Map.ofEntries(
             Map.entry("gitRepo", List.of("repository")), Map.entry("gcePersistentDisk", List.of("pdName")),
             Map.entry("awsElasticBlockStore", List.of("volumeID")),
             Map.entry("glusterfs", List.of("endpoints", "path")),
@@ -70,7 +70,7 @@ final class VolumeRules {
         if (target.startsWith("/")) {
             problems.invalid(path, target, "must be a relative path");
         }
-        noStepsUp(target, path, problems);
+        noBacksteps(target, path, problems);
     }
 
     private static void source(JsonNode volume, FieldPath path, Problems problems) {
@@ -81,7 +81,7 @@ final class VolumeRules {
                 continue;
             }
             if (given > 0) {
-                problems.forbidden(path.field(name), TWO);
+                problems.forbidden(path.field(name), MULTIPLE_SOURCES);
             } else {
                 given++;
                 details(name, source, path.field(name), problems);
@@ -94,7 +94,7 @@ final class VolumeRules {
 
     /** Checks a source of a pod's volume or of a persistent volume. */
     static void details(String name, ObjectNode source, FieldPath path, Problems problems) {
-        for (String field : NEEDS.getOrDefault(name, List.of())) {
+        for (String field : REQUIRED_FIELDS.getOrDefault(name, List.of())) {
             Check.required(source, field, path, problems);
         }
         switch (name) {
@@ -129,7 +129,7 @@ final class VolumeRules {
 
     private static void hostPath(ObjectNode source, FieldPath path, Problems problems) {
         if (Check.required(source, "path", path, problems)) {
-            noStepsUp(Tree.text(source, "path"), path.field("path"), problems);
+            noBacksteps(Tree.text(source, "path"), path.field("path"), problems);
         }
         Check.oneOfIfGiven(source, "type", path, problems, HOST_PATH_TYPES);
     }
@@ -255,7 +255,7 @@ final class VolumeRules {
         }
     }
 
-    static void noStepsUp(String target, FieldPath path, Problems problems) {
+    static void noBacksteps(String target, FieldPath path, Problems problems) {
         if (target.contains("..")) {
             for (String step : target.split("/", -1)) {
                 if (step.equals("..")) {

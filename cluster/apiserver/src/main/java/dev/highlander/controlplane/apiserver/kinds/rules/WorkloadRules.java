@@ -68,7 +68,7 @@ final class WorkloadRules {
         Check.notNegative(spec, "replicas", SPEC, problems);
         Check.notNegative(spec, "minReadySeconds", SPEC, problems);
         Check.notNegative(Tree.view(spec, "ordinals"), "start", SPEC.field("ordinals"), problems);
-        frame(Tree.view(spec, "template"), selector(spec, "statefulset", problems), problems);
+        controllerConstraints(Tree.view(spec, "template"), selector(spec, "statefulset", problems), problems);
         PodSpecRules.templateMetadata(Tree.view(spec, "template"), TEMPLATE, problems);
     }
 
@@ -157,7 +157,7 @@ final class WorkloadRules {
         Check.unchanged(updated, old, "data", FieldPath.ROOT, problems);
     }
 
-    static void selectorStays(ObjectNode updated, ObjectNode old, Problems problems) {
+    static void immutableSelector(ObjectNode updated, ObjectNode old, Problems problems) {
         Check.unchanged(Tree.view(updated, "spec"), Tree.view(old, "spec"), "selector", SPEC, problems);
     }
 
@@ -238,7 +238,7 @@ final class WorkloadRules {
     }
 
     private static void template(ObjectNode template, @Nullable ObjectNode selector, Problems problems) {
-        frame(template, selector, problems);
+        controllerConstraints(template, selector, problems);
         PodSpecRules.template(template, TEMPLATE, problems);
     }
 
@@ -246,7 +246,7 @@ final class WorkloadRules {
      * Checks the controller's constraints on its template: matching labels, restart policy and no deadline. A missing
      * selector matches nothing.
      */
-    private static void frame(ObjectNode template, @Nullable ObjectNode selector, Problems problems) {
+    private static void controllerConstraints(ObjectNode template, @Nullable ObjectNode selector, Problems problems) {
         ObjectNode labels = Tree.view(Tree.view(template, "metadata"), "labels");
         if (selector == null || !LabelMatch.matches(selector, labels)) {
             problems.invalid(TEMPLATE.field("metadata").field("labels"), labels,

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 /** The cluster's CA, which issues server and client certificates. */
 public final class CertificateAuthority {
     /** The validity period of a CA certificate. */
-    static final Duration AUTHORITY_LIFE = Duration.ofDays(3653);
+    static final Duration CA_VALIDITY = Duration.ofDays(3653);
     /** The validity period of a server or client certificate. */
-    static final Duration LEAF_LIFE = Duration.ofDays(365);
+    static final Duration LEAF_VALIDITY = Duration.ofDays(365);
     /** Certificates are backdated by this much to tolerate clock skew. */
-    private static final Duration CLOCK_SLACK = Duration.ofMinutes(5);
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
     private final Credential own;
     private final InstantSource clock;
@@ -53,7 +53,7 @@ public final class CertificateAuthority {
             InstantSource clock) throws GeneralSecurityException {
         Instant now = clock.instant();
         return new CertificateAuthority(new Credential(keys.getPrivate(), CertificateEncoding.sign(name,
-                keys.getPublic(), now.minus(CLOCK_SLACK), now.plus(AUTHORITY_LIFE), extensions, name,
+                keys.getPublic(), now.minus(CLOCK_SKEW), now.plus(CA_VALIDITY), extensions, name,
                 keys.getPrivate())), clock);
     }
 
@@ -75,7 +75,7 @@ public final class CertificateAuthority {
         try {
             X509Certificate old = own.certificate();
             return selfSigned(old.getSubjectX500Principal().getEncoded(), new KeyPair(old.getPublicKey(), own.key()),
-                    CertificateEncoding.lastingExtensions(old), clock);
+                    CertificateEncoding.renewalExtensions(old), clock);
         } catch (GeneralSecurityException e) {
             throw new PkiException("cannot renew the CA: " + e.getMessage(), e);
         }
@@ -84,7 +84,7 @@ public final class CertificateAuthority {
     /** Renews a client certificate with the same subject and key. */
     Credential reissue(Credential old) throws PkiException {
         return new Credential(old.key(), issue(old.certificate().getSubjectX500Principal().getEncoded(),
-                old.certificate().getPublicKey(), LEAF_LIFE, List.of(Purpose.CLIENT), null));
+                old.certificate().getPublicKey(), LEAF_VALIDITY, List.of(Purpose.CLIENT), null));
     }
 
     /**
@@ -147,7 +147,7 @@ public final class CertificateAuthority {
         try {
             KeyPair keys = Credential.newKeys();
             return new Credential(keys.getPrivate(), issue(CertificateEncoding.name(name, groups), keys.getPublic(),
-                    LEAF_LIFE, purposes, addresses.isEmpty() ? null : CertificateEncoding.generalNames(addresses)));
+                    LEAF_VALIDITY, purposes, addresses.isEmpty() ? null : CertificateEncoding.generalNames(addresses)));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new PkiException("cannot make a certificate for " + name + ": " + e.getMessage(), e);
         }
@@ -164,7 +164,7 @@ public final class CertificateAuthority {
             if (generalNames != null) {
                 extensions.add(CertificateEncoding.alternativeNames(generalNames));
             }
-            return CertificateEncoding.sign(subject, key, now.minus(CLOCK_SLACK), end, extensions,
+            return CertificateEncoding.sign(subject, key, now.minus(CLOCK_SKEW), end, extensions,
                     own.certificate().getSubjectX500Principal().getEncoded(), own.key());
         } catch (GeneralSecurityException e) {
             throw new PkiException(

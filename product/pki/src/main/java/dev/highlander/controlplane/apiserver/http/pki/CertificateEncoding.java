@@ -106,7 +106,7 @@ final class CertificateEncoding {
      * The extensions to copy when renewing a certificate: all but the authority key identifier, which may contain the
      * old serial number.
      */
-    static List<byte[]> lastingExtensions(X509Certificate old) throws GeneralSecurityException {
+    static List<byte[]> renewalExtensions(X509Certificate old) throws GeneralSecurityException {
         return Der.children(old.getTBSCertificate()).stream().filter(field -> field[0] == (byte) EXTENSIONS)
                 .flatMap(field -> Der.children(Der.content(field)).stream())
                 .filter(extension -> !Arrays.equals(Der.children(extension).getFirst(), oid(AUTHORITY_KEY_ID)))

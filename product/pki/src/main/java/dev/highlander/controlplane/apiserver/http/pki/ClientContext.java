@@ -19,10 +19,10 @@ public final class ClientContext {
     /**
      * Returns a context that trusts one CA.
      *
-     * @param shown the client certificate, or null for none
+     * @param credential the client certificate, or null for none
      */
-    public static SSLContext of(X509Certificate authority, @Nullable Credential shown) throws PkiException {
-        return of(List.of(authority), shown);
+    public static SSLContext of(X509Certificate authority, @Nullable Credential credential) throws PkiException {
+        return of(List.of(authority), credential);
     }
 
     /**
@@ -31,10 +31,10 @@ public final class ClientContext {
      * @param authorities the CAs; empty for the JVM's default trust store
      * @throws PkiException if a certificate cannot be used
      */
-    public static SSLContext of(List<X509Certificate> authorities, @Nullable Credential shown) throws PkiException {
+    public static SSLContext of(List<X509Certificate> authorities, @Nullable Credential credential) throws PkiException {
         try {
             if (authorities.isEmpty()) {
-                return context(null, shown);
+                return context(null, credential);
             }
             KeyStore trusted = empty();
             for (int i = 0; i < authorities.size(); i++) {
@@ -42,26 +42,26 @@ public final class ClientContext {
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(trusted);
-            return context(trust.getTrustManagers(), shown);
+            return context(trust.getTrustManagers(), credential);
         } catch (GeneralSecurityException | IOException e) {
             throw new PkiException("a client certificate cannot be used: " + e.getMessage(), e);
         }
     }
 
     /** Returns a context that does not verify the server's certificate, like {@code insecureSkipTLSVerify}. */
-    public static SSLContext ofAnybody(@Nullable Credential shown) {
+    public static SSLContext ofAnybody(@Nullable Credential credential) {
         try {
-            return context(TrustingAnybody.alone(), shown);
+            return context(InsecureTrustManager.alone(), credential);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has TLS", e);
         }
     }
 
-    private static SSLContext context(TrustManager @Nullable [] trusted, @Nullable Credential shown)
+    private static SSLContext context(TrustManager @Nullable [] trusted, @Nullable Credential credential)
             throws GeneralSecurityException {
-        KeyManager[] own = shown == null
+        KeyManager[] own = credential == null
                 ? null
-                : new KeyManager[]{new OwnKey(shown.key(), List.of(shown.certificate()))};
+                : new KeyManager[]{new OwnKey(credential.key(), List.of(credential.certificate()))};
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(own, trusted, null);
         return context;

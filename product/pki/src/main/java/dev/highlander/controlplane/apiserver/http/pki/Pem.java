@@ -34,12 +34,12 @@ public final class Pem {
     /**
      * A private key as unencrypted text: {@code EC PRIVATE KEY} if it is on P-256, else PKCS #8. Keep it secret.
      *
-     * @param companion its public key
+     * @param publicKey its public key
      */
-    public static String encode(PrivateKey key, PublicKey companion) {
-        return key instanceof ECPrivateKey elliptic && companion instanceof ECPublicKey point
-                && EllipticKeyForm.fits(key)
-                        ? block(ELLIPTIC_LABEL, EllipticKeyForm.own(elliptic, point))
+    public static String encode(PrivateKey key, PublicKey publicKey) {
+        return key instanceof ECPrivateKey elliptic && publicKey instanceof ECPublicKey point
+                && Sec1KeyEncoding.fits(key)
+                        ? block(ELLIPTIC_LABEL, Sec1KeyEncoding.own(elliptic, point))
                         : block("PRIVATE KEY", key.getEncoded());
     }
 

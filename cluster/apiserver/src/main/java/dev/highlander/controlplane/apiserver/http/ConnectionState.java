@@ -1,0 +1,44 @@
+package dev.highlander.controlplane.apiserver.http;
+
+import org.jspecify.annotations.Nullable;
+
+/** Per-connection state: the client's identity, verified once, and whether a request is in progress. */
+final class ConnectionState {
+    /** The name of the connection attribute that holds this state. */
+    static final String KEY = ConnectionState.class.getName();
+
+    private final Exchange.Peer peer;
+    private final @Nullable String certificateProblem;
+    private volatile boolean busy;
+    private volatile long bytesTaken;
+
+    ConnectionState(Exchange.Peer peer, @Nullable String certificateProblem) {
+        this.peer = peer;
+        this.certificateProblem = certificateProblem;
+    }
+
+    Exchange.Peer peer() {
+        return peer;
+    }
+
+    @Nullable
+    String certificateProblem() {
+        return certificateProblem;
+    }
+
+    /** Records the start of a request. */
+    void enter() {
+        busy = true;
+    }
+
+    /** Records the end of a request, and the connection's total received bytes at that point. */
+    void leave(long bytes) {
+        bytesTaken = bytes;
+        busy = false;
+    }
+
+    /** Whether the client is partway through a request's headers, given the connection's total received bytes. */
+    boolean sendsHead(long bytes) {
+        return !busy && bytes > bytesTaken;
+    }
+}

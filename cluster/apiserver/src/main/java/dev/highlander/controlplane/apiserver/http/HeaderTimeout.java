@@ -1,0 +1,85 @@
+package dev.highlander.controlplane.apiserver.http;
+
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.server.AbstractConnector;
+import org.eclipse.jetty.server.ConnectionMetaData;
+import org.eclipse.jetty.server.NegotiatingServerConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes connections that exceed the timeout for the TLS handshake or the request headers (Slowloris protection). Every
+ * byte resets Jetty's idle timeout, so a trickling client could otherwise hold a connection forever.
+ */
+final class HeaderTimeout implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(HeaderTimeout.class);
+
+    private final AbstractConnector connector;
+    private final Duration limit;
+    // When each connection was first seen with incomplete headers, in nanoseconds. Used only by the timer thread.
+    private IdentityHashMap<EndPoint, Long> began = new IdentityHashMap<>();
+
+    HeaderTimeout(AbstractConnector connector, Duration limit) {
+        this.connector = connector;
+        this.limit = limit;
+    }
+
+    /** Schedules the next sweep after a quarter of the timeout. */
+    void schedule() {
+        connector.getScheduler().schedule(this, Math.max(1, limit.toMillis() / 4), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void run() {
+        if (!connector.isRunning()) {
+            return;
+        }
+        try {
+            sweep(System.nanoTime());
+        } catch (RuntimeException e) {
+            LOG.warn("event=slow-head-sweep-failed", e);
+        } finally {
+            schedule();
+        }
+    }
+
+    private void sweep(long now) {
+        IdentityHashMap<EndPoint, Long> next = new IdentityHashMap<>();
+        for (EndPoint end : connector.getConnectedEndPoints()) {
+            if (sendsHead(end)) {
+                long since = began.getOrDefault(end, now);
+                if (now - since >= limit.toNanos()) {
+                    LOG.info("event=slow-client-closed peer={} limitMs={}", end.getRemoteSocketAddress(),
+                            limit.toMillis());
+                    end.close(new TimeoutException("no request within " + limit));
+                } else {
+                    next.put(end, since);
+                }
+            }
+        }
+        began = next;
+    }
+
+    private static boolean sendsHead(EndPoint end) {
+        Connection connection = end.getConnection();
+        if (connection instanceof SslConnection secure) {
+            connection = secure.getSslEndPoint().getConnection();
+        }
+        if (connection instanceof NegotiatingServerConnection) {
+            return true;
+        }
+        if (connection instanceof ConnectionMetaData http && http.getHttpVersion() != HttpVersion.HTTP_2) {
+            // The attribute is missing until the connection's first request.
+            return !(http.getAttribute(ConnectionState.KEY) instanceof ConnectionState state)
+                    || state.sendsHead(connection.getBytesIn());
+        }
+        return false;
+    }
+}
