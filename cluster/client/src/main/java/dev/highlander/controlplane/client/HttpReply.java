@@ -13,7 +13,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a caller that waits for an HTTP response. */
+/** Delivers the handler's response to a caller that made a plain HTTP request. */
 final class HttpReply implements Reply {
     private final StandardHttpRequest request;
     private final AsyncBody.Consumer<List<ByteBuffer>> consumer;
@@ -21,7 +21,7 @@ final class HttpReply implements Reply {
     private final CompletableFuture<HttpResponse<AsyncBody>> response = new CompletableFuture<>();
     private @Nullable HttpResponse<AsyncBody> whole;
     private Exchange.@Nullable Stream stream;
-    private volatile @Nullable FlowingBody flowing;
+    private volatile @Nullable StreamingBody flowing;
 
     HttpReply(StandardHttpRequest request, AsyncBody.Consumer<List<ByteBuffer>> consumer) {
         this.request = request;
@@ -33,7 +33,6 @@ final class HttpReply implements Reply {
         });
     }
 
-    /** What the caller waits for. */
     CompletableFuture<HttpResponse<AsyncBody>> response() {
         return response;
     }
@@ -45,15 +44,16 @@ final class HttpReply implements Reply {
 
     @Override
     public void respond(int status, Map<String, String> headers, byte[] body) {
-        refuseSecond();
-        // Kept until the handler has returned: what the caller does next must not run while the handler still holds a seat or a lock.
-        whole = new LocalResponse(request, status, headers, new WholeBody(body, consumer));
+        requireNoResponse();
+        // Deliver it only after the handler returns: the caller's callbacks must not run while the handler still holds
+        // a flow control seat or a lock.
+        whole = new LocalResponse(request, status, headers, new BufferedBody(body, consumer));
     }
 
     @Override
     public Exchange.Stream stream(int status, Map<String, String> headers) {
-        refuseSecond();
-        FlowingBody body = new FlowingBody(consumer, departure);
+        requireNoResponse();
+        StreamingBody body = new StreamingBody(consumer, departure);
         flowing = body;
         stream = body;
         response.complete(new LocalResponse(request, status, headers, body));
@@ -68,7 +68,7 @@ final class HttpReply implements Reply {
         throw new IOException("the caller does not want a WebSocket");
     }
 
-    private void refuseSecond() {
+    private void requireNoResponse() {
         if (whole != null || stream != null) {
             throw new IllegalStateException("the exchange has been answered already");
         }
@@ -84,7 +84,7 @@ final class HttpReply implements Reply {
             if (stream == null) {
                 throw new IOException(departure.happened()
                         ? "the caller has gone"
-                        : "the API server returned without an answer");
+                        : "the API server returned without a response");
             }
             stream.close();
         } catch (IOException e) {
@@ -94,7 +94,7 @@ final class HttpReply implements Reply {
 
     @Override
     public void fail(IOException cause) {
-        FlowingBody body = flowing;
+        StreamingBody body = flowing;
         if (body != null) {
             body.fail(cause);
         }

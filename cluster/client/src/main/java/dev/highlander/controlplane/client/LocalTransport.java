@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries requests to the handler, each on a virtual thread of its own, and knows which are under way. */
+/** Runs the handler for each request on a new virtual thread, and tracks the requests in flight. */
 final class LocalTransport implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalTransport.class);
     private static final ThreadFactory THREADS = Thread.ofVirtual().name("local-exchange-", 0).factory();
 
     private final Handler handler;
     private final TrustedUser user;
-    private final Set<Reply> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<Reply> inFlight = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     LocalTransport(Handler handler, TrustedUser user) {
@@ -27,12 +27,12 @@ final class LocalTransport implements AutoCloseable {
         this.user = user;
     }
 
-    /** Begins an exchange whose outcome goes to the reply. */
+    /** Starts a request. Its response or failure goes to {@code reply}. */
     void begin(StandardHttpRequest request, @Nullable StandardWebSocketBuilder webSocket, Reply reply) {
         LocalExchange exchange = new LocalExchange(request, webSocket, user, reply);
-        underWay.add(reply);
+        inFlight.add(reply);
         if (closed) {
-            underWay.remove(reply);
+            inFlight.remove(reply);
             reply.fail(new IOException("the client is closed"));
             return;
         }
@@ -42,7 +42,7 @@ final class LocalTransport implements AutoCloseable {
     private void run(LocalExchange exchange, Reply reply) {
         try {
             handler.handle(exchange);
-            underWay.remove(reply);
+            inFlight.remove(reply);
             reply.finish();
         } catch (IOException e) {
             LOG.debug("event=exchange-broken-off method={} path={}", exchange.method(), exchange.rawPath(), e);
@@ -51,14 +51,14 @@ final class LocalTransport implements AutoCloseable {
             LOG.error("event=exchange-failed method={} path={}", exchange.method(), exchange.rawPath(), e);
             reply.fail(new IOException("the API server failed: " + e, e));
         } finally {
-            underWay.remove(reply);
+            inFlight.remove(reply);
         }
     }
 
-    /** Ends all that is under way. */
+    /** Aborts all requests in flight. */
     @Override
     public void close() {
         closed = true;
-        underWay.forEach(Reply::abandon);
+        inFlight.forEach(Reply::abandon);
     }
 }

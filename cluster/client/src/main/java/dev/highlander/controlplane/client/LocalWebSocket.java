@@ -13,25 +13,27 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Both ends of a WebSocket within the JVM: this is the server's, {@link #callersSide} the caller's. Towards the caller nothing queues up
- * (the server waits until the caller asks for a message); towards the server a bounded queue does, for fabric8 never waits.
+ * An in-process WebSocket. This object is the server's end, and {@link #callersSide} the client's.
+ *
+ * <p>The server blocks until the client requests a message. Messages from the client go through a bounded queue,
+ * because fabric8 never blocks on a send.
  */
 final class LocalWebSocket implements Exchange.WebSocket {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** fabric8 itself stops writing at 16 MiB. */
     private static final long QUEUED_BYTES = 32L << 20;
 
-    private record Farewell(int code, String reason) {}
+    private record CloseFrame(int code, String reason) {}
 
     private final WebSocket.Listener listener;
     private final Departure departure;
     private final CallersSide callersSide = new CallersSide();
-    // The first message may come without being asked for.
+    // The first message needs no request.
     private final Demand demand = new Demand(1);
-    // Guarded by messages: all that follows.
+    // Also the lock that guards the fields below.
     private final Queue<byte[]> messages = new ArrayDeque<>();
     private long queuedBytes;
-    private @Nullable Farewell callers;
+    private @Nullable CloseFrame callers;
     private boolean ended;
 
     LocalWebSocket(WebSocket.Listener listener, Departure departure) {
@@ -61,7 +63,7 @@ final class LocalWebSocket implements Exchange.WebSocket {
                 throw new EOFException("the WebSocket is closed");
             }
         }
-        demand.take(PATIENCE);
+        demand.take(TIMEOUT);
     }
 
     @Override
@@ -80,17 +82,17 @@ final class LocalWebSocket implements Exchange.WebSocket {
 
     @Override
     public void close(int code, String reason) {
-        Farewell said = end();
+        CloseFrame said = end();
         if (said != null) {
-            // The caller's own farewell comes back to it.
+            // If the client started the close handshake, echo its code and reason.
             boolean callerBegan = said.code() != 0;
             listener.onClose(callersSide, callerBegan ? said.code() : code, callerBegan ? said.reason() : reason);
         }
     }
 
-    /** The server breaks off. */
+    /** Aborts the connection from the server's side. */
     void fail(IOException cause) {
-        Farewell said = end();
+        CloseFrame said = end();
         if (said != null && said.code() != 0) {
             listener.onClose(callersSide, said.code(), said.reason());
         } else if (said != null) {
@@ -98,15 +100,18 @@ final class LocalWebSocket implements Exchange.WebSocket {
         }
     }
 
-    /** Ends once: then gives what the caller has said (code 0 if nothing), later null. */
-    private @Nullable Farewell end() {
-        Farewell said;
+    /**
+     * Marks the socket closed. The first call returns the client's close frame (code 0 if none); later calls return
+     * null.
+     */
+    private @Nullable CloseFrame end() {
+        CloseFrame said;
         synchronized (messages) {
             if (ended) {
                 return null;
             }
             ended = true;
-            said = callers == null ? new Farewell(0, "") : callers;
+            said = callers == null ? new CloseFrame(0, "") : callers;
             messages.notifyAll();
         }
         demand.end();
@@ -136,7 +141,7 @@ final class LocalWebSocket implements Exchange.WebSocket {
                 if (ended || callers != null) {
                     return false;
                 }
-                callers = new Farewell(code, reason == null ? "" : reason);
+                callers = new CloseFrame(code, reason == null ? "" : reason);
                 messages.notifyAll();
             }
             demand.end();

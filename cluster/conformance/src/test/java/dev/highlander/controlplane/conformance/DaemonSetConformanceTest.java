@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.edited;
+import static dev.highlander.controlplane.conformance.RetryingEdits.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
 import static dev.highlander.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of DaemonSet, by their names. */
+/** Mirrors Kubernetes' DaemonSet conformance tests. */
 @Tag("conformance")
 @DisplayName("Daemon set")
 @ExtendWith(SharedCluster.class)
@@ -142,7 +142,7 @@ class DaemonSetConformanceTest {
     void statusMayBeWritten() {
         here.create(set().build());
         eventually(() -> assertThat(agent().require().getStatus().getNumberAvailable()).isEqualTo(3));
-        Patience.statusEdited(agent(),
+        RetryingEdits.statusEdited(agent(),
                 set -> new DaemonSetBuilder(set).editStatus().addNewCondition().withType("StatusUpdate")
                         .withStatus("True").withReason("E2E").endCondition().endStatus().build());
         image("i:2", "");

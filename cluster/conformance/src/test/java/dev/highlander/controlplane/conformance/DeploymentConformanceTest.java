@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.edited;
+import static dev.highlander.controlplane.conformance.RetryingEdits.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
 import static dev.highlander.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of Deployment, by their names. */
+/** Mirrors Kubernetes' Deployment conformance tests. */
 @Tag("conformance")
 @DisplayName("Deployment")
 @ExtendWith(SharedCluster.class)
@@ -118,7 +118,7 @@ class DeploymentConformanceTest {
         ReplicaSet adopted = here.now(before);
         assertThat(TestNamespace.owners(adopted)).containsExactly("web");
         assertThat(adopted.getSpec().getReplicas()).isZero();
-        // The replica set that was there first carried a revision, and the deployment goes on from it.
+        // The Deployment continues from the adopted ReplicaSet's revision.
         assertThat(web().get().getMetadata().getAnnotations())
                 .containsEntry("deployment.kubernetes.io/revision", "3546343826724305833");
     }
@@ -196,12 +196,12 @@ class DeploymentConformanceTest {
         here.create(deployment(1, "i:1").build());
         complete(1);
 
-        Patience.statusEdited(web(),
+        RetryingEdits.statusEdited(web(),
                 web -> new DeploymentBuilder(web).editStatus().addNewCondition().withType("StatusUpdate")
                         .withStatus("True").withReason("E2E").withMessage("Set from e2e test").endCondition()
                         .endStatus()
                         .build());
-        // Others' conditions stay, whatever the controller writes.
+        // The controller preserves conditions that others set.
         web().scale(2);
         complete(2);
         assertThat(web().get().getStatus().getConditions()).extracting(DeploymentCondition::getType)

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.edited;
+import static dev.highlander.controlplane.conformance.RetryingEdits.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.serves;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
 import static dev.highlander.testsupport.Waits.eventually;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of where pods may go, by their names. */
+/** Mirrors Kubernetes' scheduling conformance tests. */
 @Tag("conformance")
 @DisplayName("SchedulerPredicates")
 @ExtendWith(SharedCluster.class)

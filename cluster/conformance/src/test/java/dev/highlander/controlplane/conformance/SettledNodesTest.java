@@ -21,18 +21,18 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What real controllers do about a node that says nothing for 65 s, and what when it is back, compared with ours. */
+/** Compares our controllers with Kubernetes' when a node stops sending heartbeats for 65 s and then returns. */
 class SettledNodesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String SILENT = "node-c";
     private static final Duration SILENCE = Duration.ofSeconds(65);
-    /** Short enough for the other nodes to be heard in between. */
+    /** Short enough for the other nodes to send heartbeats between steps. */
     private static final Duration STRIDE = Duration.ofSeconds(5);
     private static final Duration HEARTBEAT = Duration.ofSeconds(10);
 
     @Test
     void aSilentNodeIsTaintedAndItsPodsAreNotReadyUntilItIsBack(@TempDir Path directory) throws IOException {
-        try (HurriedTime hurried = new HurriedTime();
+        try (FastForwardTime hurried = new FastForwardTime();
                 SimulatedCluster cluster = new SimulatedCluster(directory, hurried.time(), hurried.time().clock())) {
             JsonNode steps = SettledStates.read("nodes").path("steps");
             SettledStates here = new SettledStates(cluster, cluster.namespace("settled-nodes"));
@@ -48,9 +48,9 @@ class SettledNodesTest {
             }
             expect(cluster, recorded.at("/node/after 65 s"));
             eventuallyIgnoringExceptions(
-                    () -> assertThat(SettledStates.texts(Likeness.of("pods", pods(cluster, here.namespace()))))
+                    () -> assertThat(SettledStates.texts(RecordingNormalizer.of("pods", pods(cluster, here.namespace()))))
                             .isEqualTo(SettledStates
-                                    .texts(Likeness.recorded("pods", recorded.path("its pods after 65 s")))));
+                                    .texts(RecordingNormalizer.recorded("pods", recorded.path("its pods after 65 s")))));
 
             cluster.startNode(SILENT);
             expect(cluster, recorded.at("/node/back"));
@@ -58,13 +58,13 @@ class SettledNodesTest {
         }
     }
 
-    /** The recording's nodes had never said anything about their memory, disks and processes. */
+    /** The nodes in the recording never reported memory, disk or PID pressure conditions. */
     private static void onlyReadyWasReported(SimulatedCluster cluster) {
         cluster.client().nodes().withName(SILENT).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE),
                 "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",\"reason\":\"KubeletReady\"}]}}");
     }
 
-    private static void theOthersAreHeard(SimulatedCluster cluster, HurriedTime hurried) {
+    private static void theOthersAreHeard(SimulatedCluster cluster, FastForwardTime hurried) {
         for (String node : SimulatedCluster.NODES) {
             if (!node.equals(SILENT)) {
                 eventuallyIgnoringExceptions(
@@ -75,7 +75,7 @@ class SettledNodesTest {
         }
     }
 
-    private static Instant now(HurriedTime hurried) {
+    private static Instant now(FastForwardTime hurried) {
         return hurried.time().clock().instant();
     }
 
@@ -85,11 +85,11 @@ class SettledNodesTest {
     }
 
     private static void expect(SimulatedCluster cluster, JsonNode recorded) {
-        eventuallyIgnoringExceptions(() -> assertThat(Likeness.canonical(seen(cluster, recorded)))
-                .isEqualTo(Likeness.canonical(recorded)));
+        eventuallyIgnoringExceptions(() -> assertThat(RecordingNormalizer.canonical(seen(cluster, recorded)))
+                .isEqualTo(RecordingNormalizer.canonical(recorded)));
     }
 
-    /** The node in the recording's form, with the conditions that it speaks of. */
+    /** Normalizes the node, keeping only the conditions in the recording. */
     private static JsonNode seen(SimulatedCluster cluster, JsonNode recorded) throws IOException {
         JsonNode node = JSON.readTree(cluster.client().raw("/api/v1/nodes/" + SILENT));
         ObjectNode like = JsonNodeFactory.instance.objectNode();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Kubernetes' conformance behaviours of StatefulSet, by their names. A pod is healthy when its readiness gate is open. */
+/** Mirrors Kubernetes' StatefulSet conformance tests. A readiness gate controls each pod's health. */
 @Tag("conformance")
 @DisplayName("StatefulSet")
 @ExtendWith(SharedCluster.class)
@@ -53,7 +53,7 @@ class StatefulSetConformanceTest {
     @DisplayName(BASIC + "Scaling should happen in predictable order and halt if any stateful pod is unhealthy")
     void scalesInOrder() {
         List<String> log = new CopyOnWriteArrayList<>();
-        try (Watch _ = here.client().pods().inNamespace(here.name()).watch(new Diary(log))) {
+        try (Watch _ = here.client().pods().inNamespace(here.name()).watch(new PodEventLog(log))) {
             here.create(gated(set(1)).build());
             eventually(() -> assertThat(images()).hasSize(1));
             web().scale(3);
@@ -142,7 +142,7 @@ class StatefulSetConformanceTest {
         ready(3);
         String first = web().require().getStatus().getCurrentRevision();
         List<String> log = new CopyOnWriteArrayList<>();
-        try (Watch _ = here.client().pods().inNamespace(here.name()).watch(new Diary(log))) {
+        try (Watch _ = here.client().pods().inNamespace(here.name()).watch(new PodEventLog(log))) {
             eventually(() -> assertThat(log).hasSize(3));
             log.clear();
             update("i:2", 0);
@@ -198,7 +198,7 @@ class StatefulSetConformanceTest {
     void statusMayBeWritten() {
         here.create(set(1).build());
         ready(1);
-        Patience.statusEdited(web(),
+        RetryingEdits.statusEdited(web(),
                 set -> new StatefulSetBuilder(set).editStatus().addNewCondition().withType("StatusUpdate")
                         .withStatus("True").withReason("E2E").endCondition().endStatus().build());
         web().scale(2);
@@ -211,8 +211,8 @@ class StatefulSetConformanceTest {
                 .containsExactly("StatusPatched");
     }
 
-    /** Which pods came and went, as a watch tells a little after it happened. */
-    private record Diary(List<String> log) implements Watcher<Pod> {
+    /** Records pod creations and deletions from a watch, so it lags slightly. */
+    private record PodEventLog(List<String> log) implements Watcher<Pod> {
         @Override
         public void eventReceived(Action action, Pod pod) {
             if (action == Action.ADDED || action == Action.DELETED) {
@@ -236,7 +236,7 @@ class StatefulSetConformanceTest {
         return set.editSpec().editTemplate().editSpec().addNewReadinessGate(GATE).endSpec().endTemplate().endSpec();
     }
 
-    /** Opens or closes the gates of all pods that are there. */
+    /** Sets the readiness gate of all existing pods. */
     private void health(boolean good) {
         for (Pod pod : here.pods("web")) {
             try {
@@ -269,7 +269,7 @@ class StatefulSetConformanceTest {
         }));
     }
 
-    /** The controller has seen the newest generation, and has written all that it wants to write for now. */
+    /** Waits until the controller has observed the latest generation and finished its writes. */
     private void processed() {
         eventually(() -> assertThat(web().require()).satisfies(set -> assertThat(
                 set.getStatus().getObservedGeneration()).isEqualTo(set.getMetadata().getGeneration())));
@@ -283,7 +283,7 @@ class StatefulSetConformanceTest {
         }));
     }
 
-    /** The images of all pods, also of those that end. */
+    /** The images of all pods, including terminating ones. */
     private Map<String, String> images() {
         Map<String, String> images = new TreeMap<>();
         here.client().pods().inNamespace(here.name()).list().getItems().forEach(pod -> images.put(

@@ -12,7 +12,7 @@ import dev.highlander.controlplane.apiserver.streams.PodCommands;
 import dev.highlander.controlplane.apiserver.streams.PodPorts;
 import java.io.IOException;
 
-/** The subresources of pods that turn a request into a conversation: exec, attach, port-forward. */
+/** The streaming pod subresources {@code exec}, {@code attach} and {@code portforward}. */
 final class PodStreamEndpoint {
     private final ObjectVerbs verbs;
     private final PodCommands commands;
@@ -24,13 +24,13 @@ final class PodStreamEndpoint {
         this.ports = new PodPorts(nodes);
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
         ObjectNode pod = ObjectCodec.decode(verbs.get(request.kind(), request.namespace(), request.name()),
                 request.kind());
-        verbs.admit(Writes.connection(request, registry, user), false, Connections.options(request));
-        // Some clients send an empty body with it, which would stand in the way of what follows.
-        Bodies.read(exchange);
+        verbs.admit(WriteRequests.connection(request, registry, user), false, ConnectOptions.options(request));
+        // Some clients send an empty body, which must be consumed before the upgrade.
+        RequestBodies.read(exchange);
         try {
             switch (request.subresource()) {
                 case "exec" -> commands.exec(pod, request.query(), exchange);
@@ -38,9 +38,9 @@ final class PodStreamEndpoint {
                 case "portforward" -> ports.forward(pod, request.query(), exchange);
                 default -> throw new IllegalArgumentException(request.subresource());
             }
-            answer.upgraded();
+            response.upgraded();
         } catch (IOException e) {
-            answer.upgraded();
+            response.upgraded();
             throw e;
         }
     }

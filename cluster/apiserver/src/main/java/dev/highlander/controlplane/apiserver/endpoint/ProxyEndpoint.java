@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** {@code pods/proxy}, {@code services/proxy} and {@code nodes/proxy}: finds out where a request is meant to go. */
+/** The {@code proxy} subresource of pods, Services and nodes. Resolves the target address and forwards the request. */
 final class ProxyEndpoint {
     private static final GroupVersion CORE = new GroupVersion("", "v1");
     private static final int HTTP = 80;
@@ -36,12 +36,12 @@ final class ProxyEndpoint {
         this.random = random;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, Answer answer)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
             throws IOException {
         ProxyName name = ProxyName.parse(request.name());
         ObjectNode object = ObjectCodec.decode(verbs.get(request.kind(), request.namespace(), name.name()),
                 request.kind());
-        verbs.admit(Writes.connection(request, registry, user), false, Connections.options(request));
+        verbs.admit(WriteRequests.connection(request, registry, user), false, ConnectOptions.options(request));
         Upstream upstream = switch (request.kind().plural()) {
             case "pods" -> pod(name, object);
             case "services" -> service(name, object, registry);
@@ -49,9 +49,9 @@ final class ProxyEndpoint {
         };
         try {
             proxy.forward(upstream, prefix(exchange.rawPath()), exchange);
-            answer.passedOn();
+            response.proxied();
         } catch (IOException e) {
-            answer.passedOn();
+            response.proxied();
             throw e;
         }
     }
@@ -103,7 +103,7 @@ final class ProxyEndpoint {
         int agent = node.path("status").path("daemonEndpoints").path("kubeletEndpoint").path("Port").asInt(0);
         if (name.port().isEmpty() && agent == 0) {
             throw ApiStatus.serviceUnavailable("node \"" + name.name()
-                    + "\" serves no pages of its own; name a port of its machine, as in nodes/" + name.name()
+                    + "\" has no kubelet endpoint; specify a port, as in nodes/" + name.name()
                     + ":8080/proxy/", 0);
         }
         return name.port().isEmpty()

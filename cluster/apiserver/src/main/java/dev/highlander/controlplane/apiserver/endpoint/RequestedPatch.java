@@ -9,7 +9,7 @@ import dev.highlander.controlplane.apiserver.patch.PatchBody;
 import dev.highlander.controlplane.apiserver.patch.StrategicMergePatch;
 import java.io.IOException;
 
-/** A patch that makes a new tree out of the old one, whoever owns what. */
+/** A parsed JSON, merge or strategic merge patch. Unlike server-side apply, these ignore field ownership. */
 @FunctionalInterface
 interface RequestedPatch {
     /** The patched tree, not yet checked; {@code old} may be changed. */
@@ -18,11 +18,11 @@ interface RequestedPatch {
     /**
      * Reads the body.
      *
-     * @param form any form but {@link PatchForm#APPLY}, which is no function of the old tree alone
+     * @param form any form but {@link PatchType#APPLY}, which is no function of the old tree alone
      * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 for malformed patches
      */
-    static RequestedPatch read(PatchForm form, Exchange exchange, Kind kind) throws IOException {
-        byte[] body = Bodies.read(exchange);
+    static RequestedPatch read(PatchType form, Exchange exchange, Kind kind) throws IOException {
+        byte[] body = RequestBodies.read(exchange);
         return switch (form) {
             case JSON -> JsonPatch.parse(body)::apply;
             case MERGE -> {
@@ -33,7 +33,7 @@ interface RequestedPatch {
                 ObjectNode patch = PatchBody.object(body);
                 yield old -> StrategicMergePatch.apply(old, patch, kind.schema());
             }
-            case APPLY -> throw new IllegalArgumentException("an apply is no patch of a tree");
+            case APPLY -> throw new IllegalArgumentException("server-side apply is handled separately");
         };
     }
 }

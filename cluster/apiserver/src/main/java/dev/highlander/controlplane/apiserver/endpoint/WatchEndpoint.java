@@ -16,11 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Streams a watch, over HTTP as lines or over a WebSocket as messages, until its time is over or either side ends it. */
+/** Streams watch events as HTTP lines or WebSocket messages, until the watch times out or either side closes it. */
 final class WatchEndpoint {
     private static final Duration BOOKMARK_EVERY = Duration.ofMinutes(1);
     private static final Duration LAST_BOOKMARK = Duration.ofSeconds(2);
-    private static final Duration SHORTEST = Duration.ofMinutes(30);
+    private static final Duration MIN_TIMEOUT = Duration.ofMinutes(30);
     private static final int GONE = 410;
 
     private final ObjectVerbs verbs;
@@ -35,14 +35,14 @@ final class WatchEndpoint {
         this.random = random;
     }
 
-    void handle(RequestInfo.Resource request, Exchange exchange, Answer answer, Representation representation)
+    void handle(RequestInfo.Resource request, Exchange exchange, ResponseWriter response, Representation representation)
             throws IOException {
         ListOptions options = ListOptions.read(request, true);
-        // Nobody wants what came along, but as long as it is unread nobody notices that the client has gone.
-        Bodies.read(exchange);
+        // Drain the request body, or a client disconnect goes unnoticed.
+        RequestBodies.read(exchange);
         WatchFrames.Session session = frames.session(request.kind(), representation, request.query());
         if (exchange.method().equals("HEAD")) {
-            answer.send(200, session.contentType(), new byte[0]);
+            response.send(200, session.contentType(), new byte[0]);
             return;
         }
         WatchFeed feed;
@@ -52,32 +52,32 @@ final class WatchEndpoint {
             if (e.status().code() != GONE) {
                 throw e;
             }
-            // Kubernetes begins such a watch and ends it with an error event; clients tell by that to list anew.
-            send(session, exchange, answer, sink -> tell(session, e.status(), sink));
+            // Like Kubernetes, start the watch and send the 410 as an ERROR event, which makes clients relist.
+            send(session, exchange, response, sink -> sendError(session, e.status(), sink));
             return;
         }
         try (feed) {
             exchange.onClose(feed::close);
-            send(session, exchange, answer, sink -> follow(feed, session, options, sink));
+            send(session, exchange, response, sink -> follow(feed, session, options, sink));
         }
     }
 
-    /** Begins the answer in the way that the client asked for, and lets {@code writer} fill it. */
-    private static void send(WatchFrames.Session session, Exchange exchange, Answer answer, FrameWriter writer)
+    /** Opens an HTTP stream or a WebSocket, as requested, and passes it to {@code writer}. */
+    private static void send(WatchFrames.Session session, Exchange exchange, ResponseWriter response, FrameWriter writer)
             throws IOException {
         if (exchange.wantsWebSocket()) {
-            answer.upgraded();
+            response.upgraded();
             try (Exchange.WebSocket socket = exchange.upgrade(null)) {
                 writer.writeTo(new SocketSink(socket));
             }
         } else {
-            try (Exchange.Stream stream = answer.live(200, session.contentType())) {
+            try (Exchange.Stream stream = response.live(200, session.contentType())) {
                 writer.writeTo(new StreamSink(stream));
             }
         }
     }
 
-    private static void tell(WatchFrames.Session session, ApiStatus status, Sink sink) throws IOException {
+    private static void sendError(WatchFrames.Session session, ApiStatus status, Sink sink) throws IOException {
         sink.write(session.error(status));
         sink.flush();
     }
@@ -86,8 +86,8 @@ final class WatchEndpoint {
             throws IOException {
         Duration lifetime = options.timeout() != null
                 ? options.timeout()
-                : SHORTEST.plusMillis(random.nextLong(SHORTEST.toMillis()));
-        // Whatever it waits for then: a watch that nothing concerns is not woken by anything else.
+                : MIN_TIMEOUT.plusMillis(random.nextLong(MIN_TIMEOUT.toMillis()));
+        // Close by timer, because nothing else wakes a watch without events.
         TimeSource.Cancellable end = time.after(lifetime, feed::close);
         long marked = time.nanos();
         // As in Kubernetes, a short watch gets a bookmark just before it ends, so that the next one starts from a recent revision.
@@ -110,7 +110,7 @@ final class WatchEndpoint {
                 sink.flush();
             }
         } catch (StatusException e) {
-            tell(session, e.status(), sink);
+            sendError(session, e.status(), sink);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -124,7 +124,7 @@ final class WatchEndpoint {
         void writeTo(Sink sink) throws IOException;
     }
 
-    /** Where frames go. */
+    /** The transport for watch frames. */
     private interface Sink {
         void write(byte[] frame) throws IOException;
 
@@ -151,7 +151,7 @@ final class WatchEndpoint {
 
         @Override
         public void flush() {
-            // Each frame is a message of its own and has gone already.
+            // Each frame has already been sent as its own message.
         }
     }
 }

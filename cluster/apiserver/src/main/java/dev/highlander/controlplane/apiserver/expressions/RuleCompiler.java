@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles the rules of one object's schema, and says what is wrong with them. */
+/** Compiles the {@code x-kubernetes-validations} of a CRD schema, and reports their errors. */
 final class RuleCompiler {
     private static final Pattern STEP = Pattern.compile("\\G(?:\\.([^.\\[\\]]+)|\\['([^']+)'\\])");
     private static final Map<String, FieldProblem.Kind> REASONS = Map.of("", FieldProblem.Kind.INVALID,
@@ -33,14 +33,13 @@ final class RuleCompiler {
     }
 
     /**
-     * The rules of one value.
+     * Compiles the rules of one schema node.
      *
-     * @param schema the value's schema
-     * @param path where the schema stands in the definition
-     * @param loose the list above that keeps no track of its items, so that nothing is known of what stood before; null if there
-     *        is none
+     * @param schema the node
+     * @param path its path in the CRD
+     * @param uncorrelatable the enclosing uncorrelatable list, within which {@code oldSelf} is forbidden; null if there is none
      */
-    List<Rule> compile(Schema schema, FieldPath path, @Nullable FieldPath loose) {
+    List<Rule> compile(Schema schema, FieldPath path, @Nullable FieldPath uncorrelatable) {
         CelType self = types.typeOf(schema);
         List<Rule> rules = new ArrayList<>();
         Map<Boolean, Environment> environments = new HashMap<>();
@@ -58,7 +57,7 @@ final class RuleCompiler {
                         optional -> Environment.of(types, self, optional));
                 Rule rule = rule(given, source, schema, environment, at);
                 if (rule != null) {
-                    check(rule, given, at, loose);
+                    check(rule, given, at, uncorrelatable);
                     rules.add(rule);
                 }
             }
@@ -132,10 +131,10 @@ final class RuleCompiler {
         return steps;
     }
 
-    private void check(Rule rule, JsonNode given, FieldPath at, @Nullable FieldPath loose) {
-        if (rule.condition().usesOld() && loose != null) {
+    private void check(Rule rule, JsonNode given, FieldPath at, @Nullable FieldPath uncorrelatable) {
+        if (rule.condition().usesOld() && uncorrelatable != null) {
             problems.invalid(at.field("rule"), rule.source(),
-                    "oldSelf cannot be used on the uncorrelatable portion of the schema within " + loose);
+                    "oldSelf cannot be used on the uncorrelatable portion of the schema within " + uncorrelatable);
         }
         if (given.hasNonNull("optionalOldSelf") && !rule.condition().usesOld()) {
             problems.invalid(at.field("optionalOldSelf"), given.path("optionalOldSelf"),

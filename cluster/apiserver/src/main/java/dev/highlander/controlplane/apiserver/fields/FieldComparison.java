@@ -12,8 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which fields differ between two versions of an object. A field that appears brings the objects and lists above it that appear
- * with it; what is owned as a whole counts as one field; two empty containers are compared as values.
+ * Computes the added, modified and removed fields between two versions of an object.
+ *
+ * <p>Newly added parents count as added fields too. An atomic value counts as one field, and two empty containers are
+ * compared as values.
  */
 final class FieldComparison {
     private final Cursor root = new Cursor(null, "");
@@ -28,7 +30,7 @@ final class FieldComparison {
      * @param removed fields that only the old version has
      */
     record Result(FieldSet added, FieldSet modified, FieldSet removed) {
-        /** The differences but for those at or below these paths. */
+        /** Returns the differences outside the given paths and their descendants. */
         Result without(FieldSet paths) {
             return new Result(added.recursiveDifference(paths), modified.recursiveDifference(paths),
                     removed.recursiveDifference(paths));
@@ -47,13 +49,14 @@ final class FieldComparison {
     }
 
     /**
-    * Notes all that a comparison with an empty object looks at: forms, names, keys of items, and whether a value is the empty one.
-    *
-    * @param empty what an empty object has at this place, which is never a list with items
-    */
+     * Collects everything that a comparison with the zero object depends on: node types, field names, list keys and
+     * whether each value is the zero value.
+     *
+     * @param empty the zero object's value at this path, which is never a non-empty list
+     */
     static void outline(@Nullable JsonNode empty, JsonNode value, @Nullable Schema schema, List<Object> marks) {
         marks.add(value.getNodeType());
-        if (!(value instanceof ContainerNode<?>) || Ownable.of(schema, value) == Ownable.WHOLE) {
+        if (!(value instanceof ContainerNode<?>) || Granularity.of(schema, value) == Granularity.WHOLE) {
             if (empty != null) {
                 marks.add(empty.equals(value));
             }
@@ -64,7 +67,7 @@ final class FieldComparison {
             String name = field.getKey();
             marks.add(name);
             outline(empty == null ? null : empty.get(name), field.getValue(),
-                    field.getValue() instanceof ContainerNode<?> ? Ownable.field(schema, name) : null, marks);
+                    field.getValue() instanceof ContainerNode<?> ? Granularity.field(schema, name) : null, marks);
         }
         if (value instanceof ArrayNode items && schema != null) {
             for (int i = 0; i < items.size(); i++) {
@@ -80,7 +83,7 @@ final class FieldComparison {
         REMOVED
     }
 
-    /** A place in three sets at once, entered in each only when something is found there. */
+    /** A path in the three result sets. Its node in each set is created only when a difference is found. */
     private static final class Cursor {
         private final @Nullable Cursor parent;
         private final String element;
@@ -118,19 +121,19 @@ final class FieldComparison {
     }
 
     private void value(@Nullable JsonNode before, @Nullable JsonNode after, @Nullable Schema schema, Cursor at) {
-        Ownable ownable = Ownable.of(schema, after != null && !after.isNull() ? after : before);
+        Granularity ownable = Granularity.of(schema, after != null && !after.isNull() ? after : before);
         if (mixed(before, after)) {
             at.found(Change.MODIFIED);
-            // The fields of an object come or go with it.
-            fields(Ownable.of(schema, before) == Ownable.FIELDS ? before : null,
-                    Ownable.of(schema, after) == Ownable.FIELDS ? after : null, schema, at);
+            // If either side is an object, its fields are added or removed too.
+            fields(Granularity.of(schema, before) == Granularity.FIELDS ? before : null,
+                    Granularity.of(schema, after) == Granularity.FIELDS ? after : null, schema, at);
             return;
         }
-        if (ownable == Ownable.WHOLE || (isEmpty(before) && isEmpty(after))) {
+        if (ownable == Granularity.WHOLE || (isEmpty(before) && isEmpty(after))) {
             whole(before, after, at);
             return;
         }
-        if (ownable == Ownable.FIELDS) {
+        if (ownable == Granularity.FIELDS) {
             fields(before, after, schema, at);
         } else if (schema != null) {
             items(before, after, schema, at);
@@ -146,7 +149,7 @@ final class FieldComparison {
         return value == null || value.isNull() || (value.isContainerNode() && value.isEmpty());
     }
 
-    /** Values of different forms have nothing to be compared part by part. */
+    /** Whether the values have different JSON types, and so cannot be compared recursively. */
     private static boolean mixed(@Nullable JsonNode before, @Nullable JsonNode after) {
         return before != null && after != null && !before.isNull() && !after.isNull()
                 && before.getNodeType() != after.getNodeType();
@@ -168,7 +171,7 @@ final class FieldComparison {
                 JsonNode old = before == null ? null : before.get(entry.getKey());
                 JsonNode now = entry.getValue();
                 if (old == null || isOpen(old) || !old.equals(now)) {
-                    value(old, now, Ownable.field(schema, entry.getKey()),
+                    value(old, now, Granularity.field(schema, entry.getKey()),
                             new Cursor(at, PathElements.field(entry.getKey())));
                 }
             }
@@ -176,14 +179,14 @@ final class FieldComparison {
         if (before != null) {
             for (Map.Entry<String, JsonNode> entry : before.properties()) {
                 if (after == null || after.get(entry.getKey()) == null) {
-                    value(entry.getValue(), null, Ownable.field(schema, entry.getKey()),
+                    value(entry.getValue(), null, Granularity.field(schema, entry.getKey()),
                             new Cursor(at, PathElements.field(entry.getKey())));
                 }
             }
         }
     }
 
-    /** Comparing containers before walking them would compare their parts once for each level. */
+    /** Containers skip the equality shortcut, which would compare their contents again at every level. */
     private static boolean isOpen(JsonNode value) {
         return value.isContainerNode();
     }

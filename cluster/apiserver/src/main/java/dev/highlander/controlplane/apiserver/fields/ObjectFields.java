@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The fields that a document sets: what an apply claims. */
+/** Computes the set of fields that a document specifies, which its applier then owns. */
 final class ObjectFields {
     private ObjectFields() {}
 
@@ -18,7 +18,7 @@ final class ObjectFields {
     }
 
     private static void collect(JsonNode value, @Nullable Schema schema, FieldSet at) {
-        switch (Ownable.of(schema, value)) {
+        switch (Granularity.of(schema, value)) {
             case WHOLE -> at.makeMember();
             case FIELDS -> fields(value, schema, at);
             case ITEMS -> {
@@ -29,12 +29,12 @@ final class ObjectFields {
         }
     }
 
-    /** Names that the schema does not know are data, and are owned themselves. */
+    /** Undeclared names are map keys, which are members of the set themselves. */
     private static void fields(JsonNode object, @Nullable Schema schema, FieldSet at) {
         for (Map.Entry<String, JsonNode> entry : object.properties()) {
             FieldSet below = at.descend(PathElements.field(entry.getKey()));
             JsonNode value = entry.getValue();
-            collect(value, Ownable.field(schema, entry.getKey()), below);
+            collect(value, Granularity.field(schema, entry.getKey()), below);
             boolean known = schema != null && schema.field(entry.getKey()) != null;
             if (!known || value.isNull() || (value.isObject() && value.isEmpty())) {
                 below.makeMember();

@@ -14,34 +14,34 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges client certificates after the handshake instead of within it: a client with a stranger's certificate can then still be served
- * as anonymous, or by its token. That the client has the certificate's key is proven by the handshake in any case.
+ * Verifies client certificates after the TLS handshake instead of during it, so that a client with an untrusted
+ * certificate can still use a token or get an HTTP error. The handshake still proves possession of the private key.
  */
 final class ClientCertificates {
     /**
-     * What became of a certificate.
+     * The result of verifying a certificate.
      *
-     * @param certificate the client's certificate if it is believed, else null
-     * @param problem why it is not, else null
+     * @param certificate the client's certificate if it is trusted, else null
+     * @param problem why it is not trusted, else null
      */
-    record Verdict(@Nullable X509Certificate certificate, @Nullable String problem) {
-        static final Verdict NONE = new Verdict(null, null);
+    record Verification(@Nullable X509Certificate certificate, @Nullable String problem) {
+        static final Verification NONE = new Verification(null, null);
     }
 
     private final List<X509Certificate> authorities;
-    private final X509TrustManager judge;
+    private final X509TrustManager trustManager;
 
     ClientCertificates(List<X509Certificate> authorities) throws GeneralSecurityException {
         this.authorities = List.copyOf(authorities);
-        this.judge = judge(authorities);
+        this.trustManager = trustManager(authorities);
     }
 
-    private static X509TrustManager judge(List<X509Certificate> authorities) throws GeneralSecurityException {
+    private static X509TrustManager trustManager(List<X509Certificate> authorities) throws GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         try {
             trusted.load(null, null);
         } catch (IOException e) {
-            throw new GeneralSecurityException("an empty key store", e);
+            throw new GeneralSecurityException("cannot create an empty key store", e);
         }
         for (int i = 0; i < authorities.size(); i++) {
             trusted.setCertificateEntry("authority-" + i, authorities.get(i));
@@ -51,25 +51,25 @@ final class ClientCertificates {
         return (X509TrustManager) factory.getTrustManagers()[0];
     }
 
-    /** Whether there is anybody to believe. */
+    /** Whether any client CA is configured. */
     boolean wanted() {
         return !authorities.isEmpty();
     }
 
-    /** Judges the chain that a client showed, the client's own certificate first; null or empty if it showed none. */
-    Verdict verdict(X509Certificate @Nullable [] chain) {
+    /** Verifies a client's chain, leaf first. The chain is null or empty if the client presented none. */
+    Verification verification(X509Certificate @Nullable [] chain) {
         if (chain == null || chain.length == 0 || authorities.isEmpty()) {
-            return Verdict.NONE;
+            return Verification.NONE;
         }
         try {
-            judge.checkClientTrusted(chain, "UNKNOWN");
-            return new Verdict(chain[0], null);
+            trustManager.checkClientTrusted(chain, "UNKNOWN");
+            return new Verification(chain[0], null);
         } catch (CertificateException e) {
-            return new Verdict(null, "certificate of " + chain[0].getSubjectX500Principal() + ": " + e.getMessage());
+            return new Verification(null, "certificate of " + chain[0].getSubjectX500Principal() + ": " + e.getMessage());
         }
     }
 
-    /** A trust manager that names the authorities to the client and lets everyone through the handshake. */
+    /** Returns a trust manager that advertises the client CAs but accepts any certificate in the handshake. */
     X509ExtendedTrustManager lenient() {
         return new X509ExtendedTrustManager() {
             @Override

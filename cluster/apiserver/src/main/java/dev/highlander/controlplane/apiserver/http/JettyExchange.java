@@ -19,33 +19,33 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.websocket.core.CloseStatus;
 import org.jspecify.annotations.Nullable;
 
-/** An exchange over a real connection, HTTP/1.1 or HTTP/2; used by its own thread. */
+/** An {@link Exchange} for a Jetty request over HTTP/1.1 or HTTP/2. Used by the request's thread. */
 final class JettyExchange implements Exchange {
     private static final byte[] NOTHING = new byte[0];
 
     private final Request request;
     private final Response response;
     private final Callback completion;
-    private final Visitor visitor;
+    private final ConnectionState state;
     private final HttpLimits limits;
     private final WebSockets webSockets;
     private final RequestBody body;
     private final Departure departure = new Departure();
-    private @Nullable DepartureProbe probe;
-    private boolean lookedAfter;
+    private @Nullable DisconnectProbe probe;
+    private boolean detectingDisconnect;
     private boolean answered;
     private @Nullable Stream stream;
     // Also read by the thread that closes the server.
     private volatile @Nullable WebSocket webSocket;
-    private volatile @Nullable SwitchedConnection switched;
+    private volatile @Nullable UpgradedConnection switched;
     private @Nullable IOException broken;
 
-    JettyExchange(Request request, Response response, Callback completion, Visitor visitor, HttpLimits limits,
+    JettyExchange(Request request, Response response, Callback completion, ConnectionState state, HttpLimits limits,
             WebSockets webSockets) {
         this.request = request;
         this.response = response;
         this.completion = completion;
-        this.visitor = visitor;
+        this.state = state;
         this.limits = limits;
         this.webSockets = webSockets;
         this.body = new RequestBody(request);
@@ -72,7 +72,7 @@ final class JettyExchange implements Exchange {
     public @Nullable String header(String name) {
         String value = request.getHeaders().get(name);
         if (value == null && "host".equalsIgnoreCase(name)) {
-            // HTTP/2 says it in a pseudo header.
+            // HTTP/2 uses the :authority pseudo-header instead.
             return request.getHttpURI().getAuthority();
         }
         return value;
@@ -109,7 +109,7 @@ final class JettyExchange implements Exchange {
         try {
             return body.read(limit, limits.bodyTime());
         } catch (BodyTooLargeException | TooSlowException e) {
-            // Such a client can still be told.
+            // The connection is still usable for an error response.
             throw e;
         } catch (IOException e) {
             throw broken(e);
@@ -118,12 +118,12 @@ final class JettyExchange implements Exchange {
 
     @Override
     public Peer peer() {
-        return visitor.peer();
+        return state.peer();
     }
 
     @Override
     public @Nullable String certificateProblem() {
-        return visitor.certificateProblem();
+        return state.certificateProblem();
     }
 
     @Override
@@ -135,24 +135,24 @@ final class JettyExchange implements Exchange {
     @Override
     public Stream stream(int status, Map<String, String> headers) throws IOException {
         begin(status, headers);
-        return goOn(this::writeTogether);
+        return startStream(this::writeTogether);
     }
 
     @Override
     public Stream live(int status, Map<String, String> headers) throws IOException {
         begin(status, headers);
         if (request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_1_1 || method().equals("HEAD")) {
-            return goOn(this::writeTogether);
+            return startStream(this::writeTogether);
         }
-        WholeChunks.announce(response.getHeaders());
-        return goOn(new WholeChunks(this::writeTogether));
+        ChunkedEncoder.announce(response.getHeaders());
+        return startStream(new ChunkedEncoder(this::writeTogether));
     }
 
-    private Stream goOn(HeldBackStream.Sink sink) throws IOException {
-        // An answer that goes on may be silent for long.
+    private Stream startStream(BufferedResponseStream.Sink sink) throws IOException {
+        // Ignore the idle timeout: a streamed response may be silent for a long time.
         request.addIdleTimeoutListener(_ -> false);
         write(false, ByteBuffer.wrap(NOTHING));
-        Stream begun = new HeldBackStream(sink);
+        Stream begun = new BufferedResponseStream(sink);
         stream = begun;
         return begun;
     }
@@ -173,22 +173,23 @@ final class JettyExchange implements Exchange {
             return;
         }
         RetainableByteBuffer pooled = request.getComponents().getByteBufferPool()
-                .acquire(HeldBackStream.Sink.size(pieces), false);
+                .acquire(BufferedResponseStream.Sink.size(pieces), false);
         ByteBuffer together = pooled.getByteBuffer().clear();
         pieces.forEach(together::put);
         write(last, together.flip());
-        // Not after a failure: a write that took too long may still read it, and would send this client what is another's.
+        // Not in a finally block: a timed-out write may still read the buffer, and would leak another client's data if
+        // it were reused.
         pooled.release();
     }
 
     private void write(boolean last, ByteBuffer bytes) throws IOException {
         if (broken != null) {
-            throw new IOException("the answer was broken off before", broken);
+            throw new IOException("the response was already aborted", broken);
         }
-        Waiting taken = new Waiting();
+        BlockingCallback taken = new BlockingCallback();
         response.write(last, bytes, taken);
         try {
-            taken.await("sending the answer", limits.writeTime());
+            taken.await("sending the response", limits.writeTime());
         } catch (IOException e) {
             throw broken(e);
         }
@@ -207,11 +208,11 @@ final class JettyExchange implements Exchange {
 
     @Override
     public boolean wants(String protocol) {
-        return wantsChange() && request.getHeaders().contains(HttpHeader.UPGRADE, protocol);
+        return wantsUpgrade() && request.getHeaders().contains(HttpHeader.UPGRADE, protocol);
     }
 
-    /** Whether the client asks to speak something else than HTTP. */
-    boolean wantsChange() {
+    /** Whether the client requests a protocol upgrade. */
+    boolean wantsUpgrade() {
         return request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1
                 && request.getHeaders().contains(HttpHeader.UPGRADE)
                 && request.getHeaders().contains(HttpHeader.CONNECTION, "upgrade");
@@ -234,11 +235,11 @@ final class JettyExchange implements Exchange {
         stopProbing();
         begin(101, headers);
         response.getHeaders().put(HttpHeader.CONNECTION, "Upgrade").put(HttpHeader.UPGRADE, protocol);
-        SwitchedConnection changed = new SwitchedConnection(
+        UpgradedConnection changed = new UpgradedConnection(
                 request.getConnectionMetaData().getConnection().getEndPoint(),
                 request.getComponents().getExecutor(), limits, departure);
         switched = changed;
-        // Jetty hands the connection over once this last answer has gone out.
+        // Jetty hands over the connection after sending the 101 response.
         request.setAttribute(HttpStream.UPGRADE_CONNECTION_ATTRIBUTE, changed);
         response.write(true, null, completion);
         changed.awaitOpen();
@@ -248,26 +249,26 @@ final class JettyExchange implements Exchange {
     @Override
     public void onClose(Runnable action) {
         departure.then(action);
-        if (!lookedAfter && webSocket == null && switched == null) {
-            lookedAfter = true;
-            lookAfterClient();
+        if (!detectingDisconnect && webSocket == null && switched == null) {
+            detectingDisconnect = true;
+            detectDisconnect();
         }
     }
 
-    /** Only exchanges that ask for it pay for noticing at once that the client has gone. */
-    private void lookAfterClient() {
+    /** Starts disconnect detection, which has a cost and is therefore enabled only on demand. */
+    private void detectDisconnect() {
         request.addIdleTimeoutListener(_ -> false);
         request.addFailureListener(_ -> departure.happen());
         try {
             boolean nothingMoreToRead = body.ended();
             if (nothingMoreToRead && request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_2
                     && request.getConnectionMetaData().getConnection().getEndPoint() instanceof AbstractEndPoint end) {
-                DepartureProbe begun = new DepartureProbe(end, departure);
+                DisconnectProbe begun = new DisconnectProbe(end, departure);
                 probe = begun;
                 begun.start();
             }
         } catch (IOException e) {
-            // Gone before the listener was in place.
+            // The client disconnected before the listener was registered.
             broken(e);
         }
     }
@@ -279,17 +280,17 @@ final class JettyExchange implements Exchange {
         }
     }
 
-    /** The server closes: watches end. */
+    /** Ends a watch or stream because the server is shutting down. */
     void serverCloses() {
         departure.happen();
         WebSocket open = webSocket;
         if (open != null) {
-            open.close(CloseStatus.SHUTDOWN, "the server closes");
+            open.close(CloseStatus.SHUTDOWN, "the server is shutting down");
         }
         closeSwitched();
     }
 
-    /** The handler has returned: completes what it left open. */
+    /** Completes the response after the handler has returned. */
     void finish() throws IOException {
         WebSocket open = webSocket;
         if (open != null) {
@@ -308,7 +309,7 @@ final class JettyExchange implements Exchange {
             return;
         }
         if (!answered) {
-            throw new IllegalStateException("the handler returned without an answer");
+            throw new IllegalStateException("the handler returned without a response");
         }
         if (stream != null) {
             stream.close();
@@ -318,16 +319,16 @@ final class JettyExchange implements Exchange {
         completion.succeeded();
     }
 
-    /** Closes the connection if it speaks something else by now. */
+    /** Closes the connection if it was upgraded, and returns whether it was. */
     private boolean closeSwitched() {
-        SwitchedConnection changed = switched;
+        UpgradedConnection changed = switched;
         if (changed != null) {
             changed.close();
         }
         return changed != null;
     }
 
-    /** Breaks the exchange off: the connection closes (HTTP/1.1) or the stream is reset (HTTP/2). */
+    /** Aborts the exchange by closing the connection (HTTP/1.1) or resetting the stream (HTTP/2). */
     void abandon(Throwable cause) {
         if (webSocket instanceof FramedWebSocket framed) {
             framed.abort();
@@ -340,7 +341,7 @@ final class JettyExchange implements Exchange {
         completion.failed(new Request.Handler.AbortException(cause));
     }
 
-    /** The handler has failed: says so if nothing has been said yet, else breaks off. */
+    /** Reports a handler failure with a 500, or aborts the response if it has already started. */
     void fail(Throwable cause) {
         if (answered) {
             abandon(cause);

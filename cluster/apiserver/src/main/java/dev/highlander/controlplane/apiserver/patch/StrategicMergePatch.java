@@ -12,15 +12,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kubernetes' strategic merge patch: a merge patch that knows which lists are maps by a key, with directives in the patch.
- *
+ * Kubernetes' strategic merge patch, which merges lists by their merge keys and supports these directives.
  * <ul>
- * <li>{@code $patch: delete} empties an object or takes an item out of a list, {@code $patch: replace} replaces what is there;
- * <li>{@code $retainKeys} drops every field that it does not name;
- * <li>{@code $setElementOrder/LIST} orders a list; {@code $deleteFromPrimitiveList/LIST} takes values out of one.
+ * <li>{@code $patch: delete} empties an object or removes a list item, and {@code $patch: replace} replaces instead of
+ *     merging.
+ * <li>{@code $retainKeys} removes all fields that it does not list.
+ * <li>{@code $setElementOrder/LIST} orders a list, and {@code $deleteFromPrimitiveList/LIST} removes values from one.
  * </ul>
  *
- * <p>Items that are new, or named by the patch, are placed as Kubernetes places them (see {@link ElementOrder}).
+ * <p>{@link ElementOrder} determines the order of merged lists.
  */
 public final class StrategicMergePatch {
     private static final String DIRECTIVE = "$patch";
@@ -39,7 +39,7 @@ public final class StrategicMergePatch {
         return object(original.deepCopy(), patch.deepCopy(), schema);
     }
 
-    /** Merges in place; the patch is used up. */
+    /** Merges in place, modifying both arguments. */
     private static ObjectNode object(ObjectNode original, ObjectNode patch, @Nullable Schema schema) {
         JsonNode directive = patch.get(DIRECTIVE);
         if (directive != null) {
@@ -67,7 +67,7 @@ public final class StrategicMergePatch {
                 yield (ObjectNode) Directives.without(patch);
             }
             case "delete" -> patch.objectNode();
-            default -> throw Refusals.malformed("unknown patch type: " + directive.asText() + " in map: " + patch);
+            default -> throw PatchErrors.malformed("unknown patch type: " + directive.asText() + " in map: " + patch);
         };
     }
 
@@ -89,14 +89,14 @@ public final class StrategicMergePatch {
         return field != null ? field : schema.values();
     }
 
-    /** Drops every field that the patch does not want to keep, if it says so. */
+    /** Applies {@code $retainKeys}, if present. */
     private static void retainKeys(ObjectNode original, ObjectNode patch) {
         JsonNode wanted = patch.remove(RETAIN_KEYS);
         if (wanted == null) {
             return;
         }
         if (!wanted.isArray()) {
-            throw Refusals.malformed("invalid patch format of retainKeys");
+            throw PatchErrors.malformed("invalid patch format of retainKeys");
         }
         Set<String> kept = new HashSet<>();
         wanted.forEach(name -> kept.add(name.asText()));
@@ -105,13 +105,13 @@ public final class StrategicMergePatch {
             boolean addsNothing = entry.getValue().isNull() || name.startsWith(DELETE_VALUES)
                     || name.startsWith(ELEMENT_ORDER);
             if (!addsNothing && !kept.contains(name)) {
-                throw Refusals.malformed("invalid patch format of retainKeys");
+                throw PatchErrors.malformed("invalid patch format of retainKeys");
             }
         });
         original.properties().removeIf(entry -> !kept.contains(entry.getKey()));
     }
 
-    /** Lists whose order the patch sets are merged and ordered here, and taken out of the patch. */
+    /** Merges and orders the lists that have a {@code $setElementOrder}, and removes them from the patch. */
     private static void orderedLists(ObjectNode original, ObjectNode patch, @Nullable Schema schema) {
         for (Map.Entry<String, JsonNode> entry : List.copyOf(patch.properties())) {
             if (!entry.getKey().startsWith(ELEMENT_ORDER)) {
@@ -120,7 +120,7 @@ public final class StrategicMergePatch {
             patch.remove(entry.getKey());
             String name = entry.getKey().substring(ELEMENT_ORDER.length());
             if (!(entry.getValue() instanceof ArrayNode order)) {
-                throw Refusals.malformed("invalid patch format of setElementOrder list");
+                throw PatchErrors.malformed("invalid patch format of setElementOrder list");
             }
             Schema list = field(schema, name);
             JsonNode before = original.get(name);
@@ -137,7 +137,7 @@ public final class StrategicMergePatch {
                     ArrayNode serverOrder = before instanceof ArrayNode array ? array : items.arrayNode();
                     original.set(name, new ElementOrder(key).arrange(items, order, serverOrder));
                 } else {
-                    throw Refusals.malformed("invalid patch format of setElementOrder list");
+                    throw PatchErrors.malformed("invalid patch format of setElementOrder list");
                 }
             }
         }
@@ -145,7 +145,7 @@ public final class StrategicMergePatch {
 
     private static void deleteValues(ObjectNode original, String name, JsonNode values) {
         if (!(values instanceof ArrayNode doomed)) {
-            throw Refusals.malformed("invalid patch format of primitive list");
+            throw PatchErrors.malformed("invalid patch format of primitive list");
         }
         if (original.get(name) instanceof ArrayNode list) {
             Set<JsonNode> gone = new HashSet<>();
@@ -177,7 +177,7 @@ public final class StrategicMergePatch {
     private static ArrayNode values(ArrayNode original, ArrayNode patch) {
         for (JsonNode value : patch) {
             if (value.isContainerNode()) {
-                throw Refusals.malformed("cannot merge lists without merge key");
+                throw PatchErrors.malformed("cannot merge lists without merge key");
             }
         }
         ArrayNode merged = original.arrayNode();
@@ -192,7 +192,7 @@ public final class StrategicMergePatch {
         return new ElementOrder(null).arrange(merged, patch, original);
     }
 
-    /** A list of objects that is a map by one of their fields. */
+    /** Merges a list of objects by its merge key. */
     private record KeyedList(String key, @Nullable Schema items) {
         ArrayNode merge(ArrayNode original, ArrayNode patch) {
             ArrayNode kept = original;
@@ -200,7 +200,7 @@ public final class StrategicMergePatch {
             boolean replace = false;
             for (JsonNode item : patch) {
                 if (!(item instanceof ObjectNode change)) {
-                    throw Refusals.malformed("list elements in the patch must be objects with the merge key " + key);
+                    throw PatchErrors.malformed("list elements in the patch must be objects with the merge key " + key);
                 }
                 JsonNode directive = change.get(DIRECTIVE);
                 if (directive == null) {
@@ -210,9 +210,9 @@ public final class StrategicMergePatch {
                 } else if (directive.asText().equals("replace")) {
                     replace = true;
                 } else if (directive.asText().equals("merge")) {
-                    throw Refusals.malformed("merging lists cannot yet be specified in the patch");
+                    throw PatchErrors.malformed("merging lists cannot yet be specified in the patch");
                 } else {
-                    throw Refusals.malformed("unknown patch type: " + directive.asText() + " in map: " + change);
+                    throw PatchErrors.malformed("unknown patch type: " + directive.asText() + " in map: " + change);
                 }
             }
             if (replace) {
@@ -224,7 +224,7 @@ public final class StrategicMergePatch {
         private JsonNode keyOf(ObjectNode item) {
             JsonNode value = item.get(key);
             if (value == null) {
-                throw Refusals.malformed("map: " + item + " does not contain declared merge key: " + key);
+                throw PatchErrors.malformed("map: " + item + " does not contain declared merge key: " + key);
             }
             return value;
         }

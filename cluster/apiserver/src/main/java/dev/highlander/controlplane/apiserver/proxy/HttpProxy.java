@@ -29,15 +29,18 @@ import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands requests on and brings the answers back. Thread-safe. */
+/** An HTTP reverse proxy for the {@code proxy} subresources and aggregated APIs. Thread-safe. */
 public final class HttpProxy {
     private static final Logger LOG = LoggerFactory.getLogger(HttpProxy.class);
-    /** Larger bodies are refused: they are held in memory on the way. */
+    /** The limit on request bodies, which are buffered in memory. */
     private static final int BODY = 32 << 20;
     private static final int PAGE = 4 << 20;
     private static final Duration CONNECT = Duration.ofSeconds(10);
-    /** Between two neighbours only (RFC 9110, section 7.6.1), or proof of who the client is, which is for the API server alone. */
-    private static final Set<String> OWN = Set.of("connection", "keep-alive", "proxy-authenticate",
+    /**
+     * Headers that are not forwarded: hop-by-hop headers (RFC 9110, section 7.6.1), framing, and the client's
+     * credentials.
+     */
+    private static final Set<String> NOT_FORWARDED = Set.of("connection", "keep-alive", "proxy-authenticate",
             "proxy-authorization", "te", "trailer", "transfer-encoding", "upgrade", "authorization", "host",
             "content-length", "expect", "http2-settings");
 
@@ -45,15 +48,15 @@ public final class HttpProxy {
     private final String serverName;
     private final Supplier<HttpClient> client;
 
-    /** A proxy to servers for which nobody vouches. */
+    /** Creates a proxy that does not verify the upstream's certificate. */
     public HttpProxy() {
-        this.security = () -> ToAnybody.SECURITY;
+        this.security = () -> InsecureClient.SECURITY;
         this.serverName = "";
-        this.client = () -> ToAnybody.CLIENT;
+        this.client = () -> InsecureClient.CLIENT;
     }
 
-    /** Made at the first request, which most clusters never get. */
-    private static final class ToAnybody {
+    /** Initialized on first use, because most clusters never proxy a request. */
+    private static final class InsecureClient {
         static final SSLContext SECURITY = ClientContext.ofAnybody(null);
         static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER).connectTimeout(CONNECT).sslContext(SECURITY)
@@ -61,11 +64,11 @@ public final class HttpProxy {
     }
 
     /**
-     * A proxy to one server over connections of somebody else.
+     * Creates a proxy that uses an existing client.
      *
-     * @param client sends requests
-     * @param security makes connections that are to speak another protocol
-     * @param serverName the name that the server's certificate must have; empty if any will do
+     * @param client sends ordinary requests
+     * @param security the TLS context for upgraded connections
+     * @param serverName the name that the server's certificate must have; empty to skip that check
      */
     public HttpProxy(HttpClient client, SSLContext security, String serverName) {
         this.client = () -> client;
@@ -74,24 +77,25 @@ public final class HttpProxy {
     }
 
     /**
-     * Hands a request on.
+     * Forwards a request.
      *
-     * @param prefix what of the request's path stands for the upstream, without a slash at its end; redirects get it back
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if nobody answers there
+     * @param prefix the proxy's part of the request path, without a trailing slash; stripped from the request and added
+     *     to redirects
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if the upstream is unreachable
      */
     public void forward(Upstream upstream, String prefix, Exchange exchange) throws IOException {
         forward(upstream, prefix, exchange, UnaryOperator.identity());
     }
 
     /**
-     * The same with other headers.
+     * Forwards a request with modified headers.
      *
-     * @param change makes the headers that the server gets from those that it would get otherwise, by names in lower case
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if nobody answers there
+     * @param change transforms the outgoing headers, whose names are lowercase
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 503 if the upstream is unreachable
      */
     public void forward(Upstream upstream, String prefix, Exchange exchange,
             UnaryOperator<Map<String, List<String>>> change) throws IOException {
-        Map<String, List<String>> headers = change.apply(passedOn(exchange));
+        Map<String, List<String>> headers = change.apply(forwardedHeaders(exchange));
         String path = exchange.rawPath().substring(prefix.length());
         boolean reads = exchange.method().equals("GET") || exchange.method().equals("HEAD");
         if (path.isEmpty() && reads && !exchange.wants("websocket")) {
@@ -124,7 +128,7 @@ public final class HttpProxy {
             request = HttpRequest.newBuilder(new URI(upstream.scheme() + "://" + upstream.authority() + path
                     + (exchange.rawQuery().isEmpty() ? "" : "?" + exchange.rawQuery())));
         } catch (URISyntaxException e) {
-            throw ApiStatus.badRequest("the path cannot be handed on: " + e.getMessage());
+            throw ApiStatus.badRequest("the path cannot be forwarded: " + e.getMessage());
         }
         request.method(exchange.method(), body.length == 0
                 ? HttpRequest.BodyPublishers.noBody()
@@ -133,14 +137,14 @@ public final class HttpProxy {
         return request.build();
     }
 
-    /** The headers that the upstream gets, in lower case, with where the client comes from. */
-    static Map<String, List<String>> passedOn(Exchange exchange) {
+    /** Returns the headers to forward, with lowercase names and {@code X-Forwarded-*} added. */
+    static Map<String, List<String>> forwardedHeaders(Exchange exchange) {
         Map<String, List<String>> headers = new LinkedHashMap<>();
         List<String> named = exchange.headers("Connection").stream()
                 .flatMap(header -> Arrays.stream(header.split(",", -1)))
                 .map(name -> name.strip().toLowerCase(Locale.ROOT)).toList();
         for (String name : exchange.headerNames()) {
-            if (!OWN.contains(name) && !named.contains(name) && !name.startsWith(":")) {
+            if (!NOT_FORWARDED.contains(name) && !named.contains(name) && !name.startsWith(":")) {
                 headers.put(name, exchange.headers(name));
             }
         }
@@ -162,7 +166,7 @@ public final class HttpProxy {
         }
     }
 
-    /** As Kubernetes words it. */
+    /** Builds the 503 with Kubernetes' wording. */
     static RuntimeException unreachable(Upstream upstream, IOException cause) {
         String why = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
         return ApiStatus.serviceUnavailable(
@@ -173,11 +177,11 @@ public final class HttpProxy {
             Exchange exchange) throws IOException {
         Map<String, String> headers = new LinkedHashMap<>();
         response.headers().map().forEach((name, values) -> {
-            if (!OWN.contains(name.toLowerCase(Locale.ROOT)) && !name.startsWith(":")) {
+            if (!NOT_FORWARDED.contains(name.toLowerCase(Locale.ROOT)) && !name.startsWith(":")) {
                 headers.put(name, String.join(", ", values));
             }
         });
-        Links links = new Links(prefix, upstream);
+        LinkRewriter links = new LinkRewriter(prefix, upstream);
         headers.computeIfPresent("location", (_, location) -> links.rewrite(location));
         boolean empty = exchange.method().equals("HEAD") || response.statusCode() == 204
                 || response.statusCode() == 304;
@@ -194,8 +198,8 @@ public final class HttpProxy {
         }
     }
 
-    /** An HTML page is decompressed and its links are rewritten, as far as it fits into memory; other bodies stay. */
-    private static InputStream withLinks(Links links, Map<String, String> headers, InputStream body)
+    /** Decompresses an HTML body and rewrites the links in its first 4 MiB. Other bodies are unchanged. */
+    private static InputStream withLinks(LinkRewriter links, Map<String, String> headers, InputStream body)
             throws IOException {
         String encoding = headers.getOrDefault("content-encoding", "");
         if (!headers.getOrDefault("content-type", "").toLowerCase(Locale.ROOT).startsWith("text/html")

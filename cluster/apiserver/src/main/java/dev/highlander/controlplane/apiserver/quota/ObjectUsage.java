@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What an object uses of what quotas may bound, under all the names that quotas know it by. Pure.
+ * Computes an object's usage under every resource name that a ResourceQuota can limit.
  *
- * <p>The quota controller counts by the same rules from its own view of the cluster.
+ * <p>The quota controller applies the same rules to its own view of the cluster.
  */
 final class ObjectUsage {
-    /** Kinds of the core group that quotas also know without {@code count/}. */
+    /** The core resources that a quota can also name without the prefix {@code count/}. */
     private static final Set<String> KNOWN_BY_NAME = Set.of("configmaps", "persistentvolumeclaims", "pods",
             "replicationcontrollers", "resourcequotas", "secrets", "services");
     private static final List<String> STANDARD = List.of("cpu", "memory", "ephemeral-storage");
@@ -23,26 +23,26 @@ final class ObjectUsage {
     private ObjectUsage() {}
 
     /**
-     * What an object uses.
+     * Returns an object's usage.
      *
-     * @param group the group of its kind, empty for the core
-     * @param plural the plural of its kind
+     * @param group its API group; empty for the core group
+     * @param plural its resource name
      */
-    static Amounts of(String group, String plural, ObjectNode object) {
+    static ResourceList of(String group, String plural, ObjectNode object) {
         Map<String, Quantity> used = new HashMap<>();
-        used.put("count/" + plural + (group.isEmpty() ? "" : "." + group), Amounts.ONE);
+        used.put("count/" + plural + (group.isEmpty() ? "" : "." + group), ResourceList.ONE);
         if (group.isEmpty() && KNOWN_BY_NAME.contains(plural)) {
-            used.put(plural, Amounts.ONE);
+            used.put(plural, ResourceList.ONE);
             switch (plural) {
                 case "pods" -> pod(object, used);
                 case "services" -> service(object.path("spec"), used);
                 case "persistentvolumeclaims" -> claim(object, used);
                 default -> {
-                    // the others only count
+                    // the other kinds have only an object count
                 }
             }
         }
-        return new Amounts(used);
+        return new ResourceList(used);
     }
 
     private static void pod(ObjectNode pod, Map<String, Quantity> used) {
@@ -50,8 +50,8 @@ final class ObjectUsage {
         compute(resources.requests(), resources.limits(), used);
     }
 
-    /** Requests are also known by their bare name, unless they are of a resource that somebody has added to a node. */
-    static void compute(Amounts requests, Amounts limits, Map<String, Quantity> used) {
+    /** Records compute usage. Requests also count under their bare names, except for extended resources. */
+    static void compute(ResourceList requests, ResourceList limits, Map<String, Quantity> used) {
         requests.all().forEach((name, amount) -> {
             used.put("requests." + name, amount);
             if (STANDARD.contains(name) || name.startsWith(HUGE_PAGES)) {
@@ -69,7 +69,7 @@ final class ObjectUsage {
         String type = spec.path("type").asText();
         int ports = spec.path("ports").size();
         if (type.equals("LoadBalancer")) {
-            used.put("services.loadbalancers", Amounts.ONE);
+            used.put("services.loadbalancers", ResourceList.ONE);
             if (!spec.path("allocateLoadBalancerNodePorts").asBoolean(true)) {
                 ports = 0;
                 for (JsonNode port : spec.path("ports")) {
@@ -88,10 +88,10 @@ final class ObjectUsage {
                         .asText());
         String ofClass = storageClass + ".storageclass.storage.k8s.io/";
         if (!storageClass.isEmpty()) {
-            used.put(ofClass + "persistentvolumeclaims", Amounts.ONE);
+            used.put(ofClass + "persistentvolumeclaims", ResourceList.ONE);
         }
-        Amounts storage = Amounts.read(claim.path("spec").path("resources").path("requests"))
-                .max(Amounts.read(claim.path("status").path("allocatedResources"))).only(List.of("storage"));
+        ResourceList storage = ResourceList.read(claim.path("spec").path("resources").path("requests"))
+                .max(ResourceList.read(claim.path("status").path("allocatedResources"))).only(List.of("storage"));
         storage.all().values().forEach(amount -> {
             used.put("requests.storage", amount);
             if (!storageClass.isEmpty()) {

@@ -3,30 +3,30 @@ package dev.highlander.controlplane.apiserver.quota;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * What a pod asks for and may use in all: the sum of its containers, or what its init containers need at some moment if that is more. Those
- * of them that run on (sidecars) count from their start to the end.
+ * A pod's effective requests and limits: the sum over its containers and sidecars, or the peak during initialization if
+ * that is higher, plus overhead.
  *
- * @param requests what it asks for
- * @param limits what it may use; a resource that no container limits is not there
+ * @param requests the effective requests
+ * @param limits the effective limits; omits resources that no container limits
  */
-record PodResources(Amounts requests, Amounts limits) {
+record PodResources(ResourceList requests, ResourceList limits) {
     static PodResources of(JsonNode pod) {
         JsonNode spec = pod.path("spec");
-        Amounts overhead = Amounts.read(spec.path("overhead"));
-        Amounts limits = sum(spec, "limits");
+        ResourceList overhead = ResourceList.read(spec.path("overhead"));
+        ResourceList limits = sum(spec, "limits");
         return new PodResources(sum(spec, "requests").plus(overhead),
                 limits.plus(overhead.only(limits.all().keySet())));
     }
 
-    private static Amounts sum(JsonNode spec, String side) {
-        Amounts together = Amounts.NONE;
+    private static ResourceList sum(JsonNode spec, String side) {
+        ResourceList together = ResourceList.NONE;
         for (JsonNode container : spec.path("containers")) {
             together = together.plus(of(container, side));
         }
-        Amounts running = Amounts.NONE;
-        Amounts beginning = Amounts.NONE;
+        ResourceList running = ResourceList.NONE;
+        ResourceList beginning = ResourceList.NONE;
         for (JsonNode container : spec.path("initContainers")) {
-            Amounts own = of(container, side);
+            ResourceList own = of(container, side);
             if (container.path("restartPolicy").asText().equals("Always")) {
                 together = together.plus(own);
                 running = running.plus(own);
@@ -38,8 +38,8 @@ record PodResources(Amounts requests, Amounts limits) {
         return together.max(beginning);
     }
 
-    /** What one container asks for ({@code requests}) or may use ({@code limits}). */
-    static Amounts of(JsonNode container, String side) {
-        return Amounts.read(container.path("resources").path(side));
+    /** Returns a container's {@code requests} or {@code limits}. */
+    static ResourceList of(JsonNode container, String side) {
+        return ResourceList.read(container.path("resources").path(side));
     }
 }

@@ -10,22 +10,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses what would take a namespace beyond its quotas, and adds what it lets pass to what they have counted. The last step: a write that is
- * refused by another must not be counted.
+ * Kubernetes' {@code ResourceQuota} admission plugin. Rejects writes that would exceed a quota, and adds the others to
+ * its usage. It must run last, so that writes rejected by other plugins are not counted.
  *
- * <p>Who deletes gives nothing back here: the quota controller counts anew what is there, and so also mends what was counted for a write
- * that failed in the end.
+ * <p>Deletions release nothing here. The quota controller recomputes usage, which also corrects charges for writes that
+ * later failed.
  */
 public final class Quotas implements AdmissionStep {
     private static final String QUOTAS = "resourcequotas";
-    /** Kinds whose objects may come to use more when they change. */
+    /** The resources whose usage can grow on update. */
     private static final Set<String> GROWING = Set.of("services", "persistentvolumeclaims");
 
-    private final Charging charging;
+    private final QuotaEvaluator evaluator;
 
-    /** Counts in this book. */
     public Quotas(QuotaBook book) {
-        this.charging = new Charging(book);
+        this.evaluator = new QuotaEvaluator(book);
     }
 
     @Override
@@ -40,7 +39,7 @@ public final class Quotas implements AdmissionStep {
             return;
         }
         try {
-            charging.add(request.namespace(), charge, request.dryRun());
+            evaluator.add(request.namespace(), charge, request.dryRun());
         } catch (Charge.RefusedException e) {
             throw ApiStatus.forbidden(request.kind().group(), request.kind().plural(), request.name(),
                     String.valueOf(e.getMessage()));
@@ -50,7 +49,7 @@ public final class Quotas implements AdmissionStep {
     private static @Nullable Charge charge(AdmissionRequest request, ObjectNode object) {
         String group = request.kind().group();
         String plural = request.kind().plural();
-        Amounts usage = ObjectUsage.of(group, plural, object);
+        ResourceList usage = ObjectUsage.of(group, plural, object);
         boolean pod = request.isAbout("", "pods");
         if (request.operation() == Operation.CREATE) {
             return new Charge(pod, object, usage);
@@ -58,7 +57,7 @@ public final class Quotas implements AdmissionStep {
         if (request.old() == null || !group.isEmpty() || !GROWING.contains(plural)) {
             return null;
         }
-        Amounts more = usage.minus(ObjectUsage.of(group, plural, request.old())).withoutZeros();
+        ResourceList more = usage.minus(ObjectUsage.of(group, plural, request.old())).withoutZeros();
         return more.isEmpty() ? null : new Charge(pod, object, more);
     }
 }

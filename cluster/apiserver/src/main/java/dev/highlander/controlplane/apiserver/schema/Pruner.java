@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes from a custom resource, in place, what its schema does not keep: unknown fields, and nulls in fields that are neither
- * nullable nor defaulted. The metadata of embedded resources is decoded like any other. One instance for each object.
+ * Prunes a custom resource in place: removes unknown fields, and nulls in fields that are neither nullable nor
+ * defaulted. The metadata of embedded resources is decoded as ObjectMeta. Each instance prunes one object.
  */
 final class Pruner {
     private static final Set<String> OBJECT_FIELDS = Set.of("apiVersion", "kind", "metadata");
@@ -23,23 +23,26 @@ final class Pruner {
     private final List<String> unknownInMetadata = new ArrayList<>();
     private final List<String> malformed = new ArrayList<>();
 
-    /** Kubernetes writes a map's key after a dot for a pruned field, and in brackets for an embedded resource. */
-    private record Place(FieldPath dotted, FieldPath keyed) {
-        Place child(String name, boolean key) {
-            return new Place(dotted.field(name), key ? keyed.key(name) : keyed.field(name));
+    /**
+     * A path in two notations. Kubernetes writes a map key after a dot for a pruned field, and in brackets for an
+     * embedded resource.
+     */
+    private record Location(FieldPath dotted, FieldPath keyed) {
+        Location child(String name, boolean key) {
+            return new Location(dotted.field(name), key ? keyed.key(name) : keyed.field(name));
         }
 
-        Place index(int position) {
-            return new Place(dotted.index(position), keyed.index(position));
+        Location index(int position) {
+            return new Location(dotted.index(position), keyed.index(position));
         }
     }
 
     private Pruner() {}
 
-    /** Prunes a whole object, and returns what was found. */
+    /** Prunes an object and returns the pruner, which holds the warnings and errors. */
     static Pruner prune(SchemaNode schema, ObjectNode object) {
         Pruner pruner = new Pruner();
-        pruner.object(schema, object, new Place(FieldPath.ROOT, FieldPath.ROOT), schema.preservesUnknown());
+        pruner.object(schema, object, new Location(FieldPath.ROOT, FieldPath.ROOT), schema.preservesUnknown());
         return pruner;
     }
 
@@ -57,7 +60,7 @@ final class Pruner {
     }
 
     /** A list that preserves unknown fields passes that on to its items. */
-    private void value(@Nullable SchemaNode schema, JsonNode value, Place path, boolean inherited) {
+    private void value(@Nullable SchemaNode schema, JsonNode value, Location path, boolean inherited) {
         boolean preserve = inherited || (schema != null && schema.preservesUnknown());
         if (value instanceof ObjectNode object) {
             object(schema, object, path, preserve);
@@ -71,7 +74,7 @@ final class Pruner {
         }
     }
 
-    private void object(@Nullable SchemaNode schema, ObjectNode object, Place path, boolean preserve) {
+    private void object(@Nullable SchemaNode schema, ObjectNode object, Location path, boolean preserve) {
         for (Iterator<Map.Entry<String, JsonNode>> fields = object.properties().iterator(); fields.hasNext();) {
             Map.Entry<String, JsonNode> field = fields.next();
             String name = field.getKey();
@@ -92,7 +95,7 @@ final class Pruner {
         }
     }
 
-    private void embedded(SchemaNode schema, ObjectNode object, Place path) {
+    private void embedded(SchemaNode schema, ObjectNode object, Location path) {
         for (String name : List.of("apiVersion", "kind")) {
             if (object.has(name) && !object.get(name).isTextual()) {
                 reject(object, name, path, "must be a string");
@@ -112,7 +115,7 @@ final class Pruner {
         }
     }
 
-    private void reject(ObjectNode object, String name, Place path, String why) {
+    private void reject(ObjectNode object, String name, Location path, String why) {
         malformed.add(
                 path.keyed.field(name) + ": Invalid value: " + GoSyntax.badValue(object.remove(name)) + ": " + why);
     }

@@ -22,48 +22,48 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one document along its schema in a single pass: unknown fields are pruned and remembered, duplicates remembered, values
- * brought into the form in which they are kept, zero values dropped or added as Go would. One reader a document.
+ * Decodes one document against its schema in a single pass. It prunes unknown fields, records unknown and duplicate
+ * fields, canonicalizes values, and drops or adds zero values as Go would.
  */
 final class TreeReader {
-    /** As many faults as Kubernetes reports before it stops counting. */
+    /** Kubernetes' limit on the number of strict decoding errors. */
     static final int MAX_FAULTS = 100;
 
-    /** How a fault begins that tells of a field which the schema does not know; its path follows in quotes. */
+    /** The prefix of an unknown-field error. The quoted path follows. */
     static final String UNKNOWN_FIELD = "unknown field";
 
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private final JsonParser parser;
     private final boolean complete;
-    private final Trail trail = new Trail();
+    private final ReadPath readPath = new ReadPath();
     private List<String> faults = List.of();
 
     /**
-     * A reader of one document.
+     * Creates a reader for one document.
      *
-     * @param parser stands before the document or at its first token
-     * @param complete whether zero values are dropped and added as Go would; otherwise only what is given is kept
+     * @param parser positioned before the document or at its first token
+     * @param complete whether to drop and add zero values as Go would
      */
     TreeReader(JsonParser parser, boolean complete) {
         this.parser = parser;
         this.complete = complete;
     }
 
-    /** Unknown and duplicate fields in the order of the document, in Kubernetes' words. */
+    /** Kubernetes' messages for the unknown and duplicate fields, in document order. */
     List<String> faults() {
         return faults;
     }
 
-    /** Reads the object at the parser's current token, which must be its beginning. */
+    /** Reads the root object. The current token must be its opening brace. */
     ObjectNode root(SchemaNode schema) throws IOException {
-        trail.owner(schema);
+        readPath.owner(schema);
         return object(schema);
     }
 
     /** Reads the value at the current token as a struct of its own, which is empty if the token is null. */
     JsonNode struct(SchemaNode schema) throws IOException {
-        trail.owner(schema);
+        readPath.owner(schema);
         return element(schema);
     }
 
@@ -105,7 +105,7 @@ final class TreeReader {
         for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
             SchemaNode field = body.fields().get(name);
             parser.nextToken();
-            trail.enter(name);
+            readPath.enter(name);
             if (field != null) {
                 JsonNode value = isSchemaUnion(field) ? schemaUnion(schema, field) : value(field);
                 droppable |= drops(field, value);
@@ -115,10 +115,10 @@ final class TreeReader {
             } else if (body.preservesUnknown() || body.custom()) {
                 put(object, name, anything());
             } else {
-                fault(UNKNOWN_FIELD, trail.toString());
+                fault(UNKNOWN_FIELD, readPath.toString());
                 parser.skipChildren();
             }
-            trail.leave();
+            readPath.leave();
         }
         return body.custom() || !complete ? object : shaped(body, object, droppable);
     }
@@ -128,11 +128,11 @@ final class TreeReader {
         return field.type() == Schema.Type.ANY && field.name().contains(".JSONSchemaPropsOr");
     }
 
-    /** Reads a schema like the one around it, or else what the union has instead: a list of schemas, or a boolean. */
+    /** Reads a nested schema, or the union's other alternative: a list of schemas or a boolean. */
     private JsonNode schemaUnion(SchemaNode enclosing, SchemaNode union) throws IOException {
         JsonToken token = parser.currentToken();
         if (token == JsonToken.START_OBJECT) {
-            // Kubernetes drops unknown fields in here without a word, even when it is asked to be strict.
+            // Kubernetes silently drops unknown fields here, even with strict field validation.
             List<String> before = List.copyOf(faults);
             ObjectNode inner = object(enclosing);
             faults = new ArrayList<>(before);
@@ -143,18 +143,18 @@ final class TreeReader {
             return other.isArray() ? other : NullNode.instance;
         }
         if (!other.isBoolean() && !other.isNull()) {
-            throw new DocumentException(trail + ": boolean or JSON schema expected");
+            throw new DocumentException(readPath + ": boolean or JSON schema expected");
         }
         return other;
     }
 
     private void put(ObjectNode object, String name, JsonNode value) {
         if (object.replace(name, value) != null) {
-            fault("duplicate field", trail.toString());
+            fault("duplicate field", readPath.toString());
         }
     }
 
-    /** Drops what Go would not write, adds what it writes always. */
+    /** Removes the fields that Go would omit, and adds those that it always writes. */
     static ObjectNode shaped(Body body, ObjectNode object, boolean droppable) {
         if (droppable) {
             object.properties().removeIf(entry -> {
@@ -166,14 +166,14 @@ final class TreeReader {
         for (Slot slot : body.always()) {
             JsonNode present = object.get(slot.name());
             if (present == null || (present.isNull() && slot.schema().presence() == Presence.ALWAYS)) {
-                object.set(slot.name(), Zeros.fill(slot.schema()));
+                object.set(slot.name(), ZeroValues.fill(slot.schema()));
             }
         }
         return object;
     }
 
     static boolean drops(SchemaNode field, JsonNode value) {
-        return value.isNull() || (field.presence() == Presence.OMIT_EMPTY && Zeros.isEmpty(field, value));
+        return value.isNull() || (field.presence() == Presence.OMIT_EMPTY && ZeroValues.isEmpty(field, value));
     }
 
     private ObjectNode map(SchemaNode schema) throws IOException {
@@ -181,9 +181,9 @@ final class TreeReader {
         SchemaNode values = schema.mapValues();
         for (String key = parser.nextFieldName(); key != null; key = parser.nextFieldName()) {
             parser.nextToken();
-            trail.enter(key);
+            readPath.enter(key);
             put(map, Scalars.wellFormed(key), element(values));
-            trail.leave();
+            readPath.leave();
         }
         return map;
     }
@@ -192,17 +192,17 @@ final class TreeReader {
         ArrayNode array = NODES.arrayNode();
         SchemaNode items = schema.listItems();
         for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
-            trail.enter(i);
+            readPath.enter(i);
             array.add(element(items));
-            trail.leave();
+            readPath.leave();
         }
         return array;
     }
 
-    /** A null among the elements of a list or map is a zero in Go. */
+    /** Go decodes a null element of a list or map as the zero value. */
     private JsonNode element(SchemaNode schema) throws IOException {
         JsonNode value = value(schema);
-        return value.isNull() && !schema.custom() ? Zeros.of(schema) : value;
+        return value.isNull() && !schema.custom() ? ZeroValues.of(schema) : value;
     }
 
     private JsonNode text(SchemaNode schema) throws IOException {
@@ -222,11 +222,11 @@ final class TreeReader {
                 return LongNode.valueOf(value);
             }
         }
-        throw trail.wrongType("number " + parser.getText(), schema);
+        throw readPath.wrongType("number " + parser.getText(), schema);
     }
 
     private JsonNode mismatch(SchemaNode schema, JsonToken token) throws IOException {
-        throw trail.wrongType(described(token, schema), schema);
+        throw readPath.wrongType(described(token, schema), schema);
     }
 
     private String described(JsonToken token, SchemaNode schema) throws IOException {
@@ -241,7 +241,7 @@ final class TreeReader {
         };
     }
 
-    /** Whatever stands at the current token, whole. */
+    /** Reads the current value without a schema. */
     private JsonNode anything() throws IOException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> map(Structure.ANYTHING);
@@ -254,7 +254,7 @@ final class TreeReader {
         };
     }
 
-    /** Numbers of any kind are kept as Go does: whole ones within 64 bits exactly, all others as doubles. */
+    /** Reads an untyped number as Go does: 64-bit integers exactly, all others as doubles. */
     private JsonNode number() throws IOException {
         return switch (parser.getNumberType()) {
             case INT, LONG -> whole(parser.getLongValue());
@@ -263,7 +263,7 @@ final class TreeReader {
         };
     }
 
-    /** One form for each number, so that equal documents are equal trees. */
+    /** Uses one node type per value, so that equal documents yield equal trees. */
     private static JsonNode whole(long value) {
         return value == (int) value ? IntNode.valueOf((int) value) : LongNode.valueOf(value);
     }

@@ -18,16 +18,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The client's end of a WebSocket, for threads that wait; reads ahead one message at a time. */
+/** A blocking adapter for the JDK's WebSocket client. It reads ahead at most one message. */
 final class ClientSocket implements WebSocket.Listener, Exchange.WebSocket {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration FAREWELL = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
-    // Used by the HTTP client alone.
+    // Accessed only from the HTTP client's callbacks.
     private final ByteArrayOutputStream partial = new ByteArrayOutputStream();
     private final WritableByteChannel partialEnd = Channels.newChannel(partial);
     private final CompletableFuture<WebSocket> open = new CompletableFuture<>();
-    // Guarded by this: both.
+    // This field and the next are guarded by this.
     private final Queue<byte[]> messages = new ArrayDeque<>();
     private boolean ended;
 
@@ -42,7 +42,7 @@ final class ClientSocket implements WebSocket.Listener, Exchange.WebSocket {
         try {
             partialEnd.write(part);
         } catch (IOException e) {
-            throw new IllegalStateException("memory does not fail to take bytes", e);
+            throw new IllegalStateException("cannot write to an in-memory buffer", e);
         }
         if (last) {
             synchronized (this) {
@@ -101,15 +101,15 @@ final class ClientSocket implements WebSocket.Listener, Exchange.WebSocket {
 
     @Override
     public void sendText(byte[] utf8) throws IOException {
-        throw new IOException("only binary messages are spoken here");
+        throw new IOException("only binary messages are supported");
     }
 
     @Override
     public synchronized void sendBinary(byte[] message) throws IOException {
         try {
-            open.join().sendBinary(ByteBuffer.wrap(message), true).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            open.join().sendBinary(ByteBuffer.wrap(message), true).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            EOFException gone = new EOFException("the node has gone");
+            EOFException gone = new EOFException("the connection to the node was lost");
             gone.initCause(e);
             throw gone;
         } catch (InterruptedException e) {
@@ -125,6 +125,6 @@ final class ClientSocket implements WebSocket.Listener, Exchange.WebSocket {
         if (!socket.isOutputClosed()) {
             var _ = socket.sendClose(code, reason);
         }
-        CompletableFuture.delayedExecutor(FAREWELL.toMillis(), TimeUnit.MILLISECONDS).execute(socket::abort);
+        CompletableFuture.delayedExecutor(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).execute(socket::abort);
     }
 }

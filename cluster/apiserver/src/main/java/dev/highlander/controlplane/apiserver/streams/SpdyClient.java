@@ -24,9 +24,15 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A client that runs or joins a process over SPDY: one stream for each of the process's, one for the outcome, one for sizes. */
+/**
+ * The connection to an exec or attach client that uses SPDY. Stdin, stdout, stderr, the result and resize events each
+ * have a stream.
+ */
 final class SpdyClient implements CommandClient {
-    /** Newest first: the fourth tells the outcome as a {@code Status}, from the third on a terminal has a size. */
+    /**
+     * The supported protocols, newest first. Version 3 adds terminal resizing, and version 4 reports the result as a
+     * {@code Status}.
+     */
     static final List<String> PROTOCOLS = List.of("v4.channel.k8s.io", "v3.channel.k8s.io", "v2.channel.k8s.io",
             "channel.k8s.io");
 
@@ -34,7 +40,7 @@ final class SpdyClient implements CommandClient {
     private static final String STRUCTURED = "v4.channel.k8s.io";
     private static final List<String> SIZED = List.of("v4.channel.k8s.io", "v3.channel.k8s.io");
     /** How long a client may take to open the streams that it has announced. */
-    private static final Duration OPENING = Duration.ofSeconds(30);
+    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
     private static final int BUFFER = 32 << 10;
 
     private final SpdySession session;
@@ -62,20 +68,20 @@ final class SpdyClient implements CommandClient {
     }
 
     /**
-     * Accepts the connection and waits for the client's streams.
+     * Upgrades the connection and waits for the client to open its streams.
      *
-     * @throws IOException if they do not come
+     * @throws IOException on timeout
      */
     static SpdyClient accept(Exchange exchange, String protocol, Wanted wanted)
             throws IOException, InterruptedException {
         SpdyClient client = new SpdyClient(exchange, protocol, wanted);
         try {
             CompletableFuture.allOf(client.streams.values().toArray(CompletableFuture<?>[]::new))
-                    .get(OPENING.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(OPEN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return client;
         } catch (TimeoutException | ExecutionException e) {
             client.close();
-            throw new IOException("the client did not open its streams within " + OPENING.toSeconds() + " s", e);
+            throw new IOException("the client did not open its streams within " + OPEN_TIMEOUT.toSeconds() + " s", e);
         }
     }
 
@@ -106,7 +112,7 @@ final class SpdyClient implements CommandClient {
         try (BufferedReader sizes = new BufferedReader(
                 new InputStreamReader(stream("resize").input(), StandardCharsets.UTF_8))) {
             for (String size = sizes.readLine(); size != null; size = sizes.readLine()) {
-                TerminalSize.tell(size.getBytes(StandardCharsets.UTF_8), listener);
+                TerminalSize.forward(size.getBytes(StandardCharsets.UTF_8), listener);
             }
         } catch (IOException e) {
             LOG.debug("event=terminal-size-not-followed", e);
@@ -129,7 +135,7 @@ final class SpdyClient implements CommandClient {
     }
 
     @Override
-    public void tell(ObjectNode status) throws IOException {
+    public void sendStatus(ObjectNode status) throws IOException {
         output().close();
         error().close();
         try (OutputStream outcome = stream("error").output()) {
@@ -149,7 +155,7 @@ final class SpdyClient implements CommandClient {
     private SpdyStream stream(String name) {
         CompletableFuture<SpdyStream> stream = streams.get(name);
         if (stream == null) {
-            throw new IllegalStateException("nobody wanted a stream of type " + name);
+            throw new IllegalStateException("the client did not request a stream of type " + name);
         }
         return stream.join();
     }

@@ -13,22 +13,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwarded connections over SPDY. Each has two streams with the same {@code requestID}: one for its bytes, one for what went wrong.
+ * Port forwarding over SPDY. Each forwarded connection has a data stream and an error stream with the same
+ * {@code requestID}.
  */
 final class SpdyPorts {
     private static final Logger LOG = LoggerFactory.getLogger(SpdyPorts.class);
 
     private final String pod;
     private final PortConnector connector;
-    /** Streams that wait for their other half; used by the session's reading thread alone. */
-    private final Map<String, SpdyStream> halves = new HashMap<>();
+    /** Unpaired streams by request ID. Accessed only by the session's reader thread. */
+    private final Map<String, SpdyStream> unpaired = new HashMap<>();
 
     SpdyPorts(String pod, PortConnector connector) {
         this.pod = pod;
         this.connector = connector;
     }
 
-    /** Takes a stream that the client has opened. */
+    /** Called when the client opens a stream. */
     void opened(SpdyStream stream) {
         String type = stream.headers().getOrDefault("streamtype", "");
         if (!type.equals("data") && !type.equals("error")) {
@@ -37,9 +38,9 @@ final class SpdyPorts {
             return;
         }
         String request = stream.headers().getOrDefault("requestid", "");
-        SpdyStream other = halves.remove(request);
+        SpdyStream other = unpaired.remove(request);
         if (other == null) {
-            halves.put(request, stream);
+            unpaired.put(request, stream);
             return;
         }
         boolean dataLast = type.equals("data");
@@ -54,11 +55,11 @@ final class SpdyPorts {
             Relay.run(data, connection);
         } catch (IOException | StatusException e) {
             LOG.debug("event=port-not-forwarded port={}", port, e);
-            tell(error, "error forwarding port " + port + " to pod " + pod + ": " + e.getMessage());
+            sendError(error, "error forwarding port " + port + " to pod " + pod + ": " + e.getMessage());
         }
     }
 
-    private static void tell(SpdyStream error, String message) {
+    private static void sendError(SpdyStream error, String message) {
         try (OutputStream words = error.output()) {
             words.write(message.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {

@@ -18,9 +18,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** A client of HTTP/1.1 over TLS that sends exactly what it is told to, and connects anew when it has been hung up on. For one thread. */
+/** A raw HTTP/1.1 client over TLS that sends requests verbatim and reconnects as needed. Not thread-safe. */
 final class WireClient implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     private final SSLContext tls;
     private final int port;
@@ -32,8 +32,8 @@ final class WireClient implements AutoCloseable {
         this.port = port;
     }
 
-    /** Asks and reads the whole answer; of a watch the head only, after which the client hangs up. */
-    WireAnswer ask(WireRequest request) throws IOException {
+    /** Sends a request and reads the response. For a watch, it reads only the headers and disconnects. */
+    WireResponse ask(WireRequest request) throws IOException {
         if (request.announced() > request.body().length) {
             return askCutOff(request);
         }
@@ -42,20 +42,20 @@ final class WireClient implements AutoCloseable {
             return exchange(request);
         } catch (IOException e) {
             hangUp();
-            // A connection that the server closed after the last answer is no answer to this request.
+            // Retry if the server had already closed a reused connection.
             return fresh || e instanceof SocketTimeoutException ? lost(request, e) : ask(request);
         }
     }
 
-    private static WireAnswer lost(WireRequest request, IOException cause) throws IOException {
+    private static WireResponse lost(WireRequest request, IOException cause) throws IOException {
         if (cause instanceof SocketTimeoutException) {
-            throw new IOException("no answer within " + PATIENCE_MILLIS + " ms to " + request, cause);
+            throw new IOException("no answer within " + TIMEOUT_MILLIS + " ms to " + request, cause);
         }
-        return WireAnswer.NONE;
+        return WireResponse.NONE;
     }
 
-    /** Announces more than it sends, and says then that nothing more will come. */
-    private WireAnswer askCutOff(WireRequest request) throws IOException {
+    /** Sends fewer bytes than the Content-Length, then half-closes the connection. */
+    private WireResponse askCutOff(WireRequest request) throws IOException {
         hangUp();
         connect();
         try {
@@ -64,23 +64,23 @@ final class WireClient implements AutoCloseable {
             open().shutdownOutput();
             return read(request);
         } catch (EOFException | SocketException | SSLException e) {
-            return WireAnswer.NONE;
+            return WireResponse.NONE;
         } finally {
             hangUp();
         }
     }
 
-    private WireAnswer exchange(WireRequest request) throws IOException {
+    private WireResponse exchange(WireRequest request) throws IOException {
         try {
             output().write(request.bytes());
             output().flush();
         } catch (IOException e) {
             // The server may have answered before all was sent.
-            WireAnswer early = read(request);
+            WireResponse early = read(request);
             hangUp();
             return early;
         }
-        WireAnswer answer = read(request);
+        WireResponse answer = read(request);
         if (request.announced() >= 0 || "close".equalsIgnoreCase(answer.headers().get("connection"))
                 || answer.status() == 101) {
             hangUp();
@@ -88,7 +88,7 @@ final class WireClient implements AutoCloseable {
         return answer;
     }
 
-    private WireAnswer read(WireRequest request) throws IOException {
+    private WireResponse read(WireRequest request) throws IOException {
         String line = line();
         while (line.startsWith("HTTP/1.1 100")) {
             skipHeaders();
@@ -101,13 +101,13 @@ final class WireClient implements AutoCloseable {
             headers.put(header.substring(0, colon).toLowerCase(Locale.ROOT), header.substring(colon + 1).strip());
         }
         if (request.method().equals("HEAD") || status == 304 || status == 204 || status == 101) {
-            return new WireAnswer(status, headers, new byte[0]);
+            return new WireResponse(status, headers, new byte[0]);
         }
         if (request.isWatch() && !headers.containsKey("content-length")) {
             hangUp();
-            return new WireAnswer(status, headers, new byte[0]);
+            return new WireResponse(status, headers, new byte[0]);
         }
-        return new WireAnswer(status, headers, body(headers));
+        return new WireResponse(status, headers, body(headers));
     }
 
     private byte[] body(Map<String, String> headers) throws IOException {
@@ -123,10 +123,10 @@ final class WireClient implements AutoCloseable {
         return length == null ? input().readAllBytes() : exactly(Integer.parseInt(length));
     }
 
-    /** The next chunk of an answer that goes on; empty at its end. */
+    /** The next chunk of a streaming response, or an empty array at its end. */
     byte[] chunk() throws IOException {
         String size = line();
-        // What ends a chunk may come with the next one only.
+        // A chunk's trailing CRLF may arrive only with the next chunk.
         return exactly(Integer.parseInt(size.isEmpty() ? line() : size, 16));
     }
 
@@ -151,13 +151,13 @@ final class WireClient implements AutoCloseable {
         return line.toString(StandardCharsets.ISO_8859_1);
     }
 
-    /** Whether a new connection was made. */
+    /** Connects if necessary, and returns whether it did. */
     boolean connect() throws IOException {
         if (socket != null) {
             return false;
         }
         Socket made = tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
-        made.setSoTimeout(PATIENCE_MILLIS);
+        made.setSoTimeout(TIMEOUT_MILLIS);
         made.setTcpNoDelay(true);
         socket = made;
         in = new BufferedInputStream(made.getInputStream(), 16 << 10);
@@ -171,12 +171,12 @@ final class WireClient implements AutoCloseable {
         output().flush();
     }
 
-    /** Reads one answer to what was sent. */
-    WireAnswer receive() throws IOException {
+    /** Reads one response. */
+    WireResponse receive() throws IOException {
         return read(WireRequest.of("GET", "/"));
     }
 
-    /** Begins to read an answer that goes on, whose chunks come from {@link #chunk}. */
+    /** Reads the headers of a streaming response. Use {@link #chunk} for its body. */
     int receiveHead() throws IOException {
         int status = Integer.parseInt(line().substring(9, 12));
         skipHeaders();
@@ -213,7 +213,7 @@ final class WireClient implements AutoCloseable {
         hangUp();
     }
 
-    /** Leaves; asked again, it comes back. */
+    /** Disconnects. The next request reconnects. */
     void hangUp() {
         Socket present = socket;
         socket = null;
@@ -221,7 +221,7 @@ final class WireClient implements AutoCloseable {
             try {
                 present.close();
             } catch (IOException e) {
-                // It is gone either way.
+                // The socket is unusable either way.
             }
         }
     }

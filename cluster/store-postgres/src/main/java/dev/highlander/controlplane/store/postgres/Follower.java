@@ -11,22 +11,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads on in the log whenever somebody says that there is news, somebody wants to be sure that there is none, or a while has passed.
+ * Tails the log table and applies new batches to the {@link Replica}. It polls after a notification, for a linearizable
+ * read, and periodically.
  *
- * <p>Who wants to be sure waits for a look that began after he asked: then everything is shown that anybody had been acknowledged by
- * then. One look serves all who wait for it.
+ * <p>A linearizable read waits for a poll that started after the read did, and so sees every write acknowledged before
+ * it. Concurrent reads share one poll.
  */
 final class Follower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(20);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
 
-    /** A connection to a pooler outlives the server behind it. */
-    private static final int LOOKS_PER_PLACE = 64;
+    /** How often to reread the log's identity: a connection to a pooler survives a failover of the server behind it. */
+    private static final int POLLS_PER_IDENTITY_CHECK = 64;
 
-    /** Is told where the log is, on each new connection and now and then: it may have moved to another server. */
-    interface PlaceListener {
-        void at(String place);
+    /** Receives the log's identity on each new connection and periodically, as the database may have failed over. */
+    interface LogIdentityListener {
+        void at(String logIdentity);
     }
 
     private final Database database;
@@ -34,23 +35,23 @@ final class Follower implements AutoCloseable {
     private final SnapshotTable snapshots;
     private final Replica replica;
     private final Outage outage;
-    private final Line line;
+    private final LazyConnection line;
     private final Thread thread;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition wanted = lock.newCondition();
     private final Condition answered = lock.newCondition();
 
-    // Guarded by lock: looks are numbered by who asks for them.
+    // Guarded by lock. The number of the latest catch-up request.
     private long asked;
     private long served;
-    private boolean news;
+    private boolean pollRequested;
     private boolean closed;
 
-    // Only used by whoever looks.
-    private long looks;
+    // Used only by the polling thread.
+    private long polls;
     // Set once, before the thread starts.
-    private PlaceListener places = _ -> {};
+    private LogIdentityListener identityListener = _ -> {};
     private LastSeen lastSeen = new LastSeen(null, System::nanoTime);
 
     Follower(Database database, LogTable table, SnapshotTable snapshots, Replica replica, Outage outage) {
@@ -59,29 +60,29 @@ final class Follower implements AutoCloseable {
         this.snapshots = snapshots;
         this.replica = replica;
         this.outage = outage;
-        this.line = new Line(database);
+        this.line = new LazyConnection(database);
         this.thread = Thread.ofPlatform().name("store-follower").daemon().unstarted(this::run);
     }
 
     /**
-     * Takes what there is, then follows.
+     * Reads the log to its end, then starts the thread that tails it.
      *
-     * @param listener is told where the log is
-     * @param memory is told what has been seen
+     * @param listener receives the log's identity
+     * @param memory records the position reached
      */
-    void start(PlaceListener listener, LastSeen memory) throws SQLException {
-        places = listener;
+    void start(LogIdentityListener listener, LastSeen memory) throws SQLException {
+        identityListener = listener;
         lastSeen = memory;
-        look();
+        poll();
         memory.write(replica.state().position());
         thread.start();
     }
 
-    /** There may be something new. Never blocks. */
-    void nudge() {
+    /** Triggers a poll without waiting for it. */
+    void requestPoll() {
         lock.lock();
         try {
-            news = true;
+            pollRequested = true;
             wanted.signal();
         } finally {
             lock.unlock();
@@ -89,9 +90,9 @@ final class Follower implements AutoCloseable {
     }
 
     /**
-     * Waits until everything is shown that had been acknowledged to anybody when this was called.
+     * Waits until the replica has every write that any server acknowledged before this call.
      *
-     * @throws StoreException if the log cannot be read within the configuration's patience, or the waiting thread is interrupted
+     * @throws StoreException if the log cannot be read within the configured timeout, or the thread is interrupted
      */
     void catchUp() {
         long remaining = database.config().patience().toNanos();
@@ -108,7 +109,7 @@ final class Follower implements AutoCloseable {
                     throw reason != null
                             ? new StoreException(String.valueOf(reason.getMessage()), reason)
                             : new StoreException(
-                                    "PostgreSQL at " + database.config() + " has not told its newest revision within "
+                                    "PostgreSQL at " + database.config() + " did not return its newest revision within "
                                             + database.config().patience().toMillis() + " ms");
                 }
                 remaining = answered.awaitNanos(remaining);
@@ -122,14 +123,14 @@ final class Follower implements AutoCloseable {
     }
 
     private void run() {
-        Duration pause = SHORTEST_PAUSE;
+        Duration pause = MIN_BACKOFF;
         for (long round = await(database.config().pollInterval()); round >= 0;) {
             try {
-                look();
+                poll();
                 lastSeen.note(replica.state().position());
                 outage.over();
                 serve(round);
-                pause = SHORTEST_PAUSE;
+                pause = MIN_BACKOFF;
                 round = await(database.config().pollInterval());
             } catch (SQLException e) {
                 round = failed(database.failure("read the log", e), pause);
@@ -168,18 +169,18 @@ final class Follower implements AutoCloseable {
 
     private static Duration longer(Duration pause) {
         Duration twice = pause.multipliedBy(2);
-        return twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
+        return twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
     }
 
-    /** Waits for a reason to look, and returns whom the look will serve; -1 if this is closed. */
+    /** Waits until a poll is due. Returns the latest catch-up request that the poll will satisfy, or -1 if closed. */
     private long await(Duration longest) {
         lock.lock();
         try {
             long nanos = longest.toNanos();
-            while (!closed && !news && asked == served && nanos > 0) {
+            while (!closed && !pollRequested && asked == served && nanos > 0) {
                 nanos = wanted.awaitNanos(nanos);
             }
-            news = false;
+            pollRequested = false;
             return closed ? -1 : asked;
         } catch (InterruptedException e) {
             return endedBy(e);
@@ -189,7 +190,7 @@ final class Follower implements AutoCloseable {
     }
 
     private static long endedBy(InterruptedException e) {
-        // Nobody interrupts this thread, which is not handed out.
+        // Unexpected: the thread is private and is never interrupted.
         LOG.error("store=postgres event=ended what='following the log'", e);
         return -1;
     }
@@ -213,21 +214,22 @@ final class Follower implements AutoCloseable {
         }
     }
 
-    /** Takes all that is new. */
-    private void look() throws SQLException {
-        if (line.open() || ++looks % LOOKS_PER_PLACE == 0) {
-            places.at(line.call(table::place));
+    /** Applies all new batches of the log. */
+    private void poll() throws SQLException {
+        if (line.open() || ++polls % POLLS_PER_IDENTITY_CHECK == 0) {
+            identityListener.at(line.call(table::logIdentity));
         }
         while (true) {
             Position from = replica.state().position();
             LogTable.Tail tail = line.call(connection -> table.tail(connection, from.revision()));
-            if (!leadsOn(from, tail)) {
-                beginAnew(from);
+            if (!continuesFrom(from, tail)) {
+                reload(from);
                 return;
             }
             for (LogRow row : tail.rows()) {
-                if (row.revision() > from.revision().value() && replica.offer(row) == Replica.Fit.MISFIT) {
-                    // Somebody else has offered batches of another log meanwhile, or this one has changed: the next look tells.
+                if (row.revision() > from.revision().value() && replica.offer(row) == Replica.OfferResult.OUT_OF_SEQUENCE) {
+                    // The replica has since applied batches of a diverged log, or this log has changed. The next poll
+                    // finds out which.
                     break;
                 }
             }
@@ -243,8 +245,8 @@ final class Follower implements AutoCloseable {
         }
     }
 
-    /** Whether the log has the batch that this server stands at, or at least one that follows it. */
-    private static boolean leadsOn(Position from, LogTable.Tail tail) {
+    /** Whether the tail starts with the batch at {@code from} or with its successor. */
+    private static boolean continuesFrom(Position from, LogTable.Tail tail) {
         List<LogRow> rows = tail.rows();
         if (rows.isEmpty()) {
             return false;
@@ -255,8 +257,8 @@ final class Follower implements AutoCloseable {
                 : first.previous().equals(from.batch());
     }
 
-    /** Reads everything again, because the log has been cut off above this server's place, or is another one. */
-    private void beginAnew(Position from) throws SQLException {
+    /** Reloads the whole state, because the log was compacted past this server's position or has diverged from it. */
+    private void reload(Position from) throws SQLException {
         boolean lost = line.call(connection -> table.leap(connection, from.revision(), "leap"));
         if (lost) {
             LOG.error(
@@ -265,11 +267,11 @@ final class Follower implements AutoCloseable {
                     from.revision(), database.config());
         } else {
             LOG.warn(
-                    "store=postgres event=left-behind revision={} what='the log no longer has what followed; all clients of this"
+                    "store=postgres event=left-behind revision={} what='the log was compacted past this revision; all clients of this"
                             + " server reload'",
                     from.revision());
         }
-        Replica.State state = table.readOn(line, replica, snapshots.load(line));
+        Replica.State state = table.replay(line, replica, snapshots.load(line));
         replica.restart(state, lost);
     }
 

@@ -28,39 +28,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sequencer of one server among several: one thread that does, for one batch after the other,
- *
+ * Commits one API server's changes to the shared log, using group commit. A single thread repeats these steps:
  * <ol>
- *   <li>take everything that arrived while the last batch was on its way;
- *   <li>decide each change against the newest state that this server knows;
- *   <li>have the database append those that would take effect, in one call, which leaves out what others have come before;
- *   <li>show everything up to the batch;
- *   <li>answer: those that were kept; those that cannot take effect there. The few others wait for the next batch.
+ * <li>Take all changes that were queued during the previous batch.
+ * <li>Check their preconditions against the local replica.
+ * <li>Append those that pass in one call. The database drops any that conflict with another server's writes.
+ * <li>Bring the replica up to the end of the batch.
+ * <li>Complete the changes that were committed or whose preconditions fail. Retry the rest in the next batch.
  * </ol>
  *
- * <p>A call whose answer is lost is made again with the same batch, which the log keeps once. If that goes on for too long the writers
- * are told that their changes may or may not come to be.
+ * <p>Appending is idempotent, so a call whose response is lost is retried with the same batch. After the timeout, the
+ * changes fail with an unknown outcome.
  */
 final class PostgresSequencer implements Sequencer {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresSequencer.class);
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(10);
+    private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
 
-    /** While the database is away, it is tried so often; whoever writes in between is told at once. */
-    private static final Duration BETWEEN_TRIES = Duration.ofSeconds(1);
+    /** The interval between attempts during a long outage. Writes in between fail fast. */
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     private final Database database;
     private final LogTable table;
     private final Replica replica;
     private final Follower follower;
-    private final Announcements announcements;
+    private final ChangeNotifier notifier;
     private final Compaction compaction;
     private final StoreOptions options;
     /** The database cannot be reached. */
-    private final Outage away;
-    /** It can, and refuses: its disk is full, it is a standby. */
+    private final Outage unreachable;
+    /** The database is reachable but rejects writes, for example because its disk is full or it is a standby. */
     private final Outage refusing;
-    private final Line line;
+    private final LazyConnection line;
     private final Encoder encoder = new Encoder();
     private final Inbox inbox;
     private final Thread thread;
@@ -72,21 +71,21 @@ final class PostgresSequencer implements Sequencer {
     private final LongAdder bytes = new LongAdder();
     private final LongAdder nanos = new LongAdder();
 
-    /** Whether the last call failed. Only the sequencer's thread. */
+    /** Whether the last call failed. Used only by the sequencer thread. */
     private boolean failedBefore;
 
     PostgresSequencer(Database database, LogTable table, Replica replica, Follower follower,
-            Announcements announcements, Compaction compaction, StoreOptions options, Outage away) {
+            ChangeNotifier notifier, Compaction compaction, StoreOptions options, Outage unreachable) {
         this.database = database;
         this.table = table;
         this.replica = replica;
         this.follower = follower;
-        this.announcements = announcements;
+        this.notifier = notifier;
         this.compaction = compaction;
         this.options = options;
-        this.away = away;
+        this.unreachable = unreachable;
         this.refusing = new Outage("appending to the log", options.clock());
-        this.line = new Line(database);
+        this.line = new LazyConnection(database);
         this.inbox = new Inbox(options.queueLength(), options.queueBytes());
         this.thread = Thread.ofPlatform().name("store-sequencer").daemon().unstarted(this::run);
     }
@@ -111,10 +110,10 @@ final class PostgresSequencer implements Sequencer {
         follower.catchUp();
     }
 
-    /** {@inheritDoc} Its failure is that the database is away or refuses; it ends by itself when that does. */
+    /** {@inheritDoc} A failure is reported only while the database is unreachable or rejects writes. */
     @Override
     public StoreStatistics.Writes writes() {
-        StoreException trouble = away.trouble();
+        StoreException trouble = unreachable.trouble();
         return new StoreStatistics.Writes(inbox.size(), commits.sum(), conflicts.sum(), batches.sum(), bytes.sum(),
                 nanos.sum(), trouble != null ? trouble : refusing.trouble());
     }
@@ -124,11 +123,11 @@ final class PostgresSequencer implements Sequencer {
         while (!waiting.isEmpty()) {
             List<Pending> again = List.of();
             try {
-                again = carryOut(waiting);
+                again = processBatch(waiting);
             } catch (StoreException e) {
                 fail(waiting, e);
             } catch (RuntimeException | Error e) {
-                // Whatever it was: the log knows what was kept, and this server reads it there.
+                // It is safe to continue after any error: the follower learns from the log what was committed.
                 LOG.error("store=postgres event=failed what='a batch of {} changes'", waiting.size(), e);
                 fail(waiting, StoreException.undecided("it is not known whether the change was kept: " + e, e));
             }
@@ -136,13 +135,16 @@ final class PostgresSequencer implements Sequencer {
         }
     }
 
-    /** What is left over takes no more from the inbox than fills a batch, or the inbox would bound nothing. */
+    /**
+     * Adds queued changes to the leftovers only if those do not fill a batch. Otherwise the queue's bound would have no
+     * effect.
+     */
     private List<Pending> next(List<Pending> again) {
         if (again.isEmpty()) {
             return inbox.take();
         }
         boolean full = again.size() >= options.queueLength()
-                || again.stream().mapToLong(Pending::size).sum() >= Plan.BATCH_BYTES;
+                || again.stream().mapToLong(Pending::size).sum() >= BatchPlan.BATCH_BYTES;
         return full ? again : joined(again, inbox.poll());
     }
 
@@ -152,14 +154,14 @@ final class PostgresSequencer implements Sequencer {
         return all;
     }
 
-    /** Does what can be done at once, and returns what must be decided again. */
-    private List<Pending> carryOut(List<Pending> waiting) {
+    /** Processes one batch, and returns the changes to retry in the next. */
+    private List<Pending> processBatch(List<Pending> waiting) {
         Replica.State state = replica.state();
-        Plan plan = Plan.of(waiting, state.root(), state.position(), encoder);
+        BatchPlan plan = BatchPlan.of(waiting, state.root(), state.position(), encoder);
         Batch batch = plan.batch();
-        List<@Nullable Event> landed = null;
+        List<@Nullable Event> committed = null;
         if (batch == null) {
-            // Somebody may have changed what these are refused for.
+            // The preconditions may have failed only because the replica is stale.
             try {
                 follower.catchUp();
             } catch (StoreException e) {
@@ -168,7 +170,7 @@ final class PostgresSequencer implements Sequencer {
         } else {
             replica.expect(batch);
             try {
-                landed = land(batch);
+                committed = land(batch);
             } finally {
                 replica.expect(null);
             }
@@ -177,7 +179,7 @@ final class PostgresSequencer implements Sequencer {
         List<Pending> again = new ArrayList<>();
         if (batch != null) {
             for (int i = 0; i < batch.changes().size(); i++) {
-                Event event = landed == null ? null : landed.get(i);
+                Event event = committed == null ? null : committed.get(i);
                 if (event == null) {
                     settle(batch.changes().get(i), root, again);
                 } else {
@@ -190,7 +192,7 @@ final class PostgresSequencer implements Sequencer {
         return again;
     }
 
-    /** Refuses a change that can't take effect after what others have done. */
+    /** Reports a conflict if the change's precondition fails in {@code root}, and otherwise schedules a retry. */
     private void settle(Pending pending, Root root, List<Pending> again) {
         if (root.decide(pending.change()) != null) {
             again.add(pending);
@@ -201,57 +203,57 @@ final class PostgresSequencer implements Sequencer {
     }
 
     /**
-     * Brings a batch into the log and shows everything up to it.
+     * Appends a batch and brings the replica up to its end.
      *
-     * @return what became of its changes; null if nothing of it was kept
-     * @throws StoreException if that can't be found out
+     * @return the event of each change, or null if none was committed
+     * @throws StoreException if the result cannot be determined
      */
     private @Nullable List<@Nullable Event> land(Batch batch) {
         long began = options.clock().getAsLong();
-        LogTable.Answer answer = append(batch, began);
+        LogTable.AppendResult answer = append(batch, began);
         long time = options.clock().getAsLong() - began;
-        if (!(answer instanceof LogTable.Answer.Kept(LogRow row)) || replica.offer(row) == Replica.Fit.MISFIT) {
-            // Others have written in between: what they did comes first.
+        if (!(answer instanceof LogTable.AppendResult.Committed(LogRow row)) || replica.offer(row) == Replica.OfferResult.OUT_OF_SEQUENCE) {
+            // Other servers have appended batches, which must be applied first.
             try {
                 follower.catchUp();
             } catch (StoreException e) {
-                throw unheard(e);
+                throw outcomeUnknown(e);
             }
         }
-        List<@Nullable Event> landed = batch.landed();
-        if (landed == null) {
-            if (batch.isForgotten() || answer instanceof LogTable.Answer.Kept) {
-                throw unheard(new StoreException(
-                        "PostgreSQL at " + database.config() + " no longer has what was written then"));
+        List<@Nullable Event> committed = batch.committed();
+        if (committed == null) {
+            if (batch.isOutcomeUnknown() || answer instanceof LogTable.AppendResult.Committed) {
+                throw outcomeUnknown(new StoreException(
+                        "PostgreSQL at " + database.config() + " no longer has that part of the log"));
             }
             if (replica.state().position().equals(batch.base())) {
-                // Deciding again would give the same batch and the same response, for ever.
+                // A retry would produce the same batch and the same response forever.
                 throw new IllegalStateException("the log rejects a batch decided at revision " + batch.base()
                         + ", but has nothing newer");
             }
             return null;
         }
-        long count = landed.stream().filter(event -> event != null).count();
+        long count = committed.stream().filter(event -> event != null).count();
         commits.add(count);
         batches.increment();
         bytes.add(batch.payload().length);
         nanos.add(time);
-        if (answer instanceof LogTable.Answer.Kept(LogRow row)) {
-            announcements.kept(row, row.keys() == null ? batch.payload() : null);
+        if (answer instanceof LogTable.AppendResult.Committed(LogRow row)) {
+            notifier.kept(row, row.keys() == null ? batch.payload() : null);
         }
         options.observer().batchKept((int) count, batch.payload().length, Duration.ofNanos(time));
-        return landed;
+        return committed;
     }
 
-    /** Calls the database until it answers, or patience ends. */
-    private LogTable.Answer append(Batch batch, long began) {
+    /** Retries the append with backoff until the database responds or the timeout expires. */
+    private LogTable.AppendResult append(Batch batch, long began) {
         Duration patience = database.config().patience();
-        StoreException known = away.reason();
-        if (known != null && away.lasts(patience) && !away.isOlder(BETWEEN_TRIES)) {
+        StoreException known = unreachable.reason();
+        if (known != null && unreachable.lasts(patience) && !unreachable.isOlder(RETRY_INTERVAL)) {
             throw refused(known);
         }
         boolean sent = false;
-        for (Duration pause = SHORTEST_PAUSE;; pause = longer(pause)) {
+        for (Duration pause = MIN_BACKOFF;; pause = longer(pause)) {
             try {
                 boolean _ = line.open();
                 if (failedBefore) {
@@ -259,35 +261,37 @@ final class PostgresSequencer implements Sequencer {
                 }
                 boolean repeated = sent;
                 sent = true;
-                LogTable.Answer answer = line.call(connection -> send(connection, batch, repeated));
+                LogTable.AppendResult answer = line.call(connection -> send(connection, batch, repeated));
                 refusing.over();
                 return answer;
             } catch (SQLException e) {
                 failedBefore = true;
                 StoreException failure = database.failure("append " + batch.changes().size() + " changes", e);
-                (SqlErrors.isConnectionFailure(e) ? away : refusing).failed(failure);
-                boolean patient = options.clock().getAsLong() - began < patience.toNanos() && !away.lasts(patience)
+                (SqlErrors.isConnectionFailure(e) ? unreachable : refusing).failed(failure);
+                boolean mayRetry = options.clock().getAsLong() - began < patience.toNanos() && !unreachable.lasts(patience)
                         && !refusing.lasts(patience) && !Database.isForGood(e);
-                if (!patient || awaitClose(pause)) {
-                    throw sent ? unheard(failure) : refused(failure);
+                if (!mayRetry || awaitClose(pause)) {
+                    throw sent ? outcomeUnknown(failure) : refused(failure);
                 }
             }
         }
     }
 
-    /** Adds neither another waiting backend nor another unconfirmed batch while the synchronous standby is away. */
+    /**
+     * Fails while the synchronous standby is down, so that waiting backends and unreplicated batches do not pile up.
+     */
     private boolean confirmLog(Connection connection) throws SQLException {
         SynchronousStandby.requireNoneWaiting(connection, database.config().answerTimeout().dividedBy(2));
         table.confirm(connection);
         return true;
     }
 
-    private LogTable.Answer send(Connection connection, Batch batch, boolean repeated) throws SQLException {
-        LogTable.Answer answer = table.append(connection, batch, announcements.notice());
+    private LogTable.AppendResult send(Connection connection, Batch batch, boolean repeated) throws SQLException {
+        LogTable.AppendResult answer = table.append(connection, batch, notifier.notice());
         if (repeated) {
-            // Finding the batch of an earlier call writes nothing, and so waits for no standby.
+            // A retry that finds its batch already in the log writes nothing, so it has not waited for the standby.
             table.confirm(connection);
-            if (answer instanceof LogTable.Answer.Kept(LogRow row) && !table.holds(connection, row)) {
+            if (answer instanceof LogTable.AppendResult.Committed(LogRow row) && !table.holds(connection, row)) {
                 throw new SQLException("a pooler has switched to a server that lacks the batch", "08006");
             }
         }
@@ -295,17 +299,17 @@ final class PostgresSequencer implements Sequencer {
     }
 
     private static StoreException refused(StoreException failure) {
-        return new StoreException("the change was not begun: " + failure.getMessage(), failure);
+        return new StoreException("the change was not attempted: " + failure.getMessage(), failure);
     }
 
-    private static StoreException unheard(StoreException failure) {
+    private static StoreException outcomeUnknown(StoreException failure) {
         return StoreException.undecided("it is not known whether the change was kept: " + failure.getMessage(),
                 failure);
     }
 
     private static Duration longer(Duration pause) {
         Duration twice = pause.multipliedBy(2);
-        return twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
+        return twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
     }
 
     private boolean awaitClose(Duration longest) {
@@ -328,7 +332,7 @@ final class PostgresSequencer implements Sequencer {
         fail(inbox.close(reason), reason);
         closed.countDown();
         GroupCommit.join(thread);
-        announcements.close();
+        notifier.close();
         compaction.close();
         follower.close();
         line.close();

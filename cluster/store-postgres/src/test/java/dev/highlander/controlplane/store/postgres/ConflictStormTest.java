@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Thousands of writers in conflict, and connections that are killed all the time, leave no gap at which a watch would wait: what froze
- * clusters on other logs in SQL databases.
+ * Thousands of conflicting writers and constantly killed connections leave no revision gap that would stall a watch.
+ * Such gaps have frozen clusters on other SQL-backed stores.
  */
 @Tag("long")
 class ConflictStormTest {
@@ -59,14 +59,14 @@ class ConflictStormTest {
     @ValueSource(booleans = {false, true})
     void noWatchEverMissesAChangeOrWaitsForOneThatNeverComes(boolean redis) throws Exception {
         List<Store> stores = new ArrayList<>();
-        List<Follow> follows = new ArrayList<>();
+        List<EventRecorder> follows = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < SERVERS; i++) {
                 Store store = server.open(database,
                         config -> redis ? config.events(RedisServer.shared().uri()) : config,
                         StoreOptions.defaults());
                 stores.add(store);
-                follows.add(new Follow(store, Revision.ZERO));
+                follows.add(new EventRecorder(store, Revision.ZERO));
             }
             List<Future<?>> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
@@ -92,7 +92,7 @@ class ConflictStormTest {
             assertThat(seen).extracting(event -> event.revision().value())
                     .containsExactlyElementsOf(LongStream.rangeClosed(1, newest.value()).boxed().toList());
             checkAnswers(seen);
-            for (Follow follow : follows) {
+            for (EventRecorder follow : follows) {
                 assertThat(follow.upTo(newest)).extracting(ConflictStormTest::told)
                         .containsExactlyElementsOf(seen.stream().map(ConflictStormTest::told).toList());
             }
@@ -102,12 +102,12 @@ class ConflictStormTest {
                             (select from highlander_log p where p.revision = l.revision - l.changes and p.batch = l.previous)"""))
                     .containsExactly("0");
         } finally {
-            follows.forEach(Follow::close);
+            follows.forEach(EventRecorder::close);
             stores.forEach(Store::close);
         }
     }
 
-    /** What was acknowledged happened once; what was refused never; what nobody could tell at most once. */
+    /** Acknowledged writes happened once, rejected writes never, and writes with an unknown outcome at most once. */
     private void checkAnswers(List<Event> seen) {
         Map<String, Integer> times = new HashMap<>();
         for (Event event : seen) {
@@ -141,7 +141,7 @@ class ConflictStormTest {
                     (done ? acknowledged : refused).add(value);
                 }
             } catch (ExecutionException e) {
-                // Nobody could tell: both are right.
+                // The outcome is unknown, so either result is valid.
                 assertThat(e).hasMessageContaining("PostgreSQL");
             }
         }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Several API servers on one database are one store. */
+/** Several API servers on one database behave as a single store. */
 @Tag("long")
 class SeveralServersTest {
     private static final Key KEY = key("default", "a");
@@ -72,7 +72,7 @@ class SeveralServersTest {
     void everyWatchOnEveryServerSeesTheSameChanges(boolean redis) throws Exception {
         Store one = open(redis);
         Store other = open(redis);
-        try (Follow atOne = new Follow(one, Revision.ZERO); Follow atOther = new Follow(other, Revision.ZERO)) {
+        try (EventRecorder atOne = new EventRecorder(one, Revision.ZERO); EventRecorder atOther = new EventRecorder(other, Revision.ZERO)) {
             List<CompletableFuture<Outcome>> answers = new ArrayList<>();
             for (int i = 0; i < 1000; i++) {
                 answers.add(
@@ -140,8 +140,8 @@ class SeveralServersTest {
                         .pollInterval(Duration.ofMillis(50)),
                 StoreOptions.defaults());
         opened.add(deaf);
-        // One listens where the other does not speak.
-        try (Follow follow = new Follow(deaf, Revision.ZERO)) {
+        // The servers use different notification channels.
+        try (EventRecorder follow = new EventRecorder(deaf, Revision.ZERO)) {
             Event event = add(one, KEY);
 
             assertThat(follow.upTo(event.revision())).hasSize(1);

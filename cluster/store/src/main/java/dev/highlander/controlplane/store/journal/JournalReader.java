@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link Recovery} would find, up to the first damage, and changes nothing. A store may be writing meanwhile: the result then
- * has at least what was acknowledged when the reading began.
+ * A read-only counterpart of {@link Recovery} that stops at the first corruption. If a store is writing concurrently,
+ * the result includes at least the changes acknowledged before the read began.
  */
 final class JournalReader {
     private final Volume volume;
@@ -34,19 +34,19 @@ final class JournalReader {
         return new Contents(reader.root, damage, reader.warnings);
     }
 
-    /** Returns what keeps it from reading on, or null. */
+    /** Returns a description of the corruption that stopped the read, or null. */
     private @Nullable String readAll() throws IOException {
         List<String> names = volume.names();
         for (Revision revision : SnapshotTaker.revisions(names, FileHeader.Kind.SNAPSHOT).reversed()) {
             try {
                 root = Recovery.readSnapshot(volume, revision);
                 break;
-            } catch (DamageException e) {
+            } catch (CorruptFileException e) {
                 warnings.add(String.valueOf(e.getMessage()));
             }
         }
         if (!warnings.isEmpty() && root.revision().equals(Revision.ZERO)) {
-            // The start does not go on without a snapshot, but the segments may still reach back to the beginning.
+            // Recovery fails if all snapshots are corrupt, but the segments may still reach back to revision 1.
             String later = readSegments(names);
             return warnings.removeFirst() + (later == null ? "" : "; " + later);
         }
@@ -66,14 +66,14 @@ final class JournalReader {
             }
             try {
                 replay(first, first.equals(segments.getLast()));
-            } catch (DamageException e) {
+            } catch (CorruptFileException e) {
                 return e.getMessage();
             }
         }
         return null;
     }
 
-    private void replay(Revision first, boolean isLast) throws IOException, DamageException {
+    private void replay(Revision first, boolean isLast) throws IOException, CorruptFileException {
         String name = FileHeader.Kind.SEGMENT.fileName(first);
         String path = volume.path(name);
         try (Volume.OpenFile file = volume.open(name)) {
@@ -88,17 +88,17 @@ final class JournalReader {
                         root = decoder.events(payload, root).root();
                     }
                 } catch (RuntimeException e) {
-                    throw new DamageException(path, offset,
+                    throw new CorruptFileException(path, offset,
                             "the checksum is correct, but the batch is invalid: " + e);
                 }
                 offset = end;
                 frame = frames.next();
             }
             if (frame instanceof Frame.Broken(long start, String what) && (!isLast
-                    // A frame that is whole at a second look was being written at the first.
+                    // If the frame is valid on a second read, the first one raced with its write.
                     || (frames.hasFrameAfter(start)
                             && !(new FrameReader(file, header).at(start) instanceof Frame.Whole)))) {
-                throw new DamageException(path, start, what);
+                throw new CorruptFileException(path, start, what);
             }
         }
     }

@@ -22,10 +22,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses what policies forbid ({@code ValidatingAdmissionPolicy} and its bindings). All are evaluated; the first refusal is told. */
+/**
+ * The {@code ValidatingAdmissionPolicy} admission plugin. Evaluates all matching policies and bindings, and returns the
+ * first denial.
+ */
 public final class AdmissionPolicies implements AdmissionStep {
     private static final String GROUP = "admissionregistration.k8s.io";
-    /** A policy that refused these could never be taken away. */
+    /** Exempt from policies, so that a broken policy can always be removed. */
     private static final Set<String> EXEMPT = Set.of("validatingadmissionpolicies",
             "validatingadmissionpolicybindings");
 
@@ -34,10 +37,10 @@ public final class AdmissionPolicies implements AdmissionStep {
     private final Authorizer authorizer;
 
     /**
-     * A step that asks policies.
+     * Creates the plugin.
      *
-     * @param store where they are
-     * @param authorizer knows what users may do, for expressions that ask
+     * @param store holds the policies and bindings
+     * @param authorizer backs the CEL variable {@code authorizer}
      */
     public AdmissionPolicies(Store store, Authorizer authorizer) {
         this.bindings = new Compiled<>(store, "validatingadmissionpolicybindings." + GROUP, Binding::read);
@@ -52,18 +55,18 @@ public final class AdmissionPolicies implements AdmissionStep {
                 || (request.kind().group().equals(GROUP) && EXEMPT.contains(request.kind().plural()))) {
             return;
         }
-        ReviewedWrite write = new ReviewedWrite(request);
+        VersionedRequest write = new VersionedRequest(request);
         @Nullable
         StatusException refusal = null;
         for (Policy policy : policies.now()) {
-            ReviewedWrite meant = policy.criteria().match(write, cluster);
-            if (meant == null) {
+            VersionedRequest matched = policy.criteria().match(write, cluster);
+            if (matched == null) {
                 continue;
             }
-            WriteFacts facts = meant.facts(cluster, authorizer);
+            WriteFacts facts = matched.facts(cluster, authorizer);
             for (Binding binding : bound) {
                 if (binding.policy().equals(policy.name()) && binding.criteria().match(write, cluster) != null) {
-                    StatusException said = check(policy, binding, meant, facts, cluster);
+                    StatusException said = check(policy, binding, matched, facts, cluster);
                     refusal = refusal == null ? said : refusal;
                 }
             }
@@ -73,8 +76,8 @@ public final class AdmissionPolicies implements AdmissionStep {
         }
     }
 
-    /** The refusal that follows from a policy under one of its bindings, or null. */
-    private static @Nullable StatusException check(Policy policy, Binding binding, ReviewedWrite write,
+    /** Evaluates a policy for one of its bindings, and returns the denial or null. */
+    private static @Nullable StatusException check(Policy policy, Binding binding, VersionedRequest write,
             WriteFacts facts, ClusterReader cluster) {
         if (policy.fault() != null) {
             return misconfigured(policy, binding, write, "failed to configure policy: " + policy.fault());
@@ -90,10 +93,10 @@ public final class AdmissionPolicies implements AdmissionStep {
         }
         noted.forEach((key, values) -> AuditNotes.add(write.request(), policy.name() + "/" + key,
                 String.join(", ", values.stream().distinct().toList())));
-        return failures.isEmpty() ? null : carryOut(policy, binding, write, failures);
+        return failures.isEmpty() ? null : applyActions(policy, binding, write, failures);
     }
 
-    private static @Nullable StatusException carryOut(Policy policy, Binding binding, ReviewedWrite write,
+    private static @Nullable StatusException applyActions(Policy policy, Binding binding, VersionedRequest write,
             List<Failure> failures) {
         StatusException refusal = null;
         for (Failure failure : failures) {
@@ -120,12 +123,12 @@ public final class AdmissionPolicies implements AdmissionStep {
         return "[" + note + "]";
     }
 
-    private static @Nullable StatusException misconfigured(Policy policy, Binding binding, ReviewedWrite write,
+    private static @Nullable StatusException misconfigured(Policy policy, Binding binding, VersionedRequest write,
             String why) {
         return policy.failsClosed() ? refusal(policy, binding, write, new Failure(-1, "Invalid", why)) : null;
     }
 
-    private static StatusException refusal(Policy policy, Binding binding, ReviewedWrite write, Failure failure) {
+    private static StatusException refusal(Policy policy, Binding binding, VersionedRequest write, Failure failure) {
         String why = "ValidatingAdmissionPolicy '" + policy.name() + "' with binding '" + binding.name()
                 + "' denied request: " + failure.message();
         String group = write.request().kind().group();

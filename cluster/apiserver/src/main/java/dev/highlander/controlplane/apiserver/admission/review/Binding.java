@@ -13,24 +13,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code ValidatingAdmissionPolicyBinding}: where a policy holds, with which parameters, and what follows from a failure.
+ * A parsed {@code ValidatingAdmissionPolicyBinding}.
  *
  * @param name its name
  * @param policy the policy's name
- * @param criteria which of the policy's writes it is about
- * @param params refers to the parameters, or null
- * @param actions {@code Deny}, {@code Warn}, {@code Audit}
+ * @param criteria its {@code matchResources}
+ * @param params its {@code paramRef}, or null
+ * @param actions its {@code validationActions}: {@code Deny}, {@code Warn} or {@code Audit}
  */
-record Binding(String name, String policy, Criteria criteria, @Nullable JsonNode params, List<String> actions) {
+record Binding(String name, String policy, MatchCriteria criteria, @Nullable JsonNode params, List<String> actions) {
     static Binding read(ObjectNode binding) {
         JsonNode spec = binding.path("spec");
         return new Binding(binding.path("metadata").path("name").asText(), spec.path("policyName").asText(),
-                Criteria.ofPolicy(spec.path("matchResources")),
+                MatchCriteria.ofPolicy(spec.path("matchResources")),
                 spec.path("paramRef").isObject() ? spec.path("paramRef") : null,
                 spec.path("validationActions").valueStream().map(JsonNode::asText).toList());
     }
 
-    /** Parameters cannot be had; the message is in Kubernetes' words. */
+    /** The binding's parameters cannot be resolved. The message has Kubernetes' wording. */
     static final class MisconfiguredException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -40,11 +40,12 @@ record Binding(String name, String policy, Criteria criteria, @Nullable JsonNode
     }
 
     /**
-     * The parameters with which a policy is to look at a write, each for itself; null stands for none.
+     * Resolves the parameter objects, for each of which the policy is evaluated once. A single null means no
+     * parameters.
      *
-     * @param kind the kind that the policy names, or null if it has no parameters
+     * @param kind the policy's {@code paramKind}, or null
      */
-    List<@Nullable ObjectNode> parameters(@Nullable JsonNode kind, ReviewedWrite write, ClusterReader cluster)
+    List<@Nullable ObjectNode> parameters(@Nullable JsonNode kind, VersionedRequest write, ClusterReader cluster)
             throws MisconfiguredException {
         if (kind == null || params == null) {
             return Collections.singletonList(null);
@@ -63,7 +64,7 @@ record Binding(String name, String policy, Criteria criteria, @Nullable JsonNode
         return all;
     }
 
-    private static String namespace(JsonNode params, Kind kind, ReviewedWrite write) throws MisconfiguredException {
+    private static String namespace(JsonNode params, Kind kind, VersionedRequest write) throws MisconfiguredException {
         String named = params.path("namespace").asText("");
         if (!kind.namespaced()) {
             if (!named.isEmpty()) {

@@ -17,45 +17,48 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Lets webhooks refuse objects ({@code ValidatingWebhookConfiguration}), all at the same time; the first refusal in their order is told. */
+/**
+ * The {@code ValidatingAdmissionWebhook} plugin. Calls all matching webhooks in parallel, and returns the first denial
+ * in configuration order.
+ */
 public final class ValidatingWebhooks implements AdmissionStep {
     private final Compiled<List<Webhook>> configurations;
-    private final Questions questions;
+    private final WebhookCaller caller;
     private final Authorizer authorizer;
 
     /**
-     * A step that asks webhooks.
+     * Creates the plugin.
      *
-     * @param store where the configurations are
-     * @param reviewers asks webhooks
-     * @param authorizer knows what users may do, for match conditions that ask
+     * @param store holds the webhook configurations
+     * @param reviewers the client that calls webhooks
+     * @param authorizer backs the CEL variable {@code authorizer} in match conditions
      */
     public ValidatingWebhooks(Store store, Reviewers reviewers, Authorizer authorizer) {
         this.configurations = new Compiled<>(store, "validatingwebhookconfigurations.admissionregistration.k8s.io",
                 Webhook::read);
-        this.questions = new Questions(reviewers);
+        this.caller = new WebhookCaller(reviewers);
         this.authorizer = authorizer;
     }
 
     @Override
     public void validate(AdmissionRequest request, ClusterReader cluster) {
         List<List<Webhook>> all = configurations.now();
-        if (all.isEmpty() || Questions.isExempt(request.kind().group(), request.kind().plural())) {
+        if (all.isEmpty() || WebhookCaller.isExempt(request.kind().group(), request.kind().plural())) {
             return;
         }
-        List<Callable<@Nullable Verdict>> asking = new ArrayList<>();
-        ReviewedWrite write = new ReviewedWrite(request);
+        List<Callable<@Nullable WebhookResponse>> asking = new ArrayList<>();
+        VersionedRequest write = new VersionedRequest(request);
         for (List<Webhook> webhooks : all) {
             for (Webhook webhook : webhooks) {
-                ReviewedWrite meant = webhook.match(write, cluster, authorizer);
-                if (meant != null) {
-                    // Each has its own: what it makes of the objects is for one thread.
-                    ReviewedWrite own = new ReviewedWrite(request).as(meant.kind());
-                    asking.add(() -> questions.ask(webhook, own, false));
+                VersionedRequest matched = webhook.match(write, cluster, authorizer);
+                if (matched != null) {
+                    // One instance per call, because it is not thread-safe.
+                    VersionedRequest own = new VersionedRequest(request).as(matched.kind());
+                    asking.add(() -> caller.ask(webhook, own, false));
                 }
             }
         }
-        for (Verdict verdict : verdicts(asking)) {
+        for (WebhookResponse verdict : verdicts(asking)) {
             request.warnings().addAll(verdict.warnings());
             if (verdict.refusal() != null) {
                 throw verdict.refusal();
@@ -63,14 +66,14 @@ public final class ValidatingWebhooks implements AdmissionStep {
         }
     }
 
-    private static List<Verdict> verdicts(List<Callable<@Nullable Verdict>> asking) {
-        List<Verdict> verdicts = new ArrayList<>();
+    private static List<WebhookResponse> verdicts(List<Callable<@Nullable WebhookResponse>> asking) {
+        List<WebhookResponse> verdicts = new ArrayList<>();
         if (asking.isEmpty()) {
             return verdicts;
         }
         try (ExecutorService together = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (Future<@Nullable Verdict> one : together.invokeAll(asking)) {
-                Verdict verdict = one.get();
+            for (Future<@Nullable WebhookResponse> one : together.invokeAll(asking)) {
+                WebhookResponse verdict = one.get();
                 if (verdict != null) {
                     verdicts.add(verdict);
                 }

@@ -13,22 +13,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A webhook of a configuration.
+ * One parsed webhook of a mutating or validating webhook configuration.
  *
- * @param id names it among all
+ * @param id the unique {@code configuration/name}
  * @param name its name
- * @param criteria which writes it is asked about
- * @param conditions what must be true of them; null if they do not compile, which a stored one never does
- * @param failsClosed whether a write is refused if it cannot be asked
- * @param timeout how long it may take
- * @param dryRun whether it may be asked about a write that will not be
- * @param again whether it is asked again if others change the object after it
- * @param client how to reach it ({@code clientConfig})
- * @param version the version of {@code AdmissionReview} that it understands
+ * @param criteria its rules and selectors
+ * @param conditions its {@code matchConditions}; null if they do not compile, which validation prevents
+ * @param failsClosed whether its {@code failurePolicy} is {@code Fail}
+ * @param timeout the timeout of a call
+ * @param dryRun whether its {@code sideEffects} allow dry runs
+ * @param again whether its {@code reinvocationPolicy} is {@code IfNeeded}
+ * @param client its {@code clientConfig}
+ * @param version the {@code AdmissionReview} version to send
  */
-record Webhook(String id, String name, Criteria criteria, @Nullable Conditions conditions, boolean failsClosed,
+record Webhook(String id, String name, MatchCriteria criteria, @Nullable MatchConditions conditions, boolean failsClosed,
         Duration timeout, boolean dryRun, boolean again, JsonNode client, String version) {
-    private static final int USUAL_SECONDS = 10;
+    private static final int DEFAULT_TIMEOUT_SECONDS = 10;
 
     /** The webhooks of a configuration in order. */
     static List<Webhook> read(ObjectNode configuration) {
@@ -37,10 +37,10 @@ record Webhook(String id, String name, Criteria criteria, @Nullable Conditions c
         for (JsonNode webhook : configuration.path("webhooks")) {
             String name = webhook.path("name").asText();
             String effects = webhook.path("sideEffects").asText();
-            webhooks.add(new Webhook(owner + "/" + name, name, Criteria.ofWebhook(webhook),
+            webhooks.add(new Webhook(owner + "/" + name, name, MatchCriteria.ofWebhook(webhook),
                     conditions(webhook.path("matchConditions")),
                     !webhook.path("failurePolicy").asText().equals("Ignore"),
-                    Duration.ofSeconds(webhook.path("timeoutSeconds").asInt(USUAL_SECONDS)),
+                    Duration.ofSeconds(webhook.path("timeoutSeconds").asInt(DEFAULT_TIMEOUT_SECONDS)),
                     effects.equals("None") || effects.equals("NoneOnDryRun"),
                     webhook.path("reinvocationPolicy").asText().equals("IfNeeded"), webhook.path("clientConfig"),
                     version(webhook.path("admissionReviewVersions"))));
@@ -48,11 +48,11 @@ record Webhook(String id, String name, Criteria criteria, @Nullable Conditions c
         return List.copyOf(webhooks);
     }
 
-    private static @Nullable Conditions conditions(JsonNode conditions) {
+    private static @Nullable MatchConditions conditions(JsonNode conditions) {
         try {
             return conditions.isEmpty()
-                    ? Conditions.NONE
-                    : Conditions.compile(conditions, new WriteExpressions(false));
+                    ? MatchConditions.NONE
+                    : MatchConditions.compile(conditions, new WriteExpressions(false));
         } catch (MalformedExpressionException e) {
             return null;
         }
@@ -68,26 +68,27 @@ record Webhook(String id, String name, Criteria criteria, @Nullable Conditions c
     }
 
     /**
-     * The write as it is to be asked about it, or null if it is not.
+     * Returns the request in the version to send to this webhook, or null if it does not match.
      *
-     * @throws dev.highlander.controlplane.apiserver.status.StatusException 403 if it fails closed and its conditions cannot be evaluated
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 403 if the webhook fails closed and its
+     *     conditions cannot be evaluated
      */
     @Nullable
-    ReviewedWrite match(ReviewedWrite write, ClusterReader cluster, Authorizer authorizer) {
-        ReviewedWrite meant = criteria.match(write, cluster);
-        if (meant == null || conditions == null || conditions.all().isEmpty()) {
-            return conditions == null && meant != null
+    VersionedRequest match(VersionedRequest write, ClusterReader cluster, Authorizer authorizer) {
+        VersionedRequest matched = criteria.match(write, cluster);
+        if (matched == null || conditions == null || conditions.all().isEmpty()) {
+            return conditions == null && matched != null
                     ? refuseOrSkip(write, "its match conditions do not compile")
-                    : meant;
+                    : matched;
         }
         try {
-            return conditions.hold(meant.facts(cluster, authorizer)) ? meant : null;
-        } catch (Conditions.FailedException e) {
+            return conditions.hold(matched.facts(cluster, authorizer)) ? matched : null;
+        } catch (MatchConditions.FailedException e) {
             return refuseOrSkip(write, String.valueOf(e.getMessage()));
         }
     }
 
-    private @Nullable ReviewedWrite refuseOrSkip(ReviewedWrite write, String why) {
+    private @Nullable VersionedRequest refuseOrSkip(VersionedRequest write, String why) {
         if (failsClosed) {
             throw ApiStatus.forbidden(write.request().kind().group(), write.request().kind().plural(),
                     write.request().name(), why);

@@ -6,7 +6,7 @@ import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 
-/** Probes and life cycle hooks: exactly one action each. */
+/** Validates probes and lifecycle hooks, each of which needs exactly one handler. */
 final class ProbeRules {
     private static final List<String> ACTIONS = List.of("exec", "httpGet", "tcpSocket", "grpc", "sleep");
     private static final List<String> NUMBERS = List.of("initialDelaySeconds", "timeoutSeconds", "periodSeconds",
@@ -15,7 +15,7 @@ final class ProbeRules {
 
     private ProbeRules() {}
 
-    /** Checks the life cycle hooks and all three probes of a container. */
+    /** Validates a container's lifecycle hooks and its three probes. */
     static void all(JsonNode container, FieldPath path, Problems problems) {
         if (container.get("lifecycle") instanceof ObjectNode lifecycle) {
             for (String hook : List.of("postStart", "preStop")) {
@@ -26,7 +26,7 @@ final class ProbeRules {
         }
         if (container.get("livenessProbe") instanceof ObjectNode probe) {
             probe(probe, path.field("livenessProbe"), problems);
-            onceIsEnough(probe, path.field("livenessProbe"), problems);
+            requireSuccessThresholdOne(probe, path.field("livenessProbe"), problems);
         }
         if (container.get("readinessProbe") instanceof ObjectNode probe) {
             probe(probe, path.field("readinessProbe"), problems);
@@ -38,7 +38,7 @@ final class ProbeRules {
         }
         if (container.get("startupProbe") instanceof ObjectNode probe) {
             probe(probe, path.field("startupProbe"), problems);
-            onceIsEnough(probe, path.field("startupProbe"), problems);
+            requireSuccessThresholdOne(probe, path.field("startupProbe"), problems);
         }
     }
 
@@ -50,7 +50,7 @@ final class ProbeRules {
         Check.atLeast(probe, "terminationGracePeriodSeconds", 1, path, problems, "must be greater than 0");
     }
 
-    private static void onceIsEnough(ObjectNode probe, FieldPath path, Problems problems) {
+    private static void requireSuccessThresholdOne(ObjectNode probe, FieldPath path, Problems problems) {
         JsonNode threshold = Tree.value(probe, "successThreshold");
         if (threshold != null && threshold.longValue() != 1) {
             problems.invalid(path.field("successThreshold"), threshold, "must be 1");
@@ -90,7 +90,7 @@ final class ProbeRules {
                 headers(action, path, problems);
             }
             case "sleep" -> {
-                // It is checked against the pod's grace period.
+                // ContainerRules checks the duration against the pod's grace period.
             }
             default -> Check.portNumberOrName(action, "port", path, problems);
         }

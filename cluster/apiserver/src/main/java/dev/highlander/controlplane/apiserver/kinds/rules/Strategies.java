@@ -6,7 +6,7 @@ import dev.highlander.controlplane.apiserver.kinds.Scope;
 import dev.highlander.controlplane.apiserver.kinds.Strategy;
 import java.util.Map;
 
-/** Which strategy a built-in kind has. */
+/** Maps each built-in resource to its {@link Strategy}. */
 public final class Strategies {
     private static final Map<String, Strategy> RULES = Map.ofEntries(
             Map.entry("v1/pods", new PodStrategy()),
@@ -30,14 +30,14 @@ public final class Strategies {
             Map.entry("v1/replicationcontrollers", RuleSet.rules(WorkloadRules::replicationController)),
             Map.entry("v1/podtemplates", RuleSet.rules(WorkloadRules::podTemplate)),
             Map.entry("apps/v1/deployments",
-                    RuleSet.rules(WorkloadRules::deployment).changes(WorkloadRules::selectorStays)),
+                    RuleSet.rules(WorkloadRules::deployment).changes(WorkloadRules::immutableSelector)),
             Map.entry("apps/v1/replicasets",
-                    RuleSet.rules(WorkloadRules::replicaSet).changes(WorkloadRules::selectorStays)),
+                    RuleSet.rules(WorkloadRules::replicaSet).changes(WorkloadRules::immutableSelector)),
             Map.entry("apps/v1/statefulsets",
                     RuleSet.rules(WorkloadRules::statefulSet).changes(WorkloadRules::statefulSetChange)
                             .warnings(WorkloadRules::statefulSetWarnings)),
             Map.entry("apps/v1/daemonsets",
-                    RuleSet.rules(WorkloadRules::daemonSet).changes(WorkloadRules::selectorStays)
+                    RuleSet.rules(WorkloadRules::daemonSet).changes(WorkloadRules::immutableSelector)
                             .onCreate(WorkloadRules::daemonSetCreated).onUpdate(WorkloadRules::daemonSetUpdated)),
             Map.entry("apps/v1/controllerrevisions",
                     RuleSet.rules(WorkloadRules::controllerRevision).changes(WorkloadRules::controllerRevisionChange)),
@@ -55,12 +55,12 @@ public final class Strategies {
                     RuleSet.rules(NetworkRules::endpointSlice).changes(NetworkRules::endpointSliceChange)),
             Map.entry("events.k8s.io/v1/events", RuleSet.rules(EventRules::events).changes(EventRules::eventsChange)),
             Map.entry("coordination.k8s.io/v1/leases", RuleSet.rules(CoreRules::lease)),
-            Map.entry("rbac.authorization.k8s.io/v1/roles", RuleSet.rules(AccessRules::role)),
-            Map.entry("rbac.authorization.k8s.io/v1/clusterroles", RuleSet.rules(AccessRules::clusterRole)),
+            Map.entry("rbac.authorization.k8s.io/v1/roles", RuleSet.rules(RbacRules::role)),
+            Map.entry("rbac.authorization.k8s.io/v1/clusterroles", RuleSet.rules(RbacRules::clusterRole)),
             Map.entry("rbac.authorization.k8s.io/v1/rolebindings",
-                    RuleSet.rules(AccessRules::roleBinding).changes(AccessRules::bindingChange)),
+                    RuleSet.rules(RbacRules::roleBinding).changes(RbacRules::bindingChange)),
             Map.entry("rbac.authorization.k8s.io/v1/clusterrolebindings",
-                    RuleSet.rules(AccessRules::clusterRoleBinding).changes(AccessRules::bindingChange)),
+                    RuleSet.rules(RbacRules::clusterRoleBinding).changes(RbacRules::bindingChange)),
             Map.entry("scheduling.k8s.io/v1/priorityclasses",
                     RuleSet.rules(ClusterRules::priorityClass).changes(ClusterRules::priorityClassChange)),
             Map.entry("node.k8s.io/v1/runtimeclasses",
@@ -101,23 +101,23 @@ public final class Strategies {
     private Strategies() {}
 
     /**
-     * What a kind's row of data says.
+     * A kind's properties from the data files.
      *
-     * @param scope where its objects live
-     * @param names the rule for its names
-     * @param generation whether it counts generations
-     * @param unconditionalUpdate whether a PUT may leave out the version
-     * @param createOnUpdate whether a PUT may create
-     * @param answersWithDeleted whether a deletion answers with the object
-     * @param keepsStatusOnCreate whether a new object keeps the status that it came with
-     * @param countsAnnotations whether a change of annotations raises the generation, too
+     * @param scope namespaced or cluster-scoped
+     * @param names the format of object names
+     * @param generation whether it has {@code metadata.generation}
+     * @param unconditionalUpdate whether a PUT may omit the resourceVersion
+     * @param createOnUpdate whether a PUT may create the object
+     * @param answersWithDeleted whether a delete request returns the object
+     * @param keepsStatusOnCreate whether a creation keeps the client's status
+     * @param countsAnnotations whether a change of annotations increments the generation
      */
     public record Row(Scope scope, NameRule names, boolean generation, boolean unconditionalUpdate,
             boolean createOnUpdate, boolean answersWithDeleted, boolean keepsStatusOnCreate,
             boolean countsAnnotations) {}
 
-    /** The strategy of a kind: what its row says, and its own rules if it has any. */
+    /** Combines a kind's properties with its own rules, if it has any. */
     public static Strategy of(GroupVersion groupVersion, String plural, Row row) {
-        return new RowStrategy(row, RULES.getOrDefault(groupVersion.apiVersion() + "/" + plural, Strategy.PLAIN));
+        return new BuiltInStrategy(row, RULES.getOrDefault(groupVersion.apiVersion() + "/" + plural, Strategy.PLAIN));
     }
 }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The volumes of a pod: each has a name of its own and exactly one source. */
+/** Validates a pod's volumes, each of which needs a unique name and exactly one source. */
 final class VolumeRules {
-    /** All sources in the order in which Kubernetes looks at them. */
+    /** All volume sources, in the order in which Kubernetes validates them. */
     private static final List<String> SOURCES = List.of("emptyDir", "hostPath", "gitRepo", "gcePersistentDisk",
             "awsElasticBlockStore", "secret", "nfs", "iscsi", "glusterfs", "flocker", "persistentVolumeClaim", "rbd",
             "cinder", "cephfs", "quobyte", "downwardAPI", "fc", "flexVolume", "configMap", "azureFile", "vsphereVolume",
@@ -28,9 +28,9 @@ final class VolumeRules {
             "DirectoryOrCreate", "File", "FileOrCreate", "Socket");
     private static final List<String> PULL_POLICIES = List.of("Always", "IfNotPresent", "Never");
     private static final int LARGEST_MODE = 0777;
-    private static final String TWO = "may not specify more than 1 volume type";
-    /** What each source needs at least, where that is all there is to say. */
-    private static final Map<String, List<String>> NEEDS = Map.ofEntries(
+    private static final String MULTIPLE_SOURCES = "may not specify more than 1 volume type";
+    /** The required fields of each source. */
+    private static final Map<String, List<String>> REQUIRED_FIELDS = Map.ofEntries(
             Map.entry("gitRepo", List.of("repository")), Map.entry("gcePersistentDisk", List.of("pdName")),
             Map.entry("awsElasticBlockStore", List.of("volumeID")),
             Map.entry("glusterfs", List.of("endpoints", "path")),
@@ -45,7 +45,7 @@ final class VolumeRules {
 
     private VolumeRules() {}
 
-    /** Checks all volumes and gives the names of those that are fine; mounts may refer to no others. */
+    /** Validates all volumes and returns the names of the valid ones, which mounts may refer to. */
     static List<String> all(ArrayNode volumes, FieldPath path, Problems problems) {
         List<String> names = new ArrayList<>(volumes.size());
         for (int i = 0; i < volumes.size(); i++) {
@@ -65,12 +65,12 @@ final class VolumeRules {
         return names;
     }
 
-    /** A path below some folder: relative, and never up. */
+    /** Requires a relative path without {@code ..} segments. */
     static void descending(String target, FieldPath path, Problems problems) {
         if (target.startsWith("/")) {
             problems.invalid(path, target, "must be a relative path");
         }
-        noStepsUp(target, path, problems);
+        noBacksteps(target, path, problems);
     }
 
     private static void source(JsonNode volume, FieldPath path, Problems problems) {
@@ -81,7 +81,7 @@ final class VolumeRules {
                 continue;
             }
             if (given > 0) {
-                problems.forbidden(path.field(name), TWO);
+                problems.forbidden(path.field(name), MULTIPLE_SOURCES);
             } else {
                 given++;
                 details(name, source, path.field(name), problems);
@@ -94,7 +94,7 @@ final class VolumeRules {
 
     /** Checks a source of a pod's volume or of a persistent volume. */
     static void details(String name, ObjectNode source, FieldPath path, Problems problems) {
-        for (String field : NEEDS.getOrDefault(name, List.of())) {
+        for (String field : REQUIRED_FIELDS.getOrDefault(name, List.of())) {
             Check.required(source, field, path, problems);
         }
         switch (name) {
@@ -129,7 +129,7 @@ final class VolumeRules {
 
     private static void hostPath(ObjectNode source, FieldPath path, Problems problems) {
         if (Check.required(source, "path", path, problems)) {
-            noStepsUp(Tree.text(source, "path"), path.field("path"), problems);
+            noBacksteps(Tree.text(source, "path"), path.field("path"), problems);
         }
         Check.oneOfIfGiven(source, "type", path, problems, HOST_PATH_TYPES);
     }
@@ -215,7 +215,7 @@ final class VolumeRules {
         }
     }
 
-    /** Kubernetes tells of these items without their place in the list. */
+    /** Validates downward API items. As in Kubernetes, error paths omit the item's index. */
     private static void downward(ArrayNode items, FieldPath path, Problems problems) {
         for (JsonNode item : items) {
             if (Check.required(item, "path", path, problems)) {
@@ -255,7 +255,7 @@ final class VolumeRules {
         }
     }
 
-    static void noStepsUp(String target, FieldPath path, Problems problems) {
+    static void noBacksteps(String target, FieldPath path, Problems problems) {
         if (target.contains("..")) {
             for (String step : target.split("/", -1)) {
                 if (step.equals("..")) {

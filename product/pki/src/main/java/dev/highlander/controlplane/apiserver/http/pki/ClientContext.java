@@ -12,29 +12,29 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** What a client of the cluster's servers needs for TLS. */
+/** Builds an {@link SSLContext} for TLS clients. */
 public final class ClientContext {
     private ClientContext() {}
 
     /**
-     * Trusts one authority and, if asked who is there, shows a certificate.
+     * Returns a context that trusts one CA.
      *
-     * @param shown the client's own, or null for a client that stays unknown
+     * @param credential the client certificate, or null for none
      */
-    public static SSLContext of(X509Certificate authority, @Nullable Credential shown) throws PkiException {
-        return of(List.of(authority), shown);
+    public static SSLContext of(X509Certificate authority, @Nullable Credential credential) throws PkiException {
+        return of(List.of(authority), credential);
     }
 
     /**
-     * The same with several authorities.
+     * Returns a context that trusts several CAs.
      *
-     * @param authorities those that vouch for servers; empty for those that the machine trusts
+     * @param authorities the CAs; empty for the JVM's default trust store
      * @throws PkiException if a certificate cannot be used
      */
-    public static SSLContext of(List<X509Certificate> authorities, @Nullable Credential shown) throws PkiException {
+    public static SSLContext of(List<X509Certificate> authorities, @Nullable Credential credential) throws PkiException {
         try {
             if (authorities.isEmpty()) {
-                return context(null, shown);
+                return context(null, credential);
             }
             KeyStore trusted = empty();
             for (int i = 0; i < authorities.size(); i++) {
@@ -42,26 +42,26 @@ public final class ClientContext {
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(trusted);
-            return context(trust.getTrustManagers(), shown);
+            return context(trust.getTrustManagers(), credential);
         } catch (GeneralSecurityException | IOException e) {
             throw new PkiException("a client certificate cannot be used: " + e.getMessage(), e);
         }
     }
 
-    /** Trusts any server at all, for those whose certificates nobody has vouched for. */
-    public static SSLContext ofAnybody(@Nullable Credential shown) {
+    /** Returns a context that does not verify the server's certificate, like {@code insecureSkipTLSVerify}. */
+    public static SSLContext ofAnybody(@Nullable Credential credential) {
         try {
-            return context(TrustingAnybody.alone(), shown);
+            return context(InsecureTrustManager.alone(), credential);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has TLS", e);
         }
     }
 
-    private static SSLContext context(TrustManager @Nullable [] trusted, @Nullable Credential shown)
+    private static SSLContext context(TrustManager @Nullable [] trusted, @Nullable Credential credential)
             throws GeneralSecurityException {
-        KeyManager[] own = shown == null
+        KeyManager[] own = credential == null
                 ? null
-                : new KeyManager[]{new OwnKey(shown.key(), List.of(shown.certificate()))};
+                : new KeyManager[]{new OwnKey(credential.key(), List.of(credential.certificate()))};
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(own, trusted, null);
         return context;
