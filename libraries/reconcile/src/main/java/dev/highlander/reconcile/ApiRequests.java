@@ -23,14 +23,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes of whose answers little is read: at thousands of them a second, objects made of answers would be most of the cost. Blocking and thread-safe;
- * time-outs and repetitions are the client's. A body is an object of the model, a map, or JSON as a text.
+ * Sends writes to the API server without deserializing the responses, which would be most of the cost at thousands of
+ * writes a second. Blocking and thread-safe; the client's timeouts and retries apply. A body is a model object, a map
+ * or a JSON string.
  *
- * <p>All methods throw {@link KubernetesClientException} if there is no answer, or a refusal that they do not return.
+ * <p>All methods throw {@link KubernetesClientException} if there is no response, or an error status that they do not
+ * return.
  */
 public final class ApiRequests {
 
-    /** The object is missing, or its namespace. */
+    /** The object or its namespace does not exist. */
     public static final int NOT_FOUND = 404;
 
     /** The name is taken, or a precondition does not hold. */
@@ -46,7 +48,7 @@ public final class ApiRequests {
     private final String server;
     private final int patienceMillis;
 
-    /** Writes as this client, which stays the caller's. */
+    /** Uses the client's connections and credentials. The caller remains responsible for closing the client. */
     public ApiRequests(KubernetesClient client) {
         this.http = client.getHttpClient();
         this.serialization = client.getKubernetesSerialization();
@@ -55,7 +57,7 @@ public final class ApiRequests {
         this.server = url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
     }
 
-    /** What an API server has called a new object, and at which resourceVersion it came to be. */
+    /** The name and resourceVersion that the API server assigned to a new object. */
     public record Created(String name, String resourceVersion) {}
 
     /** Creates an object; returns the status code, which is a success, {@link #CONFLICT} or {@link #NOT_FOUND}. */
@@ -63,28 +65,28 @@ public final class ApiRequests {
         return code(send("POST", collection, JSON, object));
     }
 
-    /** Creates an object; every refusal is thrown. */
+    /** Creates an object, and throws on any error status. */
     public Created createOrFail(String collection, Object object) {
         byte[] answer = post(collection, object);
         return new Created(metadataField(answer, "name"), metadataField(answer, "resourceVersion"));
     }
 
-    /** Posts to a collection or a subresource, and returns the answer's body; every refusal is thrown. */
+    /** Posts to a collection or subresource and returns the response body. Throws on any error status. */
     public byte[] post(String path, Object body) {
         return body(send("POST", path, JSON, body));
     }
 
-    /** Sends a merge patch, and returns the response's body; every rejection is thrown. */
+    /** Sends a merge patch and returns the response body. Throws on any error status. */
     public byte[] patch(String path, Object change) {
         return body(send("PATCH", path, MERGE_PATCH, change));
     }
 
-    /** Merges into an object or a part of it; returns as {@link #create} does. */
+    /** Sends a merge patch to an object or subresource. Returns the status code, like {@link #create}. */
     public int merge(String path, Map<String, ?> change) {
         return code(send("PATCH", path, MERGE_PATCH, change));
     }
 
-    /** Deletes an object at once, if it still is the one with that uid; returns as {@link #create} does. */
+    /** Deletes an object with no grace period and a UID precondition. Returns the status code, like {@link #create}. */
     public int delete(String path, String uid) {
         return code(send("DELETE", path, JSON, Map.of("apiVersion", "v1", "kind", "DeleteOptions",
                 "gracePeriodSeconds", 0, "preconditions", Map.of("uid", uid))));
@@ -120,13 +122,13 @@ public final class ApiRequests {
 
     private KubernetesClientException refusal(HttpResponse<byte[]> answer) {
         String body = new String(answer.body(), StandardCharsets.UTF_8);
-        // A proxy between may answer with a page of its own.
+        // A proxy may respond with its own error page instead of a Status.
         Status status = body.startsWith("{") ? serialization.unmarshal(body, Status.class) : new Status();
         return new KubernetesClientException(answer.request().method() + " " + answer.request().uri().getPath() + ": "
                 + answer.code() + " " + Objects.requireNonNullElse(status.getMessage(), body), answer.code(), status);
     }
 
-    /** A field of an object's metadata; what stands behind it is not read. */
+    /** Extracts one metadata field without parsing the rest of the object. */
     private static String metadataField(byte[] object, String field) {
         try (JsonParser parser = new FilteringParserDelegate(PARSERS.createParser(object),
                 new JsonPointerBasedFilter("/metadata/" + field), TokenFilter.Inclusion.ONLY_INCLUDE_ALL, false)) {

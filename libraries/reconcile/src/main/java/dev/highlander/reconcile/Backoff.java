@@ -4,19 +4,18 @@ import dev.highlander.ownership.internal.ExponentialBackoff;
 import java.time.Duration;
 
 /**
- * How long to wait after the n-th failure in a row: {@code initial · factor^(n-1)}, at most {@code max}, and up to the share
- * {@code jitter} longer so that what failed together does not come back together.
+ * Exponential backoff with jitter. The delay after the n-th consecutive failure is {@code initial · factor^(n-1)},
+ * capped at {@code max}. Jitter lengthens it, so that operations that failed together do not retry together.
  *
- * @param initial the delay after the first failure, above zero
- * @param factor the growth per further failure, at least 1
- * @param max the bound before jitter, at least {@code initial}
- * @param jitter the largest share added by chance, 0 to 1
+ * @param initial the delay after the first failure; positive
+ * @param factor the multiplier for each further failure, at least 1
+ * @param max the cap before jitter, at least {@code initial}
+ * @param jitter the largest fraction that is added at random, 0 to 1
  */
 public record Backoff(Duration initial, double factor, Duration max, double jitter) {
-    /** 5 ms doubling to 1 min, with 10 % jitter: fit for conflicts and for outages alike. */
+    /** Doubles from 5 ms to 1 min, with 10% jitter. Suitable for both conflicts and outages. */
     public static final Backoff STANDARD = new Backoff(Duration.ofMillis(5), 2, Duration.ofMinutes(1), 0.1);
 
-    /** Checks the ranges. */
     public Backoff {
         if (!initial.isPositive() || max.compareTo(initial) < 0 || !(factor >= 1) || !(jitter >= 0 && jitter <= 1)) {
             throw new IllegalArgumentException(
@@ -26,10 +25,10 @@ public record Backoff(Duration initial, double factor, Duration max, double jitt
     }
 
     /**
-     * The delay after a failure.
+     * Returns the delay before the next retry.
      *
-     * @param failures how many failures in a row there were, at least 1
-     * @param chance a random number in [0, 1)
+     * @param failures the number of consecutive failures, at least 1
+     * @param chance a random number in [0, 1) for the jitter
      */
     public Duration delay(int failures, double chance) {
         if (failures < 1) {

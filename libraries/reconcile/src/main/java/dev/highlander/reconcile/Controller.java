@@ -14,13 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A work queue and the virtual threads that serve it with a {@link Reconciler}.
+ * A work queue and the virtual threads that pass its keys to a {@link Reconciler}.
  *
- * <p>A key that fails comes again after a back-off of its own, forgotten at its first success. A failing key is logged when it begins
- * to fail, when the failure changes its nature, and when it recovers; not at every turn. A write that met a newer version (409) is tried
- * again in the same way, without a word.
+ * <p>A failed key is retried with a per-key backoff, which a success resets. Only the first failure, a change in the
+ * type of failure, and the recovery are logged. A conflict (409) is retried in the same way, but logged at debug level.
  *
- * @param <K> the key
+ * @param <K> the key type
  */
 public final class Controller<K> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Controller.class);
@@ -35,7 +34,7 @@ public final class Controller<K> implements AutoCloseable {
     private final Duration patience;
     private final TimeSource time;
     private final WorkQueue<K> queue;
-    /** Only keys whose last turn failed, so bounded by them. */
+    /** Holds only the keys whose last reconciliation failed. */
     private final ConcurrentHashMap<K, Failing> failing = new ConcurrentHashMap<>();
     /** Guarded by this. */
     private final List<Thread> threads = new ArrayList<>();
@@ -55,7 +54,7 @@ public final class Controller<K> implements AutoCloseable {
         this.queue = new WorkQueue<>(time);
     }
 
-    /** Begins a controller; the name stands in its threads and log lines. */
+    /** Starts building a controller. The name appears in thread names and log lines. */
     public static Named named(String name) {
         return new Named(name);
     }
@@ -70,23 +69,23 @@ public final class Controller<K> implements AutoCloseable {
         }
     }
 
-    /** Has the key reconciled soon. */
+    /** Adds the key to the work queue. */
     public void enqueue(K key) {
         queue.add(key);
     }
 
-    /** What the queue has seen and holds. */
+    /** Returns a snapshot of the work queue's metrics. */
     public WorkQueue.Metrics metrics() {
         return queue.metrics();
     }
 
-    /** How many keys failed at their last turn. */
+    /** Returns the number of keys whose last reconciliation failed. */
     public int failing() {
         return failing.size();
     }
 
     /**
-     * Reconciles the next ready key on the calling thread, as a worker would: for tests and simulations that own time and order.
+     * Reconciles the next ready key on the calling thread. For tests and simulations that control time and ordering.
      *
      * @return whether a key was ready
      */
@@ -100,8 +99,8 @@ public final class Controller<K> implements AutoCloseable {
     }
 
     /**
-     * Begins no more turns and waits for those that run; when they outlast the patience it interrupts them and waits once more.
-     * Idempotent.
+     * Stops taking keys and waits for running reconciliations. After the shutdown timeout ({@link Builder#patience}) it
+     * interrupts them and waits once more. Idempotent.
      */
     @Override
     public void close() {
@@ -126,7 +125,7 @@ public final class Controller<K> implements AutoCloseable {
                 serve(key);
             }
         } catch (InterruptedException ignored) {
-            // Only close interrupts, after its patience ran out: the thread ends here.
+            // Only close() interrupts, after the shutdown timeout.
             Thread.currentThread().interrupt();
         }
     }
@@ -168,7 +167,7 @@ public final class Controller<K> implements AutoCloseable {
         Duration delay = backoff.delay(times, chance.getAsDouble());
         queue.retryAfter(key, delay);
         if (conflict) {
-            // How optimistic writes work, not a fault: the next turn decides on the newer picture.
+            // Conflicts are normal with optimistic concurrency. The retry sees the newer version.
             log.debug("controller={} key={} met a newer version, again in {} ms", name, key, delay.toMillis());
         } else if (denial.isPresent()) {
             if (before == null || !before.nature.equals(nature)) {
@@ -181,7 +180,7 @@ public final class Controller<K> implements AutoCloseable {
         }
     }
 
-    /** What the API server refuses or cannot be asked says all there is to say; only a fault of ours needs its trace. */
+    /** Logs a failure. The message is enough for an API error; any other error gets a stack trace. */
     private void warn(K key, Duration delay, Throwable failure) {
         if (failure instanceof KubernetesClientException refused) {
             String reason = refused.getStatus() == null ? refused.getMessage() : refused.getStatus().getMessage();
@@ -193,7 +192,7 @@ public final class Controller<K> implements AutoCloseable {
     }
 
     private void recovered(K key) {
-        // Nearly always empty: the good path costs one look.
+        // Fast path: the map is nearly always empty.
         Failing before = failing.isEmpty() ? null : failing.remove(key);
         if (before != null && !before.nature.equals(CONFLICT)) {
             log.info("controller={} key={} recovered after {} failures in {} ms", name, key, before.times,
@@ -202,7 +201,7 @@ public final class Controller<K> implements AutoCloseable {
     }
 
     private static boolean join(List<Thread> threads, Duration bound) {
-        // Real time on purpose: threads end in real time, also when the controller's clock is a test's.
+        // Deliberately real time: threads exit in real time even when the controller has a test clock.
         long begin = System.nanoTime();
         try {
             for (Thread thread : threads) {
@@ -218,7 +217,7 @@ public final class Controller<K> implements AutoCloseable {
         }
     }
 
-    /** A name that waits for its reconciler. */
+    /** The first step of the builder, which requires a reconciler. */
     public static final class Named {
         private final String name;
 
@@ -226,13 +225,13 @@ public final class Controller<K> implements AutoCloseable {
             this.name = name;
         }
 
-        /** Sets what is done with a key, and thereby the kind of key. */
+        /** Sets the reconciler, which determines the key type. */
         public <K> Builder<K> reconciler(Reconciler<K> reconciler) {
             return new Builder<>(name, reconciler);
         }
     }
 
-    /** The optional parts of a controller; the clock is not one. */
+    /** Configures a controller. Only {@link #time} is required. */
     public static final class Builder<K> {
         private final String name;
         private final Reconciler<K> reconciler;
@@ -247,7 +246,7 @@ public final class Controller<K> implements AutoCloseable {
             this.reconciler = reconciler;
         }
 
-        /** How many keys may be worked on at once, at least 1; 1 unless told. */
+        /** Sets the number of concurrent reconciliations. The default and minimum is 1. */
         public Builder<K> workers(int count) {
             if (count < 1) {
                 throw new IllegalArgumentException("workers is " + count + "; expected at least 1");
@@ -256,19 +255,22 @@ public final class Controller<K> implements AutoCloseable {
             return this;
         }
 
-        /** The delays after failures; {@link Backoff#STANDARD} unless told. */
+        /** Sets the retry backoff. The default is {@link Backoff#STANDARD}. */
         public Builder<K> backoff(Backoff delays) {
             this.backoff = delays;
             return this;
         }
 
-        /** The source of jitter, numbers in [0, 1); random unless told. */
+        /** Sets the source of jitter, which returns numbers in [0, 1). The default is random. */
         public Builder<K> chance(DoubleSupplier source) {
             this.chance = source;
             return this;
         }
 
-        /** How long {@link Controller#close} waits before it interrupts, and after; 5 s unless told. */
+        /**
+         * Sets the shutdown timeout: how long {@link Controller#close} waits before it interrupts the workers, and
+         * again afterwards. The default is 5 s.
+         */
         public Builder<K> patience(Duration bound) {
             this.patience = bound;
             return this;
@@ -280,7 +282,7 @@ public final class Controller<K> implements AutoCloseable {
             return this;
         }
 
-        /** The controller, not yet started. */
+        /** Builds the controller without starting it. */
         public Controller<K> build() {
             if (time == null) {
                 throw new IllegalStateException("controller " + name + " has no time source; call time(...)");

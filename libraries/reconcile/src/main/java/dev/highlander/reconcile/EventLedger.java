@@ -6,22 +6,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether an occurrence becomes a new Event, raises the count of a known one, or is dropped: without I/O or a clock.
+ * Deduplicates and rate-limits Events, like client-go's event correlator. An occurrence creates an Event, increments
+ * the count of an existing one, or is dropped. Does no I/O and reads no clock.
  *
- * <p>The limits are those of Kubernetes' recorder: an object may cause 25 writes at once and one more every five minutes, so a
- * failing loop cannot flood the store. Both memories are bounded; the least recently used goes first. Not thread-safe.
+ * <p>The limits are Kubernetes': a burst of 25 writes per object, then one every five minutes, so a failing loop cannot
+ * flood the store. Both caches are bounded, with LRU eviction. Not thread-safe.
  */
 final class EventLedger {
     static final int KNOWN_EVENTS = 4096;
     static final int BURST = 25;
     static final Duration REFILL = Duration.ofMinutes(5);
-    /** A known event may have been removed by its one hour's life: after that it is created anew. */
+    /** The TTL of Events. An older Event may have been deleted, so it is recreated. */
     static final Duration LIFE = Duration.ofHours(1);
 
     private final Map<Occurrence, Known> known = bounded(KNOWN_EVENTS);
     private final Map<String, Bucket> buckets = bounded(KNOWN_EVENTS);
 
-    /** What makes two occurrences the same event. */
+    /** The deduplication key: equal occurrences share one Event. */
     record Occurrence(String involvedUid, NamespacedName involved, String kind, String type, String reason,
             String message) {}
 
@@ -48,12 +49,12 @@ final class EventLedger {
         return new Decision.Count(before.eventName, before.count + 1);
     }
 
-    /** Notes that the event stands in the store with this count. */
+    /** Records that the Event was written with this count. */
     void stored(Occurrence occurrence, String eventName, int count, long now) {
         known.put(occurrence, new Known(eventName, count, now));
     }
 
-    /** Notes that the event is no longer in the store. */
+    /** Records that the Event no longer exists. */
     void lost(Occurrence occurrence) {
         known.remove(occurrence);
     }

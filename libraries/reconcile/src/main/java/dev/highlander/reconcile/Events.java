@@ -28,11 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records Kubernetes Events on objects: what {@code kubectl describe} shows below an object.
+ * An event recorder: writes the Kubernetes Events that {@code kubectl describe} shows for an object.
  *
- * <p>Recording never blocks and never fails: occurrences wait in a bounded queue for one thread that writes them. The same occurrence
- * again raises {@code count} and {@code lastTimestamp} of the event it made. Events are a courtesy to people: when the queue is full
- * or the API server refuses, the occurrence is counted as dropped and forgotten.
+ * <p>Recording never blocks or fails. Occurrences go into a bounded queue, and one thread writes them. A repeated
+ * occurrence updates {@code count} and {@code lastTimestamp} of the existing Event. Delivery is best effort: if the
+ * queue is full or the API server rejects the write, the occurrence is dropped and counted.
  */
 public final class Events implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Events.class);
@@ -55,14 +55,14 @@ public final class Events implements AutoCloseable {
     private final EventLedger ledger = new EventLedger();
     /** Used by the writer thread alone. */
     private boolean failing;
-    /** What the newest event's name ends in: nanoseconds since the epoch. Used by the writer thread alone. */
+    /** The newest Event's name suffix, in nanoseconds since the epoch. Used only by the writer thread. */
     private long lastStamp;
 
     /** The severity. */
     public enum Type {
-        /** All is going as it should. */
+        /** Normal operation. */
         NORMAL("Normal"),
-        /** Somebody may want to look. */
+        /** A possible problem. */
         WARNING("Warning");
 
         private final String text;
@@ -75,12 +75,12 @@ public final class Events implements AutoCloseable {
     private record Recorded(ObjectReference involved, Type type, String reason, String message, Instant at) {}
 
     /**
-     * Starts the writer.
+     * Starts the writer thread.
      *
-     * @param component who reports, for example {@code default-scheduler}
-     * @param host the node the component runs on, or null when that says nothing
-     * @param clock the time of day that stands in events
-     * @param time the clock for limits
+     * @param component the reporting component, for example {@code default-scheduler}
+     * @param host the node that the component runs on, or null if irrelevant
+     * @param clock the wall clock for timestamps
+     * @param time the monotonic clock for rate limiting
      */
     public Events(KubernetesClient client, String component, @Nullable String host, InstantSource clock,
             TimeSource time) {
@@ -92,22 +92,22 @@ public final class Events implements AutoCloseable {
         this.writer = Thread.ofVirtual().name("events-" + component).start(this::write);
     }
 
-    /** Records that all went well: {@link Type#NORMAL}. */
+    /** Records an event of type {@link Type#NORMAL}. */
     public void normal(HasMetadata involved, String reason, String message) {
         record(reference(involved), Type.NORMAL, reason, message);
     }
 
-    /** Records that something needs attention: {@link Type#WARNING}. */
+    /** Records an event of type {@link Type#WARNING}. */
     public void warning(HasMetadata involved, String reason, String message) {
         record(reference(involved), Type.WARNING, reason, message);
     }
 
     /**
-     * Records an occurrence.
+     * Records an event.
      *
      * @param involved the object; its {@code fieldPath} may name a part, such as a container
-     * @param reason a word in UpperCamelCase that programs may match
-     * @param message a sentence for people, cut at 1024 characters
+     * @param reason a machine-readable reason in UpperCamelCase
+     * @param message a human-readable message, truncated to 1024 characters
      */
     public void record(ObjectReference involved, Type type, String reason, String message) {
         String cut = message.length() > LONGEST_MESSAGE ? message.substring(0, LONGEST_MESSAGE - 3) + "..." : message;
@@ -117,7 +117,7 @@ public final class Events implements AutoCloseable {
         }
     }
 
-    /** A reference to an object, as an event's {@code involvedObject} holds it. */
+    /** Returns a reference for an Event's {@code involvedObject}. */
     public static ObjectReference reference(HasMetadata object) {
         return new ObjectReferenceBuilder().withApiVersion(object.getApiVersion()).withKind(object.getKind())
                 .withNamespace(object.getMetadata().getNamespace()).withName(object.getMetadata().getName())
@@ -125,19 +125,19 @@ public final class Events implements AutoCloseable {
                 .build();
     }
 
-    /** How many occurrences were recorded but not written, since the start. */
+    /** Returns the total number of events that were recorded but not written. */
     public long dropped() {
         return dropped.get();
     }
 
-    /** Writes what waits, for two seconds at the most, then stops. Idempotent. */
+    /** Flushes the queue for at most two seconds, then stops. Idempotent. */
     @Override
     public void close() {
         if (closed.getAndSet(true)) {
             return;
         }
         try {
-            // The queue's own end: an empty queue lets the writer see that it is closed.
+            // A sentinel that wakes the writer, so that it notices the close.
             queue.offer(new Recorded(new ObjectReference(), Type.NORMAL, "", "", Instant.EPOCH));
             if (!writer.join(PATIENCE)) {
                 writer.interrupt();
@@ -157,7 +157,7 @@ public final class Events implements AutoCloseable {
                 }
             }
         } catch (InterruptedException ignored) {
-            // Only close interrupts, after its patience ran out.
+            // Only close() interrupts, after the flush timeout.
             dropped.addAndGet(queue.size());
         }
     }
@@ -190,7 +190,7 @@ public final class Events implements AutoCloseable {
     private void create(EventLedger.Occurrence occurrence, Recorded recorded) {
         String now = SECONDS.format(recorded.at);
         ObjectReference involved = recorded.involved;
-        // As in Kubernetes, names are in the order of time, in which lists then are, however coarse their timestamps.
+        // As in Kubernetes, names sort by time, so lists are in order even though timestamps are coarse.
         lastStamp = Math.max(lastStamp + 1, ChronoUnit.NANOS.between(Instant.EPOCH, recorded.at));
         String suffix = Long.toHexString(lastStamp);
         Event event = new EventBuilder().withNewMetadata().withNamespace(namespace(involved))
@@ -201,10 +201,10 @@ public final class Events implements AutoCloseable {
                 .endSource().withReportingComponent(component).withReportingInstance(requireNonNullElse(host, ""))
                 .withFirstTimestamp(now).withLastTimestamp(now).withCount(1).build();
         try {
-            // The answer is not looked at, so no object is made of it.
+            // A raw request avoids deserializing the unused response.
             client.raw("/api/v1/namespaces/" + namespace(involved) + "/events", "POST", event);
         } catch (KubernetesClientException e) {
-            // A namespace that is going away takes no new events, and its objects' last words interest nobody.
+            // A terminating or deleted namespace rejects new Events. That is expected.
             if ((e.getCode() == 403 && MissingPermission.in(e).isEmpty()) || e.getCode() == 404) {
                 dropped.incrementAndGet();
                 return;
@@ -217,7 +217,7 @@ public final class Events implements AutoCloseable {
     private void count(EventLedger.Occurrence occurrence, Recorded recorded, String event, int count) {
         String patch = "{\"count\":" + count + ",\"lastTimestamp\":\"" + SECONDS.format(recorded.at) + "\"}";
         try {
-            // Given only a name, the client would read the event first, which a node may not.
+            // Given only a name, the client would GET the Event first, which a node is not allowed to do.
             client.v1().events().inNamespace(namespace(recorded.involved))
                     .resource(new EventBuilder().withNewMetadata().withName(event).endMetadata().build())
                     .patch(PatchContext.of(PatchType.JSON_MERGE), patch);
@@ -231,7 +231,7 @@ public final class Events implements AutoCloseable {
         }
     }
 
-    /** An object of no namespace has its events in {@code default}, as in Kubernetes. */
+    /** Events of cluster-scoped objects go into {@code default}, as in Kubernetes. */
     private static String namespace(ObjectReference involved) {
         String namespace = involved.getNamespace();
         return namespace == null || namespace.isEmpty() ? "default" : namespace;

@@ -9,24 +9,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes a reconciler made that its cache has not shown yet, so that it does not act twice on an old picture.
+ * Tracks a reconciler's writes until its informer cache reflects them, so that it does not act twice on stale data.
  *
- * <p>Nothing here listens to events, which may arrive before the answer to the write: whether a write has been seen is asked of the
- * cache as it is. A write counts as seen when the cache holds that version of the object or a later one, or has come to a
- * revision past it (revisions are one growing sequence); a deletion when the object is gone, replaced, or marked as being deleted.
- * What was not seen within the patience is given up, so that a lost event cannot stop a controller for ever. Thread-safe.
+ * <p>It checks the cache instead of counting watch events, which may arrive before the write's response. A write is
+ * observed when the cached object, or the cache as a whole, has reached the write's resourceVersion (resourceVersions
+ * form one increasing sequence). A deletion is observed when the object is gone, replaced, or has a deletionTimestamp.
+ * Expectations expire after a timeout, so that a lost event cannot block a controller forever. Thread-safe.
  *
- * @param <K> the reconciler's key
+ * @param <K> the reconciler's key type
  */
 public final class Expectations<K> {
     private final Function<NamespacedName, @Nullable HasMetadata> find;
     private final Supplier<@Nullable String> revision;
     private final TimeSource time;
     private final Duration patience;
-    /** Keys without open writes are absent. */
+    /** Holds only keys with pending writes. */
     private final ConcurrentHashMap<K, Open> open = new ConcurrentHashMap<>();
 
-    /** The open writes of a key. Never changed, only replaced, so that one more of thousands costs nothing. */
+    /** A key's pending writes, as an immutable linked list, so that adding one takes constant time. */
     private record Open(Awaited one, @Nullable Open others) {}
 
     private sealed interface Awaited {
@@ -38,11 +38,11 @@ public final class Expectations<K> {
     }
 
     /**
-     * Expectations towards any cache.
+     * Creates expectations that are checked against the given cache.
      *
-     * @param find looks an object up in the cache, null when it is not there
-     * @param revision the newest revision the cache has come to, null while it has none
-     * @param patience how long a write may stay unseen
+     * @param find looks up a cached object; returns null if it is absent
+     * @param revision returns the cache's latest resourceVersion, or null before the first list
+     * @param patience the timeout after which an unobserved write expires
      */
     public Expectations(Function<NamespacedName, @Nullable HasMetadata> find, Supplier<@Nullable String> revision,
             TimeSource time,
@@ -53,27 +53,30 @@ public final class Expectations<K> {
         this.patience = patience;
     }
 
-    /** Notes a creation or an update made for {@code key}; {@code answer} is the object as the API server returned it. */
+    /** Records a create or update for {@code key}. {@code answer} is the object that the API server returned. */
     public void written(K key, HasMetadata answer) {
         written(key, NamespacedName.of(answer), answer.getMetadata().getResourceVersion());
     }
 
-    /** Likewise, where no more than the name and the resourceVersion were read of the answer. */
+    /** Records a create or update by the name and resourceVersion in the response. */
     public void written(K key, NamespacedName object, String resourceVersion) {
         add(key, new Awaited.Written(object, version(resourceVersion), time.nanos()));
     }
 
-    /** Notes that the deletion of {@code object} was asked for. */
+    /** Records a delete request for {@code object}. */
     public void deleted(K key, HasMetadata object) {
         add(key, new Awaited.Deleted(NamespacedName.of(object), object.getMetadata().getUid(), time.nanos()));
     }
 
-    /** Whether the cache shows everything noted for {@code key}; if not, the reconciler should wait for the next event. */
+    /**
+     * Whether all expectations of {@code key} are satisfied or expired. If not, the reconciler should wait for the next
+     * event.
+     */
     public boolean met(K key) {
         if (open.isEmpty()) {
             return true;
         }
-        // Read before the objects: the revision may only be older than what they show, never newer.
+        // Read the resourceVersion before the objects, so that it is never newer than they are.
         long reached = version(revision.get());
         return open.computeIfPresent(key, (ignored, awaited) -> {
             Open left = null;
@@ -86,7 +89,7 @@ public final class Expectations<K> {
         }) == null;
     }
 
-    /** Forgets what was noted for {@code key}, for example because it was deleted. */
+    /** Discards the expectations of {@code key}, for example because its object was deleted. */
     public void forget(K key) {
         open.remove(key);
     }
@@ -110,7 +113,7 @@ public final class Expectations<K> {
         };
     }
 
-    /** Versions are growing decimal numbers; one that is absent or is not counts as the oldest. */
+    /** Parses a resourceVersion. A missing or non-numeric one counts as the oldest. */
     private static long version(@Nullable String text) {
         if (text == null || text.isEmpty()) {
             return 0;

@@ -11,30 +11,30 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of the work queue, without threads or a clock: readings of the monotonic clock are passed in. Not thread-safe.
+ * The state of a {@link WorkQueue}, without threads or a clock: callers pass in the monotonic time. Not thread-safe.
  *
- * <p>A key is in at most one of three places: <em>in line</em> (ready, first come first served), <em>in hand</em> (being worked on), or
- * neither. Adding a key in line changes nothing. Adding a key in hand puts it at the end of the line once the hand lets go, so
- * that a busy key cannot starve the others. Beside that a key may have one alarm: a time at which it is added. The earliest wish
- * wins: a key may come early, never late.
+ * <p>A key is <em>ready</em> (in FIFO order), <em>processing</em>, or absent. Adding a ready key does nothing. A key
+ * that is added while processing goes to the back of the queue when it is done, so a busy key cannot starve the others.
+ * A key may also have one alarm, which is the time of a delayed add. The earliest alarm wins, so a key may be added
+ * early but never late.
  */
 final class KeyLine<K> {
     private final ArrayDeque<K> line = new ArrayDeque<>();
-    /** When each key in line got there. Its keys are exactly those of {@link #line}. */
+    /** When each ready key was added. Has exactly the keys of {@link #line}. */
     private final Map<K, Long> inLineSince = new HashMap<>();
     private final Set<K> inHand = new HashSet<>();
-    /** Keys in hand that were added meanwhile, with the first time. */
+    /** Keys that were added while processing, with the time of the first add. */
     private final Map<K, Long> addedInHand = new HashMap<>();
-    /** The one valid alarm of each key; {@link #alarms} may hold older ones that this map no longer has. */
+    /** Each key's current alarm. {@link #alarms} may also hold superseded ones. */
     private final Map<K, Alarm<K>> alarmOf = new HashMap<>();
     private final PriorityQueue<Alarm<K>> alarms = new PriorityQueue<>(Comparator
             .comparingLong((Alarm<K> a) -> a.order));
     private final long origin;
 
     /**
-     * Starts empty.
+     * Creates an empty queue.
      *
-     * @param now the clock's reading; later ones must lie within 292 years of it
+     * @param now the monotonic time in nanoseconds; later times must be within 292 years of it
      */
     KeyLine(long now) {
         this.origin = now;
@@ -58,7 +58,7 @@ final class KeyLine<K> {
 
     /** Adds the key at {@code due}, unless it has an earlier alarm. Returns whether this changed anything. */
     boolean addAt(K key, long due) {
-        // Readings may wrap around, so that only differences can be ordered.
+        // The monotonic clock may wrap around, so only differences are comparable.
         long order = due - origin;
         Alarm<K> known = alarmOf.get(key);
         if (known != null && known.order <= order) {
@@ -85,7 +85,7 @@ final class KeyLine<K> {
         }
     }
 
-    /** The reading at which the next alarm is due. */
+    /** The monotonic time at which the next alarm is due. */
     OptionalLong nextAlarm() {
         Alarm<K> first = firstAlarm();
         return first == null ? OptionalLong.empty() : OptionalLong.of(first.order + origin);

@@ -38,7 +38,7 @@ public record MissingPermission(String user, String verb, String resource, Strin
                 : Optional.empty();
     }
 
-    /** The line of the denial that a message quotes; any other message as it is. */
+    /** Explains the RBAC denial that a message quotes. Returns any other message unchanged. */
     public static String explain(String message) {
         return in(message).map(MissingPermission::toString).orElse(message);
     }

@@ -5,13 +5,12 @@ import static java.util.Objects.requireNonNullElse;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 
 /**
- * The name of an object within its kind.
+ * The namespace and name of an object.
  *
- * @param namespace the namespace; empty for an object that lives in none
+ * @param namespace the namespace; empty for a cluster-scoped object
  * @param name the name, never empty
  */
 public record NamespacedName(String namespace, String name) implements Comparable<NamespacedName> {
-    /** Checks the name. */
     public NamespacedName {
         if (name.isEmpty()) {
             throw new IllegalArgumentException(
@@ -24,7 +23,7 @@ public record NamespacedName(String namespace, String name) implements Comparabl
         return new NamespacedName(namespace, name);
     }
 
-    /** The name of an object that lives in no namespace. */
+    /** The name of a cluster-scoped object. */
     public static NamespacedName of(String name) {
         return new NamespacedName("", name);
     }

@@ -2,27 +2,27 @@ package dev.highlander.reconcile;
 
 import java.time.Duration;
 
-/** What becomes of a key after a turn that did not fail; either way its back-off is forgotten. */
+/** The result of a successful reconciliation. Either outcome resets the key's backoff. */
 public sealed interface Outcome {
-    /** Nothing more to do until something changes. */
+    /** Does not requeue the key: it is next reconciled when something changes. */
     static Outcome done() {
         return Done.INSTANCE;
     }
 
-    /** To be looked at again after {@code delay}, even when nothing changes. */
+    /** Requeues the key after {@code delay}, even if nothing changes. */
     static Outcome again(Duration delay) {
         return new Again(delay);
     }
 
-    /** Nothing more to do until something changes. */
+    /** The key is not requeued. */
     record Done() implements Outcome {
         private static final Done INSTANCE = new Done();
     }
 
     /**
-     * To be looked at again, even when nothing changes.
+     * The key is requeued, like controller-runtime's {@code RequeueAfter}.
      *
-     * @param after how long from now; zero or less means at once, behind the keys that already wait
+     * @param after the delay; zero or less puts the key at the back of the queue at once
      */
     record Again(Duration after) implements Outcome {}
 }

@@ -1,20 +1,21 @@
 package dev.highlander.reconcile;
 
 /**
- * Moves the part of the world that a key names one turn closer to what is wanted.
+ * Moves the object that a key names towards its desired state.
  *
- * <p>It gets a name and no event, so it cannot depend on what happened, only on what is. It must bear being called without need, and
- * being stopped between any two of its writes. The same key is never reconciled by two threads at once; different keys are.
+ * <p>A reconciler is level-triggered: it gets a name and no event, so it can depend only on the current state. It must
+ * tolerate redundant calls, and being stopped between any two writes. Different keys may be reconciled concurrently,
+ * but the same key never is.
  *
- * @param <K> the key: a value with {@code equals}, holding no more than a name
+ * @param <K> the key type: a value with {@code equals} that holds only a name
  */
 @FunctionalInterface
 public interface Reconciler<K> {
     /**
-     * Runs one turn.
+     * Reconciles the key once.
      *
-     * @return what to do with the key next
-     * @throws Exception the turn failed: the key comes again after its back-off, which grows with every failure in a row
+     * @return whether and when to requeue the key
+     * @throws Exception to retry the key after a backoff, which grows with each consecutive failure
      */
     Outcome reconcile(K key) throws Exception;
 }

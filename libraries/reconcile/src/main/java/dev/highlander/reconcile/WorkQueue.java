@@ -8,22 +8,22 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys that wait for work. Thread-safe; never blocks the adder.
- *
+ * A deduplicating work queue with delayed adds, like client-go's. Thread-safe; adding never blocks.
  * <ul>
- * <li>One key is never in two hands: it is given out again only after {@link #done}.
- * <li>A key waits once, however often it is added; so the queue is bounded by the number of distinct keys.
- * <li>A key added while in hand comes again afterwards, behind those that wait: nothing is missed and no key starves another.
- * <li>A delayed add never makes a key come later than an earlier wish, of whatever kind.
+ * <li>Only one worker processes a key at a time: it is not handed out again before {@link #done}.
+ * <li>A key is queued at most once, so the queue is bounded by the number of distinct keys.
+ * <li>A key that is added while being processed goes to the back of the queue afterwards, so no change is missed and no
+ *     key starves another.
+ * <li>A delayed add never postpones a key that is already queued or due earlier.
  * </ul>
  *
- * @param <K> the key, a value with {@code equals}
+ * @param <K> the key type, a value with {@code equals}
  */
 public final class WorkQueue<K> implements AutoCloseable {
     private final TimeSource time;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    // All below is guarded by the lock.
+    // The fields below are guarded by the lock.
     private final KeyLine<K> line;
     private boolean closed;
     private TimeSource.@Nullable Cancellable timer;
@@ -34,28 +34,28 @@ public final class WorkQueue<K> implements AutoCloseable {
     private long waitedNanos;
     private long longestWaitNanos;
 
-    /** An empty queue that delays on the given clock. */
+    /** Creates an empty queue that measures delays with the given clock. */
     public WorkQueue(TimeSource time) {
         this.time = time;
         this.line = new KeyLine<>(time.nanos());
     }
 
     /**
-     * What the queue has seen and holds.
+     * A snapshot of the queue's gauges and counters.
      *
-     * @param ready keys that wait for a hand
-     * @param inHand keys being worked on
-     * @param delayed keys that will be added at a later time
-     * @param adds adds since the start that were not doubles
-     * @param retries adds after a failure since the start
-     * @param taken keys given out since the start
-     * @param waited the sum of the times that the given out keys stood ready
-     * @param longestWait the longest of these times
+     * @param ready keys waiting for a worker (the queue depth)
+     * @param inHand keys being processed
+     * @param delayed keys with a pending delayed add
+     * @param adds total adds, excluding duplicates
+     * @param retries total adds after a failure
+     * @param taken total keys handed to workers
+     * @param waited the total time that those keys waited for a worker
+     * @param longestWait the longest such wait
      */
     public record Metrics(int ready, int inHand, int delayed, long adds, long retries, long taken, Duration waited,
             Duration longestWait) {}
 
-    /** Adds a key; without effect once closed. */
+    /** Adds a key. Does nothing once the queue is closed. */
     public void add(K key) {
         lock.lock();
         try {
@@ -68,7 +68,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** Adds a key after {@code delay}, zero or less meaning now; without effect once closed. */
+    /** Adds a key after {@code delay}, or at once if it is not positive. Does nothing once the queue is closed. */
     public void addAfter(K key, Duration delay) {
         if (!delay.isPositive()) {
             add(key);
@@ -84,7 +84,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** Like {@link #addAfter}, for a key whose turn failed; counted apart. */
+    /** Like {@link #addAfter}, but also counts a retry in the metrics. */
     public void retryAfter(K key, Duration delay) {
         lock.lock();
         try {
@@ -96,9 +96,9 @@ public final class WorkQueue<K> implements AutoCloseable {
     }
 
     /**
-     * Takes the next key, waiting for one; the taker calls {@link #done} with it exactly once.
+     * Blocks until a key is ready and takes it. The caller must then call {@link #done} exactly once.
      *
-     * @return the key, or null once the queue is closed (keys that still wait are not given out then)
+     * @return the key, or null once the queue is closed, even if keys remain
      */
     public @Nullable K take() throws InterruptedException {
         lock.lockInterruptibly();
@@ -124,7 +124,7 @@ public final class WorkQueue<K> implements AutoCloseable {
                 return null;
             }
             long now = time.nanos();
-            // Not only by the timer: a due key is given out even when the timer's thread is late.
+            // Check for due keys here too, in case the timer thread is late.
             adds += line.ring(now);
             KeyLine.Taken<K> next = line.take(now);
             if (next == null) {
@@ -140,9 +140,9 @@ public final class WorkQueue<K> implements AutoCloseable {
     }
 
     /**
-     * Gives a taken key back.
+     * Marks a taken key as processed.
      *
-     * @throws IllegalStateException the key is not in hand
+     * @throws IllegalStateException if the key is not being processed
      */
     public void done(K key) {
         lock.lock();
@@ -156,7 +156,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** What the queue has seen and holds now. */
+    /** Returns a snapshot of the metrics. */
     public Metrics metrics() {
         lock.lock();
         try {
@@ -168,7 +168,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** Gives out nothing more and wakes everybody who waits in {@link #take}. Idempotent. */
+    /** Stops handing out keys and wakes all threads blocked in {@link #take}. Idempotent. */
     @Override
     public void close() {
         lock.lock();
@@ -184,7 +184,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** One timer, for the earliest alarm. Called with the lock held. */
+    /** Sets the single timer to the earliest alarm. Called with the lock held. */
     private void setTimer() {
         OptionalLong next = line.nextAlarm();
         if (next.isEmpty() || (timer != null && timerDue - next.getAsLong() <= 0)) {
@@ -215,7 +215,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** A delay past this clock's range is as good as never: a hundred years. */
+    /** Caps a delay at a hundred years, so that it fits the clock's range. */
     private static long nanosOf(Duration delay) {
         Duration bound = Duration.ofDays(36_500);
         return delay.compareTo(bound) < 0 ? delay.toNanos() : bound.toNanos();

@@ -1,8 +1,8 @@
 /**
- * The loop that every controller in the house is: keys wait in a queue, a worker takes one, looks at the world and moves it closer
- * to what is wanted.
+ * A small framework for Kubernetes controllers: a work queue, workers, backoff, expectations and an event recorder.
  *
- * <p>In: keys, from informers or anybody. Out: calls of a {@link dev.highlander.reconcile.Reconciler}, never two at once for one key.
+ * <p>Informers, or any other code, add keys to a {@link dev.highlander.reconcile.Controller}. It calls a
+ * {@link dev.highlander.reconcile.Reconciler} for each key, never concurrently for the same one.
  */
 @NullMarked
 package dev.highlander.reconcile;

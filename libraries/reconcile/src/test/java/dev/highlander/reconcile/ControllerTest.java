@@ -71,7 +71,7 @@ class ControllerTest {
             works.set(false);
             controller.enqueue("a");
             run(controller);
-            // The first delay again; the retry that stood open at the success is over as well.
+            // The success has reset the backoff and cancelled the pending retry.
             int before = turns.get();
             time.pass(Duration.ofSeconds(1));
             run(controller);

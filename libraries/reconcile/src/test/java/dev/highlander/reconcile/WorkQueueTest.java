@@ -149,7 +149,7 @@ class WorkQueueTest {
                             if (!inHand.add(key)) {
                                 faults.add("twice: " + key);
                             }
-                            // Unsynchronised on purpose: the queue orders the turns of one key.
+                            // Deliberately unsynchronised: the queue serialises the reconciles of one key.
                             seen[key] = wanted[key].get();
                             Thread.onSpinWait();
                             inHand.remove(key);

@@ -1,4 +1,4 @@
-/** Tests of the loop, under a clock that moves only when it is told to. */
+/** Tests of the reconcile loop, with a manual clock. */
 @NullMarked
 package dev.highlander.reconcile;
 

@@ -14,17 +14,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client certificate of a kubeconfig with its key, whether they are in it or in files that it names.
+ * A kubeconfig's client certificate and private key, whether inline or in files.
  *
- * @param chain in PEM
- * @param key in PEM
+ * @param chain the certificate chain in PEM
+ * @param key the private key in PEM
  */
 record ClientCertificate(String chain, String key, X509Certificate leaf) {
-    /** The last twentieth of a year is 18 days: whatever renews in the last month has done so by then. */
+    /**
+     * A certificate expires soon in the last twentieth of its lifetime. For one year that is 18 days, by which time a
+     * renewal in the last month should have happened.
+     */
     private static final int LAST_PART = 20;
 
     /**
-     * Reads them; empty if the kubeconfig has none.
+     * Reads the certificate and key; empty if the kubeconfig has none.
      *
      * @throws IOException if they are unreadable
      */
@@ -39,7 +42,7 @@ record ClientCertificate(String chain, String key, X509Certificate leaf) {
                 .of(new ClientCertificate(chain, key, PemCertificates.parse("client-certificate", chain).getFirst()));
     }
 
-    /** Fails if key and certificate are no pair, as between the replacement of two files. */
+    /** Fails if the key does not match the certificate, as when only one of the two files has been replaced. */
     void checkPair() throws IOException {
         if (!PemKeys.belongsTo(PemKeys.parse("client-key", key, leaf.getPublicKey(), null), leaf)) {
             throw new IOException("client-key is not the key of client-certificate");

@@ -21,12 +21,12 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One HTTP client of the transport with everything that is in flight on it, which fails when it is closed. Thread-safe. */
+/** One underlying HTTP client and its in-flight requests, which fail when it is closed. Thread-safe. */
 final class Connection {
     private final StandardHttpClient<?, ?, ?> http;
     /**
-     * Watches wait for the first probe. Each that finds no connection would open one of its own, which could die without any probe
-     * noticing.
+     * Completed by the first probe. Watches wait for it; otherwise each would open its own connection, which no probe
+     * would check.
      */
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
     private final Set<Consumer<IOException>> inFlight = ConcurrentHashMap.newKeySet();
@@ -36,14 +36,17 @@ final class Connection {
         this.http = http;
     }
 
-    /** False if the server stays silent. Any response counts, and so does an error such as a refused connection: that one is not kept. */
+    /**
+     * Returns false only on a timeout. Any response counts as alive. So does an error such as a refused connection,
+     * which leaves no dead connection behind.
+     */
     boolean responds(String url, Duration timeout) throws InterruptedException {
         try {
             http.sendAsync(http.newHttpRequestBuilder().uri(url).build(), byte[].class).get(timeout.toMillis(),
                     TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException ignored) {
-            // Requests meet the same error, and report it.
+            // Real requests get the same error and report it.
             return true;
         } catch (TimeoutException ignored) {
             return false;
@@ -55,7 +58,7 @@ final class Connection {
     /**
      * Sends a request.
      *
-     * @param status told the response's status code before the caller is
+     * @param status receives the status code before the returned future completes
      */
     CompletableFuture<HttpResponse<AsyncBody>> send(StandardHttpRequest request,
             AsyncBody.Consumer<List<ByteBuffer>> consumer, IntConsumer status) {
@@ -90,7 +93,7 @@ final class Connection {
         return http.buildWebSocketDirect(request, new TrackedSocket(listener));
     }
 
-    /** Idempotent. */
+    /** Aborts all in-flight requests. Idempotent. */
     void close(IOException reason) {
         closedBecause = reason;
         inFlight.forEach(abort -> abort.accept(reason));
@@ -106,7 +109,9 @@ final class Connection {
         }
     }
 
-    /** fabric8's own watches are WebSockets; an error makes them connect again. */
+    /**
+     * Fails a WebSocket when the connection closes. fabric8's own watches use WebSockets, and reconnect on an error.
+     */
     private final class TrackedSocket implements WebSocket.Listener {
         private final WebSocket.Listener listener;
         private final CompletableFuture<Void> ended = new CompletableFuture<>();

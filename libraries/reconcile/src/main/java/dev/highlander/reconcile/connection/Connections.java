@@ -24,7 +24,7 @@ import org.slf4j.event.Level;
 final class Connections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
     private static final Duration SHORTEST_LEASE = Duration.ofSeconds(3);
-    /** The first TLS handshake of a JVM takes seconds of processor time, which a busy machine may not have. */
+    /** A JVM's first TLS handshake takes seconds of CPU time, so it is slow on a busy machine. */
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     private final HttpClient.Factory transport;
@@ -35,7 +35,7 @@ final class Connections implements AutoCloseable {
 
     private volatile Connection current;
     private volatile boolean closed;
-    /** The client certificate with which the current connection was made. Of the prober alone. */
+    /** The client certificate of the current connection. Used only by the prober thread. */
     private @Nullable String certificate;
 
     private Connections(HttpClient.Factory transport, Config config, Duration lease) {
@@ -92,7 +92,7 @@ final class Connections implements AutoCloseable {
                         .max(List.of(interval.multipliedBy(2), answered ? Duration.ZERO : HANDSHAKE_TIMEOUT));
                 try {
                     if (!current.responds(config.getMasterUrl() + "version", timeout)) {
-                        // While the server stays out of reach, those who need it say so.
+                        // Warn only once. While the server stays unreachable, callers log their own errors.
                         LOG.atLevel(answered ? Level.WARN : Level.DEBUG).log(
                                 "server={} event=connection-dead silentFor={} next=reconnect", config.getMasterUrl(),
                                 timeout);

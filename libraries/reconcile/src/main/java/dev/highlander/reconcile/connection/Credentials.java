@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A user's current credential, fetched again when it expires or the API server rejects it. Thread-safe. */
 final class Credentials implements OAuthTokenProvider {
-    /** So that a burst of requests does not run a failing or rejected plugin once each. */
+    /** The minimum time between fetches, so that a burst of requests does not rerun a failing plugin for each. */
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final Supplier<Credential> source;
@@ -22,9 +22,9 @@ final class Credentials implements OAuthTokenProvider {
     private @Nullable KubeconfigException failure;
 
     /**
-     * Fetches the first one.
+     * Fetches the initial credential.
      *
-     * @throws KubeconfigException if there is none
+     * @throws KubeconfigException if that fails
      */
     Credentials(Supplier<Credential> source, InstantSource clock) {
         this.source = source;
@@ -62,12 +62,12 @@ final class Credentials implements OAuthTokenProvider {
         return current;
     }
 
-    /** The last one that was fetched. Never blocks. */
+    /** Returns the most recently fetched credential. Never blocks. */
     Credential last() {
         return current;
     }
 
-    /** The API server has answered 401 to a request with this {@code Authorization} header. Never blocks. */
+    /** Records a 401 response to a request with this {@code Authorization} header. Never blocks. */
     void rejected(@Nullable String authorization) {
         if (authorization == null || authorization.equals("Bearer " + current.token())) {
             rejected = true;

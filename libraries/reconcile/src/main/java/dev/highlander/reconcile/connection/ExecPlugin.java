@@ -43,10 +43,10 @@ final class ExecPlugin implements Supplier<Credential> {
     private final String command;
 
     /**
-     * Describes one.
+     * Validates the plugin's configuration without running it.
      *
-     * @param folder that of the kubeconfig, against which a command with a relative path is resolved
-     * @param config what was read of the cluster, with absolute paths
+     * @param folder the kubeconfig's directory, against which a relative command is resolved
+     * @param config the cluster's configuration, with absolute paths
      */
     ExecPlugin(ExecConfig exec, Path folder, Cluster cluster, Config config) {
         if (exec.getCommand() == null || exec.getApiVersion() == null) {
@@ -61,7 +61,7 @@ final class ExecPlugin implements Supplier<Credential> {
                 : exec.getCommand();
     }
 
-    // JDK 25 has no console without a terminal again; JDK 22 to 24 had one.
+    // On JDK 25, unlike JDK 22 to 24, System.console() is null without a terminal.
     @SuppressWarnings("SystemConsoleNull")
     @Override
     public Credential get() {

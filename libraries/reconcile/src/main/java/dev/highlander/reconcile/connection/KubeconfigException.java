@@ -2,7 +2,10 @@ package dev.highlander.reconcile.connection;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
 
-/** A kubeconfig cannot be used, or its credentials cannot be had. Neither the message nor a cause quotes a credential. */
+/**
+ * Thrown if a kubeconfig is invalid or its credentials cannot be obtained. Neither the message nor a cause quotes a
+ * credential.
+ */
 public final class KubeconfigException extends KubernetesClientException {
     private static final long serialVersionUID = 1L;
 

@@ -48,7 +48,7 @@ public final class Kubeconfigs {
     private final Cluster cluster;
     private final AuthInfo user;
     private final @Nullable ExecConfig exec;
-    /** Where the user's relative paths begin. */
+    /** The base directory for relative paths in the user entry. */
     private final Path folder;
 
     private Kubeconfigs(List<Path> files, boolean ambient) {
@@ -92,12 +92,12 @@ public final class Kubeconfigs {
         }
     }
 
-    /** The current context of one file. A credential plugin is run before this returns. */
+    /** Reads the current context of one file. Runs its credential plugin, if any, before returning. */
     public static Config read(Path file) {
         return read(file, InstantSource.system());
     }
 
-    /** The same, with the clock by which credentials expire. */
+    /** Like {@link #read(Path)}, with the clock that decides when credentials expire. */
     public static Config read(Path file, InstantSource clock) {
         return new Kubeconfigs(List.of(file), false).complete(clock);
     }
@@ -107,14 +107,17 @@ public final class Kubeconfigs {
         return new Kubeconfigs(List.of(file), false).config.getMasterUrl();
     }
 
-    /** The files of {@code KUBECONFIG} merged, else {@code ~/.kube/config}, else the service account of the pod. */
+    /**
+     * Loads the default configuration: the merged files of {@code KUBECONFIG}, else {@code ~/.kube/config}, else the
+     * pod's service account.
+     */
     public static Config ambient() {
         List<Path> files = ambientFiles();
         boolean chosen = files.stream().anyMatch(file -> isSet(parse(file).getCurrentContext()));
         return chosen ? new Kubeconfigs(files, true).complete(InstantSource.system()) : Config.autoConfigure(null);
     }
 
-    /** A named context of one file, or without a file of those that {@link #ambient} reads. */
+    /** Reads a named context from the given file or, if there is none, from the files that {@link #ambient} reads. */
     public static Config ofContext(Optional<Path> file, String context) {
         List<Path> files = file.map(List::of).orElseGet(Kubeconfigs::ambientFiles);
         if (files.isEmpty()) {
@@ -143,7 +146,7 @@ public final class Kubeconfigs {
         }
     }
 
-    /** Of merged files the first one that has an entry wins. */
+    /** When files are merged, the first one that has an entry wins. */
     private static <T> Optional<T> first(List<io.fabric8.kubernetes.api.model.Config> parsed,
             Function<io.fabric8.kubernetes.api.model.Config, @Nullable List<T>> entries, Predicate<T> wanted) {
         return parsed.stream()
@@ -154,7 +157,7 @@ public final class Kubeconfigs {
     private Config complete(InstantSource clock) {
         impersonate();
         if (isSet(cluster.getProxyUrl())) {
-            // fabric8 picks by the proxy's scheme, and then looks the proxy up by the server's.
+            // Set both: fabric8 stores the proxy under the proxy's scheme, but looks it up by the server's.
             String proxy = proxyUrl(cluster.getProxyUrl());
             config.setHttpProxy(proxy);
             config.setHttpsProxy(proxy);
@@ -172,7 +175,7 @@ public final class Kubeconfigs {
         return config;
     }
 
-    /** In client-go's order: a token's file, a token, a plugin. */
+    /** Chooses the credential source in client-go's order: tokenFile, token, exec plugin. */
     private Supplier<Credential> source(InstantSource clock) {
         if (isSet(user.getTokenFile())) {
             return () -> new Credential(tokenFromFile(), null, null, clock.instant().plus(StaticCredentials.REREAD));
@@ -230,7 +233,7 @@ public final class Kubeconfigs {
         }
     }
 
-    /** With its port spelled out, which fabric8 needs. */
+    /** Adds the default port to a proxy URL, because fabric8 requires one. */
     private static String proxyUrl(String text) {
         try {
             URI url = new URI(text);

@@ -37,8 +37,8 @@ public final class ReconnectingClientFactory implements HttpClient.Factory {
     /**
      * Wraps a transport.
      *
-     * @param transport any of fabric8's
-     * @param lease the time within which a dead connection is to be noticed; at least three seconds are taken
+     * @param transport any fabric8 HTTP client factory
+     * @param lease the time within which a dead connection must be detected; raised to three seconds if shorter
      */
     public ReconnectingClientFactory(HttpClient.Factory transport, Duration lease) {
         this.transport = transport;

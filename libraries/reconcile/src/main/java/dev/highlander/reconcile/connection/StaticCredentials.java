@@ -28,9 +28,9 @@ final class StaticCredentials implements Supplier<Credential> {
     private String lastWarning = "";
 
     /**
-     * Begins with what has been read already.
+     * Starts with an already loaded configuration.
      *
-     * @param reread reads the kubeconfig again; empty if it is no longer for the same server and context
+     * @param reread reloads the kubeconfig; empty if it no longer has the same server and context
      */
     StaticCredentials(Config first, Supplier<Optional<Config>> reread, InstantSource clock) {
         this.unread = first;

@@ -1,6 +1,6 @@
 /**
- * Connections to an API server: kubeconfigs read as kubectl reads them, and clients that replace a connection whose packets are lost.
- * A file or the environment comes in; fabric8's {@code Config} and {@code HttpClient.Factory} go out.
+ * Connections to an API server: kubectl-compatible kubeconfig loading, which yields a fabric8 {@code Config}, and an
+ * {@code HttpClient.Factory} whose clients detect and replace dead connections.
  */
 @NullMarked
 package dev.highlander.reconcile.connection;

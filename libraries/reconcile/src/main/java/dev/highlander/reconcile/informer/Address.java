@@ -6,15 +6,15 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Where a collection is, and which of its objects are meant.
+ * A resource and its selectors, from which list and watch URLs are built.
  *
- * @param server the API server, without a slash at the end; empty until it is known
- * @param group the path of group and version, as {@code /apis/apps/v1}
- * @param namespace the only namespace meant; empty for all
- * @param plural the resource
- * @param labels a label selector; empty for every object
- * @param fields a field selector; empty for every object
- * @param metadataOnly whether the objects' content is of no interest
+ * @param server the API server's URL without a trailing slash; empty until it is known
+ * @param group the group and version path, such as {@code /apis/apps/v1}
+ * @param namespace the namespace; empty for all
+ * @param plural the resource name
+ * @param labels a label selector; empty for all objects
+ * @param fields a field selector; empty for all objects
+ * @param metadataOnly whether to request only the objects' metadata
  */
 record Address(String server, String group, String namespace, String plural, String labels, String fields,
         boolean metadataOnly) {
@@ -55,17 +55,17 @@ record Address(String server, String group, String namespace, String plural, Str
         return new Address(server, group, namespace, plural, labels, fields, true);
     }
 
-    /** What to ask for as content; a server that does not know the first choices sends whole objects, which serve as well. */
+    /** The Accept header. A server without PartialObjectMetadata sends whole objects, which work too. */
     String accept() {
         return metadataOnly ? PartialMetadata.ACCEPT : "application/json";
     }
 
     /**
-     * A page of the list.
+     * The URL of one list page.
      *
-     * @param next the token of the page before; empty for the first
+     * @param next the continue token; empty for the first page
      * @param part a shard selector; empty for everything
-     * @param exactly at which revision; empty for the newest
+     * @param exactly the exact resourceVersion to list at; empty for the latest
      */
     URI page(int limit, String next, String part, String exactly) {
         String from = next.isEmpty()
@@ -74,7 +74,7 @@ record Address(String server, String group, String namespace, String plural, Str
         return uri("limit=" + limit + from + parameter("shardSelector", part));
     }
 
-    /** A watch of the changes after a revision; {@code part} as for a page. */
+    /** The URL of a watch from a resourceVersion. {@code part} is a shard selector, or empty. */
     URI watch(String revision, int seconds, String part) {
         return uri("watch=true&allowWatchBookmarks=true&resourceVersion=" + encode(revision) + "&timeoutSeconds="
                 + seconds + parameter("shardSelector", part));
@@ -97,7 +97,7 @@ record Address(String server, String group, String namespace, String plural, Str
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    /** How the log calls it. */
+    /** The informer's name in logs. */
     @Override
     public String toString() {
         return plural + (namespace.isEmpty() ? "" : " in " + namespace) + (labels.isEmpty() ? "" : " with " + labels)

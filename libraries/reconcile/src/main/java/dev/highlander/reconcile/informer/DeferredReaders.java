@@ -21,8 +21,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the reader of a part of the model when such a part first comes. Jackson makes those of all that an object could hold before it reads the
- * first: for a pod more than a hundred, thirty kinds of volumes among them, of which a usual one needs fifteen. That was an eighth of a start.
+ * A Jackson module that creates the deserializers of nested model types lazily. By default Jackson creates them all up
+ * front: over a hundred for a Pod, including thirty volume types, of which a typical pod needs fifteen. That costs an
+ * eighth of the startup time.
  */
 public final class DeferredReaders extends SimpleModule {
 
@@ -48,12 +49,12 @@ public final class DeferredReaders extends SimpleModule {
         });
     }
 
-    /** What a client reads and writes objects with: as its own, but for this module. */
+    /** Returns fabric8's default serialization with this module added. */
     public static KubernetesSerialization serialization() {
         return new KubernetesSerialization(new ObjectMapper().registerModule(new DeferredReaders()), true);
     }
 
-    /** An object of the model or a list of them, of which no annotation says that it is read in another way. */
+    /** Whether the property is a model object, or a list of them, without custom deserialization. */
     private static boolean isPlainPart(SettableBeanProperty property) {
         JavaType type = property.getType();
         JavaType part = type.isCollectionLikeType() ? type.getContentType() : type;
@@ -80,7 +81,7 @@ public final class DeferredReaders extends SimpleModule {
             return reader(context).getNullValue(context);
         }
 
-        /** Threads may race: they make equal ones. */
+        /** Races are harmless: the threads create equivalent deserializers. */
         private JsonDeserializer<Object> reader(DeserializationContext context) throws JsonMappingException {
             JsonDeserializer<Object> reader = made;
             if (reader == null) {

@@ -4,8 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Cuts {@code metadata.managedFields} out of a watch event before it is parsed. Of a running pod they are the greater part, nobody reads
- * them here, and they name fields by what is unique ({@code k:{"ip":"10.0.0.7"}}), for each of which a parser copies its table of names.
+ * Strips {@code metadata.managedFields} from a watch event before it is parsed. They are most of a running pod's JSON
+ * and are never used here. They also contain unique keys ({@code k:{"ip":"10.0.0.7"}}), each of which makes the parser
+ * copy its symbol table.
  */
 final class FieldOwners {
     private static final byte[] KEY = "\"managedFields\":[".getBytes(StandardCharsets.US_ASCII);
@@ -16,15 +17,16 @@ final class FieldOwners {
     private FieldOwners() {}
 
     /**
-     * A copy of an event without them; a copy of all of it if it has none, or is not written as API servers write, without spaces.
+     * Returns a copy of the event without managedFields. The copy is unchanged if there are none, or if the JSON is not
+     * compact, as API servers write it.
      *
-     * @param bytes hold the event, a whole JSON object; not changed
+     * @param bytes contains the event, a complete JSON object; not modified
      */
     static byte[] cut(byte[] bytes, int offset, int length) {
         return cut(bytes, offset, length, DEPTH_IN_EVENT);
     }
 
-    /** The same for an object by itself. */
+    /** Strips managedFields from an object that is not wrapped in an event. */
     static byte[] cutFromObject(byte[] bytes) {
         return cut(bytes, 0, bytes.length, DEPTH_IN_EVENT - 1);
     }
@@ -36,7 +38,7 @@ final class FieldOwners {
         if (end >= limit) {
             return Arrays.copyOfRange(bytes, offset, limit);
         }
-        // One of the commas beside it goes too.
+        // Remove one adjacent comma too.
         int from = bytes[key - 1] == ',' ? key - 1 : key;
         int to = from == key && bytes[end] == ',' ? end + 1 : end;
         byte[] rest = new byte[from - offset + limit - to];
@@ -45,7 +47,7 @@ final class FieldOwners {
         return rest;
     }
 
-    /** Where the key stands in the object's own metadata; -1 if it does not. */
+    /** Returns the offset of the key in the top-level object's metadata, or -1. */
     private static int find(byte[] bytes, int offset, int limit, int metadataDepth) {
         int depth = 0;
         boolean within = false;
@@ -74,7 +76,7 @@ final class FieldOwners {
         return -1;
     }
 
-    /** Just after the bracket that closes the one at a place. */
+    /** Returns the offset just after the bracket that matches the one at {@code opening}. */
     private static int end(byte[] bytes, int opening, int limit) {
         int depth = 0;
         for (int i = opening; i < limit; i++) {

@@ -31,41 +31,39 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reads lists and watch events as they come from an API server, straight into objects of one type, without a tree between.
- */
+/** Decodes list responses and watch events directly into objects of one type, without an intermediate JSON tree. */
 final class Frames<T extends HasMetadata> {
     private static final Logger log = LoggerFactory.getLogger(Frames.class);
-    /** Jackson's own way of keeping buffers goes by the thread, and each watch has a virtual one. */
+    /** Jackson's default buffer pool is thread-local, which does not suit a virtual thread per watch. */
     private static final RecyclerPool<BufferRecycler> BUFFERS = JsonRecyclerPools.newBoundedPool(8);
     private static final ObjectMapper MAPPER = mapper(Omissions.NONE);
     private static final Map<Omissions, ObjectMapper> MAPPERS = new ConcurrentHashMap<>(
             Map.of(Omissions.NONE, MAPPER));
 
     /**
-     * A page of a list.
+     * One page of a list.
      *
-     * @param next the token for the page after it; empty at the end
-     * @param selector by which part of the collection it was chosen; empty if it was not
-     * @param unreadable the keys of the objects that were left out
+     * @param next the continue token; empty on the last page
+     * @param selector the shard selector that the server applied; empty if none
+     * @param unreadable the keys of objects that could not be decoded
      */
     record Page<T>(String revision, String next, String selector, List<T> items, List<String> unreadable) {}
 
     private final SharedEvents.Form<T> form;
     private final ObjectReader reader;
 
-    /** Reads objects of a type, without some of their fields. The objects are shared: nobody may change one. */
+    /** Creates a decoder that skips the omitted fields. Decoded objects are shared and must not be modified. */
     Frames(Class<T> type, Omissions omissions) {
         this.form = SharedEvents.Form.of(type, omissions);
         this.reader = MAPPERS.computeIfAbsent(omissions, Frames::mapper).readerFor(type);
     }
 
-    /** As fabric8 sets up its own, but for the module that keeps values of the wrong type: objects from a server have none. */
+    /** Configured like fabric8's mapper, except for the module that preserves mistyped values: servers send none. */
     private static ObjectMapper mapper(Omissions omissions) {
         ObjectMapper mapper = new ObjectMapper(new JsonFactoryBuilder().recyclerPool(BUFFERS).build())
                 .registerModules(new JavaTimeModule(), new GoCompatibilityModule(), new LeanObjects(),
                         new DeferredReaders())
-                // A type's reader takes milliseconds to make, and of many kinds a cluster has no object.
+                // Creating a deserializer takes milliseconds, and many kinds have no objects.
                 .disable(DeserializationFeature.EAGER_DESERIALIZER_FETCH)
                 .disable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -80,7 +78,7 @@ final class Frames<T extends HasMetadata> {
         return reader.readValue(FieldOwners.cutFromObject(bytes));
     }
 
-    /** Reads a list's page. One with an unreadable object is read again, by way of trees. */
+    /** Decodes a list page. If an object is unreadable, decodes the page again through JSON trees to skip it. */
     Page<T> page(byte[] bytes) throws IOException {
         try {
             return page(bytes, false);
@@ -144,10 +142,10 @@ final class Frames<T extends HasMetadata> {
     }
 
     /**
-     * Reads an event.
+     * Decodes a watch event.
      *
-     * @throws ListWatch.ExpiredException it tells that the revision asked for is forgotten
-     * @throws IOException it tells another error, or is none
+     * @throws ListWatch.ExpiredException if it reports that the resourceVersion is too old
+     * @throws IOException if it reports another error, or is malformed
      */
     ListWatch.Change<T> event(byte[] bytes, int offset, int length) throws IOException {
         try {
@@ -187,17 +185,17 @@ final class Frames<T extends HasMetadata> {
     }
 
     /**
-     * What an answer that is no success says.
+     * Converts an error response to an exception.
      *
-     * @param code the HTTP status, for a body that says nothing
-     * @param retryAfter the response's {@code Retry-After} header, if it has one
+     * @param code the HTTP status, used if the body has no code
+     * @param retryAfter the {@code Retry-After} header, if any
      */
     static IOException refusal(byte[] body, int code, @Nullable String retryAfter) {
         JsonNode status;
         try {
             status = MAPPER.readTree(body);
         } catch (IOException ignored) {
-            // A proxy's page, perhaps: the code has to do.
+            // Perhaps a proxy's error page. Use the HTTP status alone.
             status = null;
         }
         return refusal(status, code, retryAfter);

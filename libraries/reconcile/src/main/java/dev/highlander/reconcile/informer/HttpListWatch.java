@@ -23,16 +23,19 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A collection as an API server has it, over a Kubernetes client's connections. */
+/** Lists and watches a resource over a Kubernetes client's HTTP connections. */
 final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, PartialListWatch.Source<T> {
-    /** As client-go's pager. */
+    /** The page size of client-go's pager. */
     private static final int PAGE = 500;
     private static final int ANSWER_SECONDS = 60;
-    /** A watch lives five to ten minutes, as client-go's do, so that they spread over the servers there are. */
+    /** A watch lasts five to ten minutes, as in client-go, so that watches rebalance across API servers. */
     private static final int WATCH_SECONDS = 300;
-    /** How much longer than agreed a watch may be there before its connection counts as dead. */
+    /** How long a watch may outlast its timeoutSeconds before its connection counts as dead. */
     private static final int OVERTIME_SECONDS = 30;
-    /** Over HTTP/1.1 a watch has a connection of its own, whose death no other request reveals. So it is short, and is cut at 1.5 times this. */
+    /**
+     * Over HTTP/1.1 each watch has its own connection, so no other request detects that it is dead. Such watches are
+     * short, and the client ends them after 1.5 times this value.
+     */
     private static final int HTTP_1_WATCH_SECONDS = 18;
     private static final int ERROR_LIMIT = 64 << 10;
 
@@ -43,7 +46,7 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
     private final int http1WatchSeconds;
     /** Whether the last watch was served over HTTP/1.1. */
     private volatile boolean http1;
-    /** Made by the thread that lists: preparing to read a type is most of what an informer costs at a start. */
+    /** Created lazily by the listing thread, because it is most of an informer's startup cost. */
     private @Nullable Frames<T> frames;
 
     HttpListWatch(KubernetesClient client, Address address, Class<T> type, Omissions omissions) {
@@ -87,7 +90,7 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
         return new Listed<>(listed.revision(), items, listed.isSelected(), listed.unreadable());
     }
 
-    /** The same, with the objects given to {@code sink} page by page, and not returned. */
+    /** Lists page by page, passing the objects to {@code sink} instead of returning them. */
     Listed<T> list(String selector, String exactly, Consumer<T> sink) throws IOException, InterruptedException {
         Frames<T> reading = frames();
         boolean selected = !selector.isEmpty();
@@ -163,11 +166,11 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
         }
     }
 
-    /** What comes over a watch: events if it was granted, else why not. */
+    /** Consumes a watch's response body: events on success, otherwise the error. */
     private static final class Incoming implements AsyncBody.Consumer<List<ByteBuffer>> {
         private final Lines lines;
         private final StringBuilder refusal = new StringBuilder();
-        /** Complete when nothing more comes. */
+        /** Completes when the stream ends. */
         final CompletableFuture<Void> ended = new CompletableFuture<>();
         private volatile boolean granted;
 
@@ -175,7 +178,7 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
             this.lines = lines;
         }
 
-        /** Nothing comes before this. */
+        /** Starts consuming the body. No data arrives before this call. */
         void begin(HttpResponse<AsyncBody> answer) {
             granted = answer.isSuccessful();
             var ignored = answer.body().done().whenComplete((unused, failure) -> {
@@ -209,7 +212,7 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
             body.consume();
         }
 
-        /** Ends the watch for what the server has sent; wrapped, to tell it from a failure of the connection. */
+        /** Ends the watch because of what the server sent. The wrapper distinguishes this from a connection failure. */
         private void reject(IOException reason) {
             ended.completeExceptionally(new UncheckedIOException(reason));
         }

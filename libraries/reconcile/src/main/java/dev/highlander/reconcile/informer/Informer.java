@@ -12,20 +12,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local copy of a collection that follows its source. Its objects are shared: who wants to change one changes a copy.
+ * A cache of one resource, kept up to date by list and watch. Cached objects are shared, so copy one before modifying
+ * it.
  *
- * <p>Made by {@link Informers}, which also ends it. Thread-safe; reads never wait.
+ * <p>{@link Informers} creates and stops informers. Thread-safe; reads never block.
  *
- * @param <T> the kind of object
+ * @param <T> the object type
  */
 public final class Informer<T extends HasMetadata> {
     private final LocalCopy<T> copy;
     private final Reflector<T> reflector;
-    /** Null if it follows all of its collection. */
+    /** Null unless the informer is sharded. */
     private final @Nullable PartialListWatch<T> parts;
     private final Thread thread;
 
-    /** @param parts where its objects come from, if that can be told which of them are wanted */
     Informer(String name, LocalCopy<T> copy, Reflector<T> reflector, @Nullable PartialListWatch<T> parts) {
         this.copy = copy;
         this.reflector = reflector;
@@ -33,57 +33,60 @@ public final class Informer<T extends HasMetadata> {
         this.thread = Thread.ofVirtual().name("informer " + name).unstarted(reflector);
     }
 
-    /** The object of that name, {@code namespace/name} or the name alone, as far as is known here. */
+    /** Returns the cached object, or null. The key is {@code namespace/name}, or the name if cluster-scoped. */
     public @Nullable T get(String key) {
         return copy.get(key);
     }
 
-    /** All objects, in no order. */
+    /** Returns all cached objects, in no particular order. */
     public List<T> list() {
         return copy.list();
     }
 
     /**
-     * The objects that have a value in an index.
+     * Returns the objects that are indexed under a value.
      *
-     * @throws IllegalArgumentException the informer was not made with such an index
+     * @throws IllegalArgumentException if the informer has no such index
      */
     public List<T> byIndex(String index, String value) {
         return copy.byIndex(index, value);
     }
 
-    /** The newest revision that this has come to, or null before the first list; never ahead of the objects that it shows. */
+    /**
+     * Returns the last synced resourceVersion, or null before the first list. It is never ahead of the cached objects.
+     */
     public @Nullable String revision() {
         return copy.revision();
     }
 
-    /** The last error, while the cache is stale until a list succeeds; otherwise empty. */
+    /** Returns the last error while the cache is stale and needs a successful list; otherwise empty. */
     public Optional<String> listFailure() {
         return reflector.listFailure();
     }
 
     /**
-     * Gives {@code sink} the keys that changes concern, beginning with those of all objects that are here; for an informer that several
-     * controllers share. See {@link Informers.Source#feedAll}.
+     * Passes the keys affected by each change to {@code sink}, starting with those of all cached objects. Use it to
+     * share an informer between controllers. See {@link Informers.Source#feedAll}.
      */
     public <K> void feed(Function<? super T, ? extends Collection<? extends K>> keys, Consumer<K> sink) {
         copy.add(new Feed<>(keys, sink));
     }
 
     /**
-     * Follows another part of the collection from now on; what was in both is not read again. Returns at once. Objects that come to the part are shown to handlers as
-     * added; those that leave it are forgotten without a word. A server that knows no parts sends everything, and then everything is here.
+     * Switches to another shard of the collection, without relisting the overlap. Returns immediately. Handlers see
+     * objects that enter the shard as added, and are not notified of those that leave it. If the server does not
+     * support shard selectors, the cache holds all objects.
      *
-     * @throws IllegalStateException the informer was not made with {@link Informers.Source#part}
+     * @throws IllegalStateException if the informer was not built with {@link Informers.Source#part}
      */
     public void follow(Part other) {
         parts().follow(other);
     }
 
     /**
-     * Whether all objects of a part are here.
+     * Whether the cache holds all objects of the given shard.
      *
-     * @throws IllegalStateException the informer was not made with {@link Informers.Source#part}
+     * @throws IllegalStateException if the informer was not built with {@link Informers.Source#part}
      */
     public boolean holds(Part some) {
         return parts().holds(some);
@@ -96,7 +99,7 @@ public final class Informer<T extends HasMetadata> {
         return parts;
     }
 
-    /** Complete when the first list is here and has been shown to every handler. */
+    /** Completes when the initial list is cached and has been delivered to every handler. */
     CompletableFuture<Void> synced() {
         return reflector.synced();
     }
@@ -109,7 +112,7 @@ public final class Informer<T extends HasMetadata> {
         thread.interrupt();
     }
 
-    /** Turns changes into keys. */
+    /** An event handler that maps changed objects to work queue keys. */
     record Feed<T, K>(Function<? super T, ? extends Collection<? extends K>> keys, Consumer<K> sink)
             implements
                 ResourceEventHandler<T> {

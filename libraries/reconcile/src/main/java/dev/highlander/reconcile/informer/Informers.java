@@ -25,9 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The informers of one role: local copies of resources, kept by list and watch, whose changes become keys for controllers.
+ * An informer factory: creates one component's informers, waits for their caches to sync, and stops them.
  *
- * <p>An informer that cannot reach the API server, at the start or later, tries again for ever with a back-off; only closing ends it.
+ * <p>An informer that cannot reach the API server, at startup or later, retries with backoff until it is closed.
  * Thread-safe.
  */
 public final class Informers implements AutoCloseable {
@@ -37,7 +37,7 @@ public final class Informers implements AutoCloseable {
     private boolean closed;
     private final Supplier<BooleanSupplier> resyncTimers;
 
-    /** Informers that list again only when a watch cannot be resumed. */
+    /** Creates a factory whose informers relist only when a watch cannot be resumed. */
     public Informers() {
         this(() -> () -> false);
     }
@@ -47,23 +47,23 @@ public final class Informers implements AutoCloseable {
     }
 
     /**
-     * Informers that also list again every five to ten minutes, between two watches. Handlers are told of each difference from the cache, so a
-     * lost event only delays them.
+     * Creates a factory whose informers also relist every five to ten minutes, between two watches. Handlers are
+     * notified of each difference from the cache, so a lost event only delays them.
      */
     public static Informers withResync(TimeSource time) {
         return new Informers(() -> new ResyncTimer(time));
     }
 
-    /** Begins the wiring of an informer of a type's objects; nothing runs before {@link Source#start}. */
+    /** Starts building an informer for a type. Nothing runs before {@link Source#start}. */
     public <T extends HasMetadata> Source<T> watch(KubernetesClient client, Class<T> type) {
         return new Source<>(this, client, type, Address.of(type));
     }
 
     /**
-     * Begins the wiring of an informer of a resource whose type does not tell where it is.
+     * Starts building an informer for a resource that cannot be derived from its Java type.
      *
-     * @param apiVersion group and version, as {@code apps/v1}
-     * @param plural the resource, as {@code deployments}
+     * @param apiVersion the group and version, such as {@code apps/v1}
+     * @param plural the resource name, such as {@code deployments}
      */
     public <T extends HasMetadata> Source<T> watch(KubernetesClient client, Class<T> type, String apiVersion,
             String plural) {
@@ -71,9 +71,9 @@ public final class Informers implements AutoCloseable {
     }
 
     /**
-     * Waits until every informer started so far holds the first list, and every handler has been shown it.
+     * Waits until all informers started so far are {@link #synced}.
      *
-     * @return whether all did within the bound; false as well when this was closed meanwhile
+     * @return false on timeout, or if this factory was closed meanwhile
      */
     public boolean awaitSync(Duration bound) throws InterruptedException {
         try {
@@ -89,13 +89,13 @@ public final class Informers implements AutoCloseable {
         return CompletableFuture.allOf(informers.stream().map(Informer::synced).toArray(CompletableFuture[]::new));
     }
 
-    /** Whether every informer started so far holds the first list, and every handler has been shown it. */
+    /** Whether every informer started so far has cached its initial list and delivered it to every handler. */
     public synchronized boolean synced() {
         return informers.stream().map(Informer::synced)
                 .allMatch(future -> future.isDone() && !future.isCompletedExceptionally());
     }
 
-    /** Stops one informer of these and forgets it; for kinds that come and go. */
+    /** Stops and removes one informer, for example because its CRD was deleted. */
     public void stop(Informer<?> informer) {
         synchronized (this) {
             informers.remove(informer);
@@ -103,7 +103,7 @@ public final class Informers implements AutoCloseable {
         informer.stop();
     }
 
-    /** Stops every informer, the last one first. Idempotent. */
+    /** Stops all informers in reverse order. Idempotent. */
     @Override
     public void close() {
         List<Informer<?>> running;
@@ -113,7 +113,7 @@ public final class Informers implements AutoCloseable {
             informers.clear();
         }
         for (Informer<?> informer : running) {
-            // Nobody need wait for what will not come.
+            // Release threads that are waiting for the sync.
             informer.synced().cancel(false);
             informer.stop();
         }
@@ -128,9 +128,9 @@ public final class Informers implements AutoCloseable {
     }
 
     /**
-     * One informer to be.
+     * A builder for one informer.
      *
-     * @param <T> the kind of object
+     * @param <T> the object type
      */
     public static final class Source<T extends HasMetadata> {
         private final Informers owner;
@@ -152,46 +152,50 @@ public final class Informers implements AutoCloseable {
             this.address = address;
         }
 
-        /** Only the objects of one namespace. */
+        /** Restricts the informer to one namespace. */
         public Source<T> inNamespace(String namespace) {
             address = address.in(namespace);
             return this;
         }
 
-        /** Only objects with this label. */
+        /** Selects objects whose label has this value. */
         public Source<T> withLabel(String key, String value) {
             address = address.withLabel(key, value);
             return this;
         }
 
-        /** Only objects with this label, whatever its value. */
+        /** Selects objects that have this label, with any value. */
         public Source<T> withLabel(String key) {
             address = address.withLabel(key);
             return this;
         }
 
-        /** Only objects with this value of a field, which must be one that the API server can select by. */
+        /** Adds a field selector. The API server must support selecting by that field. */
         public Source<T> withField(String path, String value) {
             address = address.withField(path, value);
             return this;
         }
 
-        /** Only the objects' metadata, if the API server can send them so; whole objects else. */
+        /** Requests only metadata. An API server that does not support this sends whole objects. */
         public Source<T> metadataOnly() {
             address = address.withMetadataOnly();
             return this;
         }
 
-        /** Only a part of the collection, as far as the API server can tell parts; {@link Informer#follow} changes it. */
+        /**
+         * Restricts the informer to a shard, if the API server supports shard selectors. {@link Informer#follow}
+         * changes the shard.
+         */
         public Source<T> part(Part first) {
             this.part = first;
             return this;
         }
 
         /**
-         * Keeps only so many of the objects to which a test applies: those that arrived or changed last. It bounds the memory for objects that no
-         * selector can leave out. An object counts against the first limit that applies to it. Handlers are not told that one was dropped, and see
-         * it as added if it changes again.
+         * Caches at most {@code most} of the objects that match a predicate, keeping the most recently added or
+         * updated. This bounds memory for objects that no selector can exclude. An object counts against the first
+         * limit that it matches. Handlers are not notified of an eviction, and see the object as added if it changes
+         * again.
          */
         public Source<T> limit(Predicate<? super T> applies, int most) {
             if (most < 0) {
@@ -207,7 +211,10 @@ public final class Informers implements AutoCloseable {
             return this;
         }
 
-        /** Delays the first list of an informer with a {@link #limit} until what its tests read is ready, such as other informers. */
+        /**
+         * Delays the initial list of an informer with a {@link #limit} until the data that its predicates read, such as
+         * other informers, is ready.
+         */
         public Source<T> limitAfter(CompletionStage<?> ready) {
             CountDownLatch latch = new CountDownLatch(1);
             var ignored = ready.thenRun(latch::countDown);
@@ -215,13 +222,13 @@ public final class Informers implements AutoCloseable {
             return this;
         }
 
-        /** Keeps an index: {@link Informer#byIndex} finds the objects that have a value among these. */
+        /** Adds an index for {@link Informer#byIndex}. {@code values} returns the values to index an object under. */
         public Source<T> index(String name, Function<T, List<String>> values) {
             indexes.put(name, values);
             return this;
         }
 
-        /** Leaves out of every object what will not be looked at; {@code managedFields} only, unless told. */
+        /** Sets the fields to omit from cached objects. By default only {@code managedFields} is omitted. */
         public Source<T> without(Omissions wanted) {
             this.omissions = wanted;
             return this;
@@ -233,24 +240,24 @@ public final class Informers implements AutoCloseable {
         }
 
         /**
-         * Gives {@code sink} all keys that a change of an object concerns: those of its state before as well as after, so that an
-         * object that moves from one owner to another wakes both.
+         * Passes all keys affected by a change to {@code sink}. Both the old and the new object are mapped, so an
+         * object that changes owner enqueues both owners.
          */
         public <K> Source<T> feedAll(Function<? super T, ? extends Collection<? extends K>> keys, Consumer<K> sink) {
             handlers.add(new Informer.Feed<>(keys, sink));
             return this;
         }
 
-        /** Calls a handler of the caller's own, on the thread that brings the events; it must not block. */
+        /** Adds an event handler. It runs on the thread that delivers the events, and must not block. */
         public Source<T> handler(ResourceEventHandler<? super T> handler) {
             handlers.add(handler);
             return this;
         }
 
         /**
-         * Starts the informer; it fills in the background.
+         * Starts the informer. Its cache syncs in the background.
          *
-         * @throws IllegalStateException the {@link Informers} are closed, or it has both a part and a limit
+         * @throws IllegalStateException if the {@link Informers} are closed, or both a part and a limit are set
          */
         public Informer<T> start() {
             if (part != null && !limits.isEmpty()) {

@@ -22,10 +22,11 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes what is read small, for a local copy keeps it: equal texts are one, and so are all empty lists and maps. The model's classes begin
- * every list as an {@code ArrayList} of their own and every object with a map for unknown fields; of a pod, sixty that hold nothing.
+ * A Jackson module that reduces the memory of cached objects by sharing equal strings and empty collections. The model
+ * classes allocate an {@code ArrayList} for every list and a map for unknown fields in every object: sixty empty ones
+ * per pod.
  *
- * <p>What is read can therefore not be changed, which nobody may who shares it.
+ * <p>The resulting objects cannot be modified, which is forbidden for cached objects anyway.
  */
 final class LeanObjects extends SimpleModule {
     private static final long serialVersionUID = 1;
@@ -96,11 +97,11 @@ final class LeanObjects extends SimpleModule {
         }
     }
 
-    /** Reads as told, then lets go of containers that hold nothing. */
+    /** Delegates deserialization, then replaces empty collections with shared instances. */
     private static final class Trimming extends DelegatingDeserializer {
         private static final long serialVersionUID = 1;
 
-        // Readers are never serialised, whatever Jackson's classes claim.
+        // Deserializers are never serialized, although Jackson declares them Serializable.
         @SuppressWarnings("serial")
         private final List<Container> containers;
 

@@ -9,12 +9,15 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
-/** A collection without the objects that exceed its {@link Limits}. They are dropped page by page, so a list needs no more memory than its result. */
+/**
+ * A {@link ListWatch} that drops the objects that exceed its {@link Limits}. It does so page by page, so a list needs
+ * no more memory than its result.
+ */
 final class LimitedListWatch<T extends HasMetadata> implements ListWatch<T> {
     private final HttpListWatch<T> source;
     private final LocalCopy<T> copy;
     private final Limits<T> limits;
-    /** Open when the limits can tell the objects apart. */
+    /** Released when the limits' predicates can be evaluated. */
     private final CountDownLatch ready;
     private final Consumer<? super T> dropped;
 
@@ -50,7 +53,7 @@ final class LimitedListWatch<T extends HasMetadata> implements ListWatch<T> {
                 });
                 case DELETED -> limits.remove(change.object());
                 case BOOKMARK -> {
-                    // It is no object.
+                    // A bookmark carries no object.
                 }
             }
         });

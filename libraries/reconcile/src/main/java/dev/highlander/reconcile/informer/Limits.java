@@ -10,10 +10,10 @@ import java.util.function.Predicate;
 
 /** Decides which objects an informer drops. An object counts against the first limit that applies to it. Thread-safe. */
 final class Limits<T extends HasMetadata> {
-    /** At most so many objects of one sort are kept. */
+    /** Keeps at most {@code most} objects that match the predicate. */
     record Limit<T>(Predicate<? super T> applies, int most) {}
 
-    /** {@code kept} has the object that arrived or changed longest ago first. */
+    /** The objects that count against one limit, least recently updated first. */
     private record Group<T>(Limit<T> limit, SequencedMap<NamespacedName, T> kept) {}
 
     /** Guarded by this. */
@@ -23,7 +23,7 @@ final class Limits<T extends HasMetadata> {
         this.groups = limits.stream().map(limit -> new Group<T>(limit, new LinkedHashMap<>())).toList();
     }
 
-    /** Counts a new or changed object, and returns the one that has to go for it, which may be itself. */
+    /** Counts a new or changed object and returns the object to evict, which may be the same one. */
     synchronized Optional<T> admit(T object) {
         remove(object);
         for (Group<T> group : groups) {
@@ -33,7 +33,7 @@ final class Limits<T extends HasMetadata> {
                     return Optional.empty();
                 }
                 T oldest = group.kept.pollFirstEntry().getValue();
-                // The answer may rest on another cache, which has caught up since.
+                // Test again: the predicate may depend on another cache, which may have caught up since.
                 return group.limit.applies.test(oldest) ? Optional.of(oldest) : admit(oldest);
             }
         }

@@ -7,15 +7,15 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Cuts a stream of bytes into its lines; a line that comes in one piece is not copied. */
+/** Splits a byte stream into lines. A line within a single buffer is not copied. */
 final class Lines {
-    /** No object is as large by far; what is larger is no watch. */
+    /** The maximum line length in bytes, far above the size of any API object. */
     private static final int LIMIT = 64 << 20;
 
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final long ONES = 0x0101_0101_0101_0101L;
 
-    /** Takes a line, without its end. */
+    /** Receives a line without its terminator. */
     @FunctionalInterface
     interface Sink {
         void line(byte[] bytes, int offset, int length) throws IOException;
@@ -28,7 +28,7 @@ final class Lines {
         this.sink = sink;
     }
 
-    /** The next bytes of the stream. */
+    /** Consumes the next bytes of the stream. */
     void take(ByteBuffer piece) throws IOException {
         byte[] bytes;
         int from;
@@ -62,7 +62,10 @@ final class Lines {
         sink.line(whole, 0, whole.length);
     }
 
-    /** The place of the next line feed, or the end. Passes eight bytes at a time (Warren, Hacker's Delight, 6-1). */
+    /**
+     * Returns the index of the next line feed, or {@code end}. Scans eight bytes at a time (Warren, Hacker's Delight,
+     * 6-1).
+     */
     private static int lineEnd(byte[] bytes, int from, int end) {
         int i = from;
         for (; i + Long.BYTES <= end; i += Long.BYTES) {

@@ -8,31 +8,31 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection of objects at its source.
+ * Lists and watches a collection, like client-go's {@code ListerWatcher}.
  *
- * @param <T> the kind of object
+ * @param <T> the object type
  */
 interface ListWatch<T> {
     /**
-     * The collection at one revision.
+     * The result of a list.
      *
-     * @param revision from where on a watch continues the list
-     * @param items the objects, in the order of the source
-     * @param isSelected whether the source knows parts of collections, and sent what it was asked for
-     * @param unreadable the keys of objects that exist, but do not fit their Java type
+     * @param revision the resourceVersion to watch from
+     * @param items the objects, in the server's order
+     * @param isSelected whether the server applied the shard selector
+     * @param unreadable the keys of objects that exist but do not fit their Java type
      */
     record Listed<T>(String revision, List<T> items, boolean isSelected, List<String> unreadable) {
         Listed(String revision, List<T> items, boolean isSelected) {
             this(revision, items, isSelected, List.of());
         }
 
-        /** A whole collection. */
+        /** An unsharded list. */
         Listed(String revision, List<T> items) {
             this(revision, items, false);
         }
     }
 
-    /** What can happen to an object, or to nothing but the revision ({@code BOOKMARK}). */
+    /** The type of a watch event. */
     enum Type {
         ADDED,
         MODIFIED,
@@ -41,9 +41,9 @@ interface ListWatch<T> {
     }
 
     /**
-     * One event of a watch.
+     * A watch event.
      *
-     * @param object the object after the change; before it if it was deleted; with a bookmark nothing but a revision
+     * @param object the new state, or the last state for a deletion; only a resourceVersion for a bookmark
      * @param readable false if the object does not fit its Java type, and only its identity was read
      */
     record Change<T>(Type type, T object, boolean readable) {
@@ -52,7 +52,7 @@ interface ListWatch<T> {
         }
     }
 
-    /** The source no longer knows the changes since the revision asked for: only a new list helps. */
+    /** The resourceVersion is too old (410 Gone), so the caller must relist. */
     final class ExpiredException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -61,7 +61,7 @@ interface ListWatch<T> {
         }
     }
 
-    /** The source does not know such objects, or not yet: their definition may still come. */
+    /** The server does not serve the resource (404). Its CRD may be installed later. */
     final class UnknownKindException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -70,7 +70,7 @@ interface ListWatch<T> {
         }
     }
 
-    /** The connection failed or broke off. That says nothing against the revision: the next watch may begin where this one ended. */
+    /** The connection failed or broke. The resourceVersion is still valid, so the watch may be resumed. */
     final class DisconnectedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -79,7 +79,7 @@ interface ListWatch<T> {
         }
     }
 
-    /** The source has answered with an error. */
+    /** The server responded with an error. */
     final class RejectedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -92,18 +92,18 @@ interface ListWatch<T> {
             this.retryAfter = retryAfter;
         }
 
-        /** Whether the source is overloaded, which a new list would make worse. */
+        /** Whether the server is overloaded, which a relist would make worse. */
         boolean isThrottled() {
             return code == 429;
         }
 
-        /** How long the source wants to be left alone; zero if it does not say. */
+        /** The server's Retry-After, or zero if it sent none. */
         Duration retryAfter() {
             return retryAfter;
         }
     }
 
-    /** Everything that is there. */
+    /** Lists all objects. */
     Listed<T> list() throws IOException, InterruptedException;
 
     /** Like {@link #list}, but may pass each object through {@code intern} as it arrives, so that it does not hold a second copy of a cache. */
@@ -112,11 +112,11 @@ interface ListWatch<T> {
     }
 
     /**
-     * Follows the changes after a revision, and returns when the source ends the watch, as it does now and then.
+     * Watches from a resourceVersion until the server ends the watch, which it does periodically.
      *
-     * @param sink told of each change, in order, by one thread at a time; what it throws ends the watch
-     * @throws ExpiredException the changes after that revision are not known any more
-     * @throws IOException the source cannot be reached or refuses
+     * @param sink receives the events in order, on one thread at a time; an exception from it ends the watch
+     * @throws ExpiredException if the resourceVersion is too old
+     * @throws IOException if the server is unreachable or rejects the watch
      */
     void watch(String revision, Consumer<Change<T>> sink) throws IOException, InterruptedException;
 }

@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The objects of a collection by name and by index, and who is told of their changes.
+ * An informer's cache: objects by key and by index, and the handlers to notify of changes.
  *
- * <p>Thread-safe. Changes and the handlers they are shown to go one after the other; reads never wait, not even for a handler, so
- * handlers may read any copy.
+ * <p>Thread-safe. Updates and handler calls are serialized. Reads never block, even on a handler, so handlers may read
+ * any cache.
  */
 final class LocalCopy<T extends HasMetadata> {
     private static final Logger log = LoggerFactory.getLogger(LocalCopy.class);
@@ -29,12 +29,12 @@ final class LocalCopy<T extends HasMetadata> {
     private final Map<String, T> objects = new ConcurrentHashMap<>();
     private final Map<String, Index<T>> indexes = new HashMap<>();
     private final ReentrantLock changing = new ReentrantLock();
-    /** The newest revision that the objects show; set before handlers hear of it. */
+    /** The last synced resourceVersion. Set before handlers are notified. */
     private volatile @Nullable String revision;
     /** Guarded by the lock. */
     private final List<ResourceEventHandler<? super T>> handlers = new ArrayList<>();
 
-    /** A copy with these indexes: each gives the values under which an object is found. */
+    /** Creates a cache. Each index function returns the values to index an object under. */
     LocalCopy(Map<String, Function<T, List<String>>> indexes) {
         indexes.forEach((name, values) -> this.indexes.put(name, new Index<>(values)));
     }
@@ -62,18 +62,18 @@ final class LocalCopy<T extends HasMetadata> {
         return index.find(value);
     }
 
-    /** The newest revision that this has come to, or null before the first list. Never ahead of the objects. */
+    /** The last synced resourceVersion, or null before the first list. Never ahead of the objects. */
     @Nullable
     String revision() {
         return revision;
     }
 
-    /** Nothing has changed up to that revision. */
+    /** Advances the resourceVersion without changing any object. */
     void reached(@Nullable String newest) {
         revision = newest;
     }
 
-    /** Adds a handler, and shows it all objects that are there. */
+    /** Adds a handler and replays all cached objects to it. */
     void add(ResourceEventHandler<? super T> handler) {
         changing.lock();
         try {
@@ -84,7 +84,7 @@ final class LocalCopy<T extends HasMetadata> {
         }
     }
 
-    /** The object is there, be it new or changed. */
+    /** Adds or updates an object. */
     void put(T object) {
         changing.lock();
         try {
@@ -106,7 +106,9 @@ final class LocalCopy<T extends HasMetadata> {
         }
     }
 
-    /** The object is gone; {@code last} is its last state. If that was unreadable, handlers get the cached one. */
+    /**
+     * Removes a deleted object. Handlers get its final state {@code last}, or the cached state if that was unreadable.
+     */
     void remove(T last, boolean readable) {
         changing.lock();
         try {
@@ -116,7 +118,7 @@ final class LocalCopy<T extends HasMetadata> {
         }
     }
 
-    /** The collection is this and nothing else, at that revision; changes that nobody told of are told now. */
+    /** Replaces the contents with the result of a list, and notifies handlers of the differences. */
     void replace(Collection<T> present, @Nullable String listed) {
         changing.lock();
         try {
@@ -134,7 +136,7 @@ final class LocalCopy<T extends HasMetadata> {
         }
     }
 
-    /** These belong to the collection, too, as it is at its present revision. */
+    /** Adds objects that were listed at the cache's current resourceVersion. */
     void include(Collection<T> others) {
         changing.lock();
         try {
@@ -144,7 +146,7 @@ final class LocalCopy<T extends HasMetadata> {
         }
     }
 
-    /** Some are of no interest any more. They are not gone, so no handler is told. */
+    /** Evicts matching objects. They were not deleted, so handlers are not notified. */
     void exclude(Predicate<T> unwanted) {
         changing.lock();
         try {
@@ -154,7 +156,7 @@ final class LocalCopy<T extends HasMetadata> {
         }
     }
 
-    /** The same for one. */
+    /** Evicts one object without notifying handlers. */
     void forget(T object) {
         changing.lock();
         try {
@@ -183,7 +185,7 @@ final class LocalCopy<T extends HasMetadata> {
         try {
             handling.run();
         } catch (RuntimeException e) {
-            // One handler's fault must not cost the others the change.
+            // A failing handler must not keep the event from the others.
             log.error("a handler of changes failed", e);
         }
     }
@@ -196,7 +198,7 @@ final class LocalCopy<T extends HasMetadata> {
         return object.getMetadata().getResourceVersion();
     }
 
-    /** Written under the copy's lock only. */
+    /** Modified only under the cache's lock. */
     private static final class Index<T extends HasMetadata> {
         private final Function<T, List<String>> values;
         private final Map<String, Map<String, T>> found = new ConcurrentHashMap<>();

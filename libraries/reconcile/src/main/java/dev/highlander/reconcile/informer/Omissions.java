@@ -9,16 +9,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Fields that an informer does not read at all: what is not read costs neither time nor memory, and a view of a large cluster is mostly
- * fields that its owner never looks at. Informers with equal omissions share their objects.
+ * Fields that an informer skips when decoding, to save CPU and memory. In a large cluster, most cached fields would
+ * otherwise go unused. Informers with equal omissions share their objects.
  *
- * @param fields names of JSON fields by the model class in which they stand
+ * @param fields JSON field names, by the model class that declares them
  */
 public record Omissions(Map<Class<?>, Set<String>> fields) {
-    /** Nothing but {@code managedFields}, which are never read: an update that leaves them out does not change them. */
+    /** Omits only {@code managedFields}. That is always safe, because an update without them leaves them unchanged. */
     public static final Omissions NONE = new Omissions(Map.of(ObjectMeta.class, Set.of("managedFields")));
 
-    /** Of pods, what only their node needs, and what those who place them, own them or lead traffic to them never look at. */
+    /**
+     * Omits the pod fields that only the kubelet needs, and that the scheduler, workload controllers and endpoint
+     * controllers never read.
+     */
     public static final Omissions POD_COMMANDS = NONE
             .and(PodSpec.class, "dnsConfig", "dnsPolicy", "enableServiceLinks", "ephemeralContainers", "hostAliases",
                     "imagePullSecrets", "securityContext")
@@ -26,12 +29,11 @@ public record Omissions(Map<Class<?>, Set<String>> fields) {
                     "readinessProbe", "securityContext", "startupProbe", "terminationMessagePath",
                     "terminationMessagePolicy", "volumeDevices", "volumeMounts", "workingDir");
 
-    /** Copies the fields. */
     public Omissions {
         fields = Map.copyOf(fields);
     }
 
-    /** These, and further fields of a model class. */
+    /** Returns these omissions plus further fields of a model class. */
     public Omissions and(Class<?> type, String... names) {
         Set<String> all = new HashSet<>(fields.getOrDefault(type, Set.of()));
         all.addAll(Set.of(names));

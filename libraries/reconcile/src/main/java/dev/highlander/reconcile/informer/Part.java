@@ -1,14 +1,14 @@
 package dev.highlander.reconcile.informer;
 
-/** Some objects of a collection, told from the others by their uids alone. Immutable. */
+/** A shard of a collection: a subset of its objects that is defined by their UIDs alone. Immutable. */
 public interface Part {
-    /** How an API server is asked for it, in the grammar of {@code shardSelector} (KEP-5866); it may select others, too. */
+    /** Returns a {@code shardSelector} (KEP-5866) for this shard. It may select a superset. */
     String selector();
 
-    /** Whether an object belongs to it. */
+    /** Whether the object with this UID belongs to the shard. */
     boolean has(String uid);
 
-    /** What of this is not in the other; null if that is nothing. */
+    /** Returns the set difference, or null if it is empty. */
     @org.jspecify.annotations.Nullable
     Part minus(Part other);
 }

@@ -8,18 +8,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a collection, which may change. What is kept is not listed again: what comes to the part is listed at the revision that the watch has come to, and
- * one watch of the new part goes on from there.
+ * Lists and watches a shard of a collection. When the shard changes, only the gained objects are listed, at the watch's
+ * current resourceVersion. A single watch of the new shard continues from there.
  *
- * <p>A server that does not know parts sends everything, and says so by not naming the selector in its list. Then everything is kept, and the part is no matter.
+ * <p>A server without shard selectors sends everything, and does not echo the selector in its list. In that case all
+ * objects are cached and the shard is ignored.
  */
 final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
-    /** A collection of which parts can be asked for; an empty selector means all of it. */
+    /** Lists and watches with a shard selector. An empty selector selects everything. */
     interface Source<T> {
         /**
-         * Lists.
+         * Lists the selected objects.
          *
-         * @param exactly at which revision; empty for the newest
+         * @param exactly the exact resourceVersion to list at; empty for the latest
          */
         Listed<T> list(String selector, String exactly) throws IOException, InterruptedException;
 
@@ -31,15 +32,15 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
     private final Source<T> source;
     private final LocalCopy<T> copy;
     private volatile Wanted wanted;
-    /** What the copy holds; null for everything. Written by the reflector's thread alone. */
+    /** The shard that is cached; null for everything. Written only by the reflector's thread. */
     private volatile @Nullable Part held;
-    /** Whether the last whole list is in the copy. */
+    /** Whether the last full list has been applied to the cache. */
     private volatile boolean begun;
 
     /**
-     * A part that is wanted.
+     * The desired shard.
      *
-     * @param over complete when another one is
+     * @param over completes when another shard replaces it
      */
     private record Wanted(Part part, CompletableFuture<Void> over) {}
 
@@ -49,7 +50,7 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
         this.wanted = new Wanted(first, new CompletableFuture<>());
     }
 
-    /** From now on another part is followed. Returns at once. */
+    /** Switches to another shard. Returns immediately. */
     synchronized void follow(Part part) {
         Wanted before = wanted;
         if (!part.equals(before.part)) {
@@ -58,7 +59,7 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
         }
     }
 
-    /** Whether the copy holds all of a part. */
+    /** Whether the cache holds the whole shard. */
     boolean holds(Part part) {
         Part now = held;
         return begun && (now == null || part.minus(now) == null);
@@ -78,7 +79,7 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
 
     @Override
     public void watch(String revision, Consumer<Change<T>> sink) throws IOException, InterruptedException {
-        // The list is in the copy by now.
+        // The reflector has applied the list by now.
         begun = true;
         Gate<T> gate = new Gate<>(revision, sink);
         boolean changed;
@@ -95,7 +96,7 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
         } while (changed);
     }
 
-    /** Brings the copy, which has come to a revision, from the part that it holds to another one at that revision. */
+    /** Changes the cache's contents to another shard, at the cache's current resourceVersion. */
     private void adjust(Part part, String revision) throws IOException, InterruptedException {
         Part before = held;
         if (before == null || part.equals(before)) {
@@ -114,10 +115,10 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
         return Objects.requireNonNullElse(object.getMetadata().getUid(), "");
     }
 
-    /** Lets changes through while it is open: what an ended watch has still to say must not come between those of the next. */
+    /** Forwards events only while open, so that late events of an ended watch do not interleave with the next watch. */
     private static final class Gate<T extends HasMetadata> implements Consumer<Change<T>> {
         private final Consumer<Change<T>> sink;
-        /** All below is guarded by this. */
+        /** The fields below are guarded by this. */
         private String revision;
         private boolean open;
         private @Nullable Part part;

@@ -1,8 +1,8 @@
 package dev.highlander.reconcile.informer;
 
-/** Objects without their content, as an API server sends them to who asks ({@code PartialObjectMetadata}, KEP-2334). */
+/** Content negotiation for metadata-only responses ({@code PartialObjectMetadata}, KEP-2334). */
 public final class PartialMetadata {
-    /** Asks for them, one or a list; for whole objects of a server that does not know them. */
+    /** The Accept header for the metadata of an object or a list, with whole objects as the fallback. */
     public static final String ACCEPT = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,"
             + "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
 

@@ -18,22 +18,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a local copy in step with its source: lists, watches from the list's revision, watches on from the last event when a watch
- * ends or its connection breaks, and lists again after any other error. Backs off, for at least as long as the source asks.
- * Tries for ever; only its thread's interruption ends it.
+ * Keeps an informer cache in sync, like client-go's reflector. It lists, watches from the list's resourceVersion,
+ * resumes a watch that ends or disconnects, and relists after other errors. It retries with backoff, honouring
+ * Retry-After, until its thread is interrupted.
  *
- * <p>A broken watch is resumed only once. A server that stays away may come back from a snapshot, and then accepts a revision that it
- * has not reached, or has reached by other changes, without an error. A restarted API server has forgotten earlier revisions anyway.
+ * <p>A disconnected watch is resumed only once. After a longer outage the server may have been restored from a
+ * snapshot, and would silently accept a resourceVersion that it has not reached, or has reached with a different
+ * history. A restarted API server has lost its watch history anyway.
  */
 final class Reflector<T extends HasMetadata> implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(Reflector.class);
-    /** From 50 ms, so that a server's restart costs little, to 10 s, so that an outage costs it little. */
+    /** Starts at 50 ms to recover quickly from a server restart, and grows to 10 s to limit load in an outage. */
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), 2, Duration.ofSeconds(10), 0.5);
 
     /** A longer {@code Retry-After} would leave the cache stale for too long. */
     private static final Duration LONGEST_RETRY_AFTER = Duration.ofMinutes(5);
 
-    /** Waits. */
+    /** Sleeps; replaceable in tests. */
     @FunctionalInterface
     interface Pause {
         void after(Duration delay) throws InterruptedException;
@@ -45,7 +46,10 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     private final Pause pause;
     private final BooleanSupplier resyncDue;
     private final CompletableFuture<Void> synced = new CompletableFuture<>();
-    /** Failures in a row; zero again with the first event. Only the first list counts: its watch may fail every time. */
+    /**
+     * Consecutive failures. A watch event or the initial list resets the count. A relist does not, because the watch
+     * after it may fail every time.
+     */
     private int failures;
     private boolean troubled;
     /** Whether the last attempt lost its connection, and no event has come since. */
@@ -54,15 +58,15 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     private boolean watched;
     /** The denial that was logged last. */
     private Optional<MissingPermission> missing = Optional.empty();
-    /** Where the next watch begins; null before the first list and when only another one helps. */
+    /** The resourceVersion for the next watch; null if a list is needed first. */
     private @Nullable String revision;
     private volatile Optional<String> listFailure = Optional.empty();
 
     /**
-     * Wires one.
+     * Creates a reflector.
      *
-     * @param name what the log calls the collection
-     * @param resyncDue asked before each watch that resumes another; if it returns true, the collection is listed first
+     * @param name the informer's name in logs
+     * @param resyncDue checked before a watch is resumed; if it returns true, the reflector relists first
      */
     Reflector(String name, ListWatch<T> source, LocalCopy<T> copy, Pause pause, BooleanSupplier resyncDue) {
         this.name = name;
@@ -72,7 +76,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
         this.resyncDue = resyncDue;
     }
 
-    /** Complete when the copy holds the first list and every handler has been shown it. */
+    /** Completes when the initial list is cached and has been delivered to every handler. */
     CompletableFuture<Void> synced() {
         return synced;
     }
@@ -89,7 +93,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
                 turn();
             }
         } catch (InterruptedException ignored) {
-            // That is how it ends.
+            // Interruption is the normal way to stop.
         }
     }
 
@@ -105,13 +109,13 @@ final class Reflector<T extends HasMetadata> implements Runnable {
             source.watch(from, this::take);
             disconnected = false;
             if (from.equals(revision)) {
-                // It ended before anything happened. If that comes again and again, something is wrong with the source.
+                // The watch ended without an event. Back off, in case the server keeps doing that.
                 rest(Duration.ZERO);
             }
         } catch (ListWatch.ExpiredException e) {
             log.debug("informer={} relists: {}", name, e.getMessage());
             if (revision == null) {
-                // Expired while it was listed, page by page.
+                // The continue token expired during a paginated list.
                 failed(e);
             } else {
                 revision = null;
@@ -194,7 +198,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
         rest(failure instanceof ListWatch.RejectedException rejected ? rejected.retryAfter() : Duration.ZERO);
     }
 
-    /** Waits before the next try, the longer the more tries in a row were in vain. */
+    /** Sleeps for the backoff, or for Retry-After if that is longer. */
     private void rest(Duration retryAfter) throws InterruptedException {
         failures++;
         Duration backoff = BACKOFF.delay(failures, ThreadLocalRandom.current().nextDouble());

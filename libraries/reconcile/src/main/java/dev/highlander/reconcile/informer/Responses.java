@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 
-/** Reads an API server's responses into the form that informers cache, which costs a fraction of what the client's own reader does. */
+/** Decodes API responses as informers do, at a fraction of the cost of fabric8's deserializer. */
 public final class Responses {
     private Responses() {}
 

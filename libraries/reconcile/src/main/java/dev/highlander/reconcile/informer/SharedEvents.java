@@ -13,25 +13,26 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Events read lately, by their bytes: when several informers of one process follow the same objects, the first reads an event and the
- * others have it for a checksum and a comparison. They then hold the same object, too, and not one each.
+ * A process-wide cache of recently decoded watch events, keyed by their bytes. When several informers watch the same
+ * objects, only the first decodes an event. The others pay for a checksum and a comparison, and share the decoded
+ * object.
  */
 final class SharedEvents {
-    /** Informers are rarely further apart than this. A power of two. */
+    /** The number of slots, a power of two. Informers rarely lag each other by more events. */
     private static final int KEPT = 1024;
 
-    /** Events of more bytes have the first places only, so that a thousand large ones are never kept. */
+    /** Events above this size in bytes use only the first {@link #LARGE_KEPT} slots, to bound memory. */
     private static final int LARGE = 8 << 10;
 
     private static final int LARGE_KEPT = 64;
-    /** Within so many bytes an event names its object's uid and resourceVersion, unless the names before them are very long. */
+    /** The prefix length in bytes that contains an event's uid and resourceVersion, unless its names are very long. */
     private static final int BEGINNING = 384;
 
-    /** What bytes are read as. */
+    /** The type and omissions with which an event is decoded. */
     record Form<T>(Class<T> type, Omissions omissions) {
         private static final Map<Form<?>, Form<?>> ALL = new ConcurrentHashMap<>();
 
-        /** The one form of a type and omissions, so that forms can be told apart as objects. */
+        /** Returns the canonical instance, so that forms can be compared by identity. */
         @SuppressWarnings("unchecked")
         static <T> Form<T> of(Class<T> type, Omissions omissions) {
             return (Form<T>) ALL.computeIfAbsent(new Form<>(type, omissions), form -> form);
@@ -39,11 +40,11 @@ final class SharedEvents {
     }
 
     /**
-     * An event that was read.
+     * A decoded event.
      *
-     * @param beginning a copy of as many of its bytes as tell it from all others
-     * @param length how many it had
-     * @param sum the CRC-32C of them all
+     * @param beginning a prefix of its bytes that identifies it uniquely
+     * @param length its length in bytes
+     * @param sum the CRC-32C of all its bytes
      */
     @SuppressWarnings("ArrayRecordComponent")
     private record Known(Form<?> form, byte[] beginning, int length, int sum, ListWatch.Change<?> change) {
@@ -53,12 +54,15 @@ final class SharedEvents {
         }
     }
 
-    /** Reads an event that is not known. */
+    /** Decodes an event on a cache miss. */
     interface Decoder<T> {
         ListWatch.Change<T> decode(byte[] bytes, int offset, int length) throws IOException;
     }
 
-    /** Locked while its event is read: who follows another informer is faster, catches up, and would from then on read all a second time. */
+    /**
+     * Locked during decoding. Otherwise a trailing informer would catch up with the leading one, and from then on both
+     * would decode every event.
+     */
     private static final class Slot {
         final ReentrantLock lock = new ReentrantLock();
 
@@ -70,7 +74,7 @@ final class SharedEvents {
 
     private SharedEvents() {}
 
-    /** The event that was read from such bytes, if it is still known; else what the decoder makes of them. */
+    /** Returns the cached event for these bytes, or decodes and caches it. */
     @SuppressWarnings({"unchecked", "ReferenceEquality"})
     static <T extends HasMetadata> ListWatch.Change<T> read(Form<T> form, byte[] bytes, int offset, int length,
             Decoder<T> decoder)
@@ -95,8 +99,8 @@ final class SharedEvents {
     }
 
     /**
-     * How many of an event's first bytes tell it from all others: a uid at a resourceVersion is one state of one object. Whole copies
-     * would live long enough for the collector to copy them again.
+     * Returns the length of a prefix that identifies the event: uid and resourceVersion determine an object's state.
+     * Full copies would live long enough for the garbage collector to have to move them.
      */
     private static int distinctive(HasMetadata object, byte[] bytes, int offset, int length) {
         ObjectMeta metadata = object.getMetadata();
@@ -108,7 +112,7 @@ final class SharedEvents {
         return new String(bytes, offset, BEGINNING, StandardCharsets.ISO_8859_1).contains(state) ? BEGINNING : length;
     }
 
-    /** By the form, too: informers that read the same bytes differently would take each other's place. */
+    /** Hashes the form too, so that informers that decode the same bytes differently do not evict each other. */
     private static Slot slot(Form<?> form, int length, int sum) {
         int hash = sum + System.identityHashCode(form);
         return RECENT[hash & ((length > LARGE ? LARGE_KEPT : KEPT) - 1)];

@@ -10,21 +10,22 @@ import com.fasterxml.jackson.databind.deser.std.StringDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads texts, and gives equal ones as one: nearly every text in ten thousand pods is a word of Kubernetes ({@code Always},
- * {@code TCP}) or the name of a namespace, a node or an image, and most of a local copy's memory would be their repetitions.
+ * A string deserializer that interns short strings. Nearly every string in ten thousand pods is a Kubernetes keyword
+ * ({@code Always}, {@code TCP}) or the name of a namespace, node or image, so duplicates would take most of a cache's
+ * memory.
  *
- * <p>A table of the texts seen lately, each at the place of its hash; a text that is found there is not even made. Threads may race:
- * the worst that comes of it is a text that is there twice.
+ * <p>It uses a direct-mapped table of recent strings; a hit allocates nothing. Races are harmless: at worst a string is
+ * duplicated.
  */
 final class SharedTexts extends StdScalarDeserializer<String> {
     private static final long serialVersionUID = 1;
 
     /** A power of two. */
     private static final int PLACES = 1 << 12;
-    /** Longer ones are seldom said twice. */
+    /** Longer strings rarely repeat. */
     private static final int LONGEST = 64;
 
-    // Texts are immutable and safe to hand over without a fence.
+    // Strings are immutable, so they are safe to publish without synchronization.
     private static final @Nullable String[] KNOWN = new @Nullable String[PLACES];
 
     SharedTexts() {
@@ -42,7 +43,7 @@ final class SharedTexts extends StdScalarDeserializer<String> {
         return StringDeserializer.instance.deserialize(parser, context);
     }
 
-    /** The text that these characters are. */
+    /** Returns the interned string for these characters. */
     static String of(char[] characters, int offset, int length) {
         int hash = length;
         for (int i = offset; i < offset + length; i++) {

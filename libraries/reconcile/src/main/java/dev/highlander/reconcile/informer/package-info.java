@@ -1,10 +1,10 @@
 /**
- * Local copies of resources, kept by list and watch: what controllers look at, and what wakes them.
+ * Informers: caches of API resources, kept up to date by list and watch. Controllers read from them and are triggered
+ * by their events.
  *
- * <p>A {@link dev.highlander.reconcile.informer.Reflector} lists a collection, watches it from the list's revision and keeps a
- * {@link dev.highlander.reconcile.informer.LocalCopy} in step; an {@link dev.highlander.reconcile.informer.Informer} is what others see
- * of the two. What comes from the API server is decoded and shown on the thread that brings it: between a server in the same JVM and a
- * controller's work queue there is no other thread and no queue.
+ * <p>Start with {@link dev.highlander.reconcile.informer.Informers}, which builds an
+ * {@link dev.highlander.reconcile.informer.Informer}. Events are decoded and passed to handlers on the thread that
+ * receives them, so there is no extra thread or queue between an in-process API server and a controller's work queue.
  */
 @NullMarked
 package dev.highlander.reconcile.informer;

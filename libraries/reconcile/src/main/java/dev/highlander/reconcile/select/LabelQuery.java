@@ -11,10 +11,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A label selector, ready to be asked.
+ * A parsed label selector.
  *
- * @param requirements all must hold; an empty list holds for everything
- * @param nothing whether it matches nothing at all, which is what an absent selector means
+ * @param requirements the conditions, all of which must hold; an empty list matches everything
+ * @param nothing whether it matches nothing, as an absent selector does
  */
 public record LabelQuery(List<Requirement> requirements, boolean nothing) {
     /** Matches nothing. */
@@ -22,12 +22,11 @@ public record LabelQuery(List<Requirement> requirements, boolean nothing) {
     /** Matches everything. */
     public static final LabelQuery EVERYTHING = new LabelQuery(List.of(), false);
 
-    /** Keeps the list from changing. */
     public LabelQuery {
         requirements = List.copyOf(requirements);
     }
 
-    /** Reads a selector; null means nothing, as in Kubernetes. */
+    /** Parses a selector. Null matches nothing, as in Kubernetes. */
     public static LabelQuery of(@Nullable LabelSelector selector) {
         if (selector == null) {
             return NOTHING;
@@ -42,7 +41,10 @@ public record LabelQuery(List<Requirement> requirements, boolean nothing) {
         return new LabelQuery(all, false);
     }
 
-    /** This, and for each key that {@code labels} has, the same value as there (or, if not {@code same}, another one). */
+    /**
+     * Applies {@code matchLabelKeys}, or {@code mismatchLabelKeys} if {@code same} is false. For each key that is
+     * present in {@code labels}, the result also requires the same value, or a different one.
+     */
     public LabelQuery with(@Nullable List<String> keys, Map<String, String> labels, boolean same) {
         if (keys == null || keys.isEmpty() || nothing) {
             return this;

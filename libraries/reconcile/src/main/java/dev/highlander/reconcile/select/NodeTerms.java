@@ -11,19 +11,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node selector, ready to be asked: a node satisfies it that satisfies one of its terms.
+ * A parsed node selector. A node matches if it matches any term.
  *
- * @param terms the alternatives; without any, no node will do
+ * @param terms the alternatives; an empty list matches no node
  */
 public record NodeTerms(List<Term> terms) {
     /**
-     * Conditions that must all hold.
+     * A node selector term, whose requirements must all hold.
      *
-     * @param labels on a node's labels
-     * @param fields on its fields, of which there is one: {@code metadata.name}
+     * @param labels the {@code matchExpressions}
+     * @param fields the {@code matchFields}; only {@code metadata.name} is supported
      */
     public record Term(List<Requirement> labels, List<Requirement> fields) {
-        /** Keeps the lists from changing. */
         public Term {
             labels = List.copyOf(labels);
             fields = List.copyOf(fields);
@@ -37,12 +36,11 @@ public record NodeTerms(List<Term> terms) {
         }
     }
 
-    /** Keeps the list from changing. */
     public NodeTerms {
         terms = List.copyOf(terms);
     }
 
-    /** Reads a selector. */
+    /** Parses a node selector. */
     public static NodeTerms of(NodeSelector selector) {
         return new NodeTerms(requireNonNullElse(selector.getNodeSelectorTerms(), List.<NodeSelectorTerm>of()).stream()
                 .map(term -> new Term(requirements(term.getMatchExpressions()), requirements(term.getMatchFields())))

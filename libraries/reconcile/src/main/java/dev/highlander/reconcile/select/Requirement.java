@@ -17,28 +17,27 @@ import org.jspecify.annotations.Nullable;
 public record Requirement(String key, Operator operator, Set<String> values) {
     /** How a label is compared with the values. */
     public enum Operator {
-        /** Is one of the values. */
+        /** The label has one of the values. */
         IN,
-        /** Is absent or none of the values. */
+        /** The label is absent or has none of the values. */
         NOT_IN,
-        /** Is there. */
+        /** The label is present. */
         EXISTS,
-        /** Is not there. */
+        /** The label is absent. */
         DOES_NOT_EXIST,
-        /** Is a whole number above the only value. */
+        /** The label is an integer greater than the single value. */
         GREATER,
-        /** Is a whole number below the only value. */
+        /** The label is an integer less than the single value. */
         LESS,
         /** An operator this version does not know: nothing satisfies it. */
         UNKNOWN
     }
 
-    /** Keeps the set from changing. */
     public Requirement {
         values = Set.copyOf(values);
     }
 
-    /** Reads a requirement as it stands in an object; an unknown operator is satisfied by nothing. */
+    /** Parses a requirement from its API fields. An unknown operator matches nothing. */
     public static Requirement of(String key, String operator, @Nullable List<String> values) {
         Operator known = switch (operator) {
             case "In" -> Operator.IN;
@@ -66,7 +65,10 @@ public record Requirement(String key, Operator operator, Set<String> values) {
         };
     }
 
-    /** The sign of label minus value; 0 (so neither above nor below) when one of them is not a whole number. */
+    /**
+     * Compares the label with the value as integers. Returns 0, which matches neither Gt nor Lt, if either is not an
+     * integer.
+     */
     private int compare(String label) {
         try {
             return values.size() == 1

@@ -6,16 +6,19 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
 import java.util.Collection;
 
-/** Which taints a pod bears. */
+/** Matches tolerations against taints. */
 public final class Tolerations {
     private Tolerations() {}
 
-    /** Whether one of the tolerations covers the taint. */
+    /** Whether any of the tolerations tolerates the taint. */
     public static boolean cover(Collection<Toleration> tolerations, Taint taint) {
         return tolerations.stream().anyMatch(toleration -> covers(toleration, taint));
     }
 
-    /** Whether the toleration covers the taint; no effect stands for all, no key (with {@code Exists}) for every name. */
+    /**
+     * Whether the toleration tolerates the taint. An empty effect matches all effects, and an empty key (with
+     * {@code Exists}) all keys.
+     */
     public static boolean covers(Toleration toleration, Taint taint) {
         String effect = requireNonNullElse(toleration.getEffect(), "");
         String key = requireNonNullElse(toleration.getKey(), "");

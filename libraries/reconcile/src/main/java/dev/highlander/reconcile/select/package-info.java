@@ -1,7 +1,6 @@
 /**
- * Selectors: which labels match.
- *
- * <p>In comes a selector as it stands in an object, out comes a question that can be asked of many objects cheaply.
+ * Label selectors, node selectors and tolerations. A selector is parsed once and can then be matched cheaply against
+ * many objects.
  */
 @NullMarked
 package dev.highlander.reconcile.select;

@@ -36,7 +36,7 @@ class DeferredReadersTest {
     void readsWhatTheClientReadsWithoutIt(String json) {
         KubernetesResource usual = new KubernetesSerialization().unmarshal(json, KubernetesResource.class);
 
-        // By their texts, which name every field and class: a list of the model equals only itself.
+        // Compare the strings, which include every field and class, because the model's lists have identity equality.
         assertThat(DeferredReaders.serialization().unmarshal(json, KubernetesResource.class))
                 .hasToString(usual.toString());
     }

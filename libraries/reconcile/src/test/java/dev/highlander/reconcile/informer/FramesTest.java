@@ -84,7 +84,7 @@ class FramesTest {
         }
     }
 
-    /** Texts of one length and CRC give one CRC in any surroundings; among some 100,000 there are two. */
+    /** Finds a CRC collision among about 100,000 strings. Strings of equal length and CRC collide in any context. */
     private static List<String> twoOfOneChecksum() {
         Map<Long, String> bySum = new HashMap<>();
         SplittableRandom random = new SplittableRandom(1);
@@ -120,7 +120,7 @@ class FramesTest {
 
     @Test
     void textsOfTheSamePlaceDoNotTakeEachOthersPlaceInAnObject() {
-        // More texts than there are places, so that many share one.
+        // More strings than cache slots, to force collisions.
         for (int i = 0; i < 20_000; i++) {
             String text = "t" + i;
             char[] characters = ("--" + text + "--").toCharArray();

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.jspecify.annotations.Nullable;
 
-/** A collection whose parts are the first letters of uids. The watch's own thread is the test's. */
+/** The collection is partitioned by the first letter of the UID. The watch runs on the test thread. */
 class PartialListWatchTest {
     private final LocalCopy<ConfigMap> copy = new LocalCopy<>(Map.of());
     private final Server server = new Server();
@@ -40,7 +40,7 @@ class PartialListWatchTest {
         }
     }
 
-    /** Remembers what it is asked, and does something during each watch. */
+    /** Records requests, and runs an action during each watch. */
     private static final class Server implements PartialListWatch.Source<ConfigMap> {
         final TreeMap<String, ConfigMap> objects = new TreeMap<>();
         final List<String> asked = new ArrayList<>();

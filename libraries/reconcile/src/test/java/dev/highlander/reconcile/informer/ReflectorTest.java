@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Plays a source's part step by step: the reflector runs on the test's own thread until the script is over. */
+/** Runs the reflector on the test thread against a scripted source. */
 class ReflectorTest {
     private final List<String> asked = new ArrayList<>();
     private final List<String> told = new ArrayList<>();
@@ -28,7 +28,7 @@ class ReflectorTest {
     private final LocalCopy<ConfigMap> copy = new LocalCopy<>(
             Map.of("app", map -> List.of(map.getMetadata().getLabels().getOrDefault("app", ""))));
 
-    /** What the source does when it is asked the next time. */
+    /** The source's response to the next request. */
     private interface Step {}
 
     private record Lists(String revision, List<ConfigMap> items) implements Step {}
