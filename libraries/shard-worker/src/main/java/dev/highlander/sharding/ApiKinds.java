@@ -6,11 +6,11 @@ import io.fabric8.kubernetes.api.model.APIResourceList;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.Optional;
 
-/** Asks an API server by which resource it serves a kind. */
+/** Maps a kind to its API resource through discovery. */
 public final class ApiKinds {
     private ApiKinds() {}
 
-    /** The resource of the selected kind; nothing if the server has none. */
+    /** Returns the resource of the selected kind, or empty if the server does not serve it. */
     public static Optional<APIResource> find(KubernetesClient client, Selection selection) {
         APIResourceList resources = client.getApiResources(selection.apiVersion());
         return resources == null
@@ -20,7 +20,7 @@ public final class ApiKinds {
                         .findFirst();
     }
 
-    /** Its name, as {@code configmaps}. */
+    /** Returns the resource's plural name, such as {@code configmaps}. */
     public static Optional<String> plural(KubernetesClient client, Selection selection) {
         return find(client, selection).map(APIResource::getName);
     }

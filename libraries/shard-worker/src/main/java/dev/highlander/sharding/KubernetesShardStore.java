@@ -11,16 +11,16 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The shards of one config in a cluster. */
+/** A {@link ShardStore} backed by the Kubernetes API. */
 public final class KubernetesShardStore implements ShardStore {
     private final KubernetesClient client;
     private final String namespace;
     private final String config;
 
     /**
-     * The shards of a config.
+     * Creates the store for one ShardConfig.
      *
-     * @param client reaches the API server, and does not repeat requests by itself; stays the caller's
+     * @param client must have automatic retries disabled; the caller closes it
      */
     public KubernetesShardStore(KubernetesClient client, String namespace, String config) {
         this.client = client;

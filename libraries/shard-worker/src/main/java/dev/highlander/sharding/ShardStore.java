@@ -6,45 +6,46 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shards of one config where they are kept. Each call is one request; a write takes effect only if the object is still in the version that it names.
+ * Reads and writes the ShardInstances of one ShardConfig. Each call is one request. Updates and deletes are conditional
+ * on the object's resourceVersion.
  *
- * <p>All may throw {@link KubernetesClientException}: with code 409 if another version is there, 404 if none is; with a code above 499 or below 400 if it is
- * not known whether a write took effect.
+ * <p>Every method may throw {@link KubernetesClientException}: with code 409 on a conflict, 404 if the object does not
+ * exist, and a code outside 400 to 499 if the outcome of a write is unknown.
  */
 public interface ShardStore {
-    /** Another version was there. */
+    /** The status code of a resourceVersion conflict. */
     int CONFLICT = 409;
-    /** Nothing was there. */
+    /** The status code for an object that does not exist (Not Found). */
     int GONE = 404;
 
-    /** How many managers have taken the config over so far. */
+    /** Returns the config's current term, which each manager increments when it takes over. */
     long term();
 
     /** All shards of the config. */
     List<ShardInstance> list();
 
-    /** One of them, or null. */
+    /** Returns the named shard, or null. */
     @Nullable
     ShardInstance get(String name);
 
-    /** Makes a shard; returns it as it is kept. */
+    /** Creates a shard and returns the stored object. */
     ShardInstance create(ShardInstance shard);
 
-    /** Writes everything but the status; returns the shard as it is kept now. */
+    /** Updates everything except the status, and returns the stored object. */
     ShardInstance update(ShardInstance shard);
 
-    /** Writes the status alone; returns the shard as it is kept now. */
+    /** Updates only the status, and returns the stored object. */
     ShardInstance updateStatus(ShardInstance shard);
 
     /** Removes a shard. */
     void delete(ShardInstance shard);
 
-    /** The version of a shard. Versions of one object can be compared as numbers (KEP-5504), as they always could. */
+    /** Returns a shard's resourceVersion. The versions of one object are comparable as numbers (KEP-5504). */
     static long version(ShardInstance shard) {
         return Long.parseLong(shard.getMetadata().getResourceVersion());
     }
 
-    /** Whether a write that failed so may have taken effect all the same, or may yet. */
+    /** Whether the failed write may have taken effect anyway, or may still do so. */
     static boolean isUncertain(KubernetesClientException failure) {
         return failure.getCode() < 400 || failure.getCode() >= 500;
     }

@@ -1,8 +1,9 @@
 /**
- * Many owners, each key exactly one: keys are divided among workers, and change hands without ever having two.
+ * Sharding: divides keys among workers, and moves them so that no key ever has two owners.
  *
- * <p>{@link dev.highlander.sharding.ring} says where a key belongs, {@link dev.highlander.sharding.manager} who owns it,
- * {@link dev.highlander.sharding.worker} works on it. The protocol stands in {@code docs/internals/shard-protocol.md}.
+ * <p>{@link dev.highlander.sharding.ring} maps keys to slots, the shard manager assigns slots to workers, and
+ * {@link dev.highlander.sharding.worker} processes the keys. {@code docs/internals/shard-protocol.md} describes the
+ * protocol.
  */
 @NullMarked
 package dev.highlander.sharding;

@@ -3,7 +3,10 @@ package dev.highlander.sharding.internal;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Map;
 
-/** Keeps an object with one worker while its key, and with it its slot, changes. Thread-safe. */
+/**
+ * Per-object locks that keep two workers from processing an object while its key, and so its slot, changes.
+ * Thread-safe.
+ */
 public interface Claims {
     /** Label of the ConfigMaps that are claims; its value is the config's name. */
     String LABEL = "shard.io/claim";
@@ -22,23 +25,23 @@ public interface Claims {
         public void sweep() {}
     };
 
-    /** Whether an object is a claim. Those are never worked on, as that would take another claim. */
+    /** Whether an object is itself a claim. Claims are never processed, because that would create another claim. */
     static boolean isClaim(HasMetadata object) {
         Map<String, String> labels = object.getMetadata().getLabels();
         return labels != null && labels.containsKey(LABEL);
     }
 
     /**
-     * Claims an object. The caller holds a permit for its slot, until the work is done.
+     * Claims an object. The caller must hold a permit for its slot until the work is done.
      *
-     * @return false if it is to be asked again later: the object is in work, or has another key by now
-     * @throws io.fabric8.kubernetes.client.KubernetesClientException nothing was claimed
+     * @return false to try again later, because the object is being processed or its key has changed
+     * @throws io.fabric8.kubernetes.client.KubernetesClientException if a request fails; nothing is claimed then
      */
     boolean tryClaim(HasMetadata object);
 
-    /** Gives a claim up. */
+    /** Releases a claim. */
     void release(HasMetadata object);
 
-    /** Begins to remove claims that were left behind; to be called a few times in a lease. Does not block. */
+    /** Starts deleting stale claims in the background. Call it a few times per lease. */
     void sweep();
 }

@@ -26,15 +26,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Claims as ConfigMaps, one for each object in work. Slots alone cannot exclude two workers when a key changes: each owns the slot of the version
- * that it sees, and the new one may never have seen the old version.
- *
+ * Stores claims as ConfigMaps, one per object being processed. Slots alone do not give mutual exclusion when a key
+ * changes: each worker owns the slot of the version that it sees, and the new owner may never have seen the old
+ * version.
  * <ol>
- * <li>With a permit for the slot, create a ConfigMap named after the object's uid, which says the slot and the process.
- * <li>If it exists, replace it by compare-and-swap, but only if another process owns its slot by now. A slot changes hands only when the work on it
- * has ended, so a claim needs no lease of its own.
- * <li>Read the object, and give up if it has another slot: an old version must not be worked on after a newer one.
- * <li>Delete the claim after the work. What is left behind, the owner of its slot deletes.
+ * <li>While holding a permit for the slot, create a ConfigMap that is named after the object's UID and records the slot
+ *     and the process.
+ * <li>If it exists, replace it by compare-and-swap, but only if its slot now belongs to a process other than its
+ *     holder. A slot moves only after its tasks have ended, so a claim needs no lease of its own.
+ * <li>Read the object, and give up if its slot has changed: an old version must not be processed after a newer one.
+ * <li>Delete the claim after the work. The owner of a slot deletes its stale claims.
  * </ol>
  */
 public final class ConfigMapClaims implements Claims {
@@ -50,7 +51,7 @@ public final class ConfigMapClaims implements Claims {
     private final Supplier<String> token;
     private final IntPredicate owns;
     private final ShardStore shards;
-    /** The names that a thread of this process holds, or is about to. */
+    /** The claims that a thread of this process holds or is acquiring. */
     private final Set<String> inUse = ConcurrentHashMap.newKeySet();
     private final Map<String, ConfigMap> held = new ConcurrentHashMap<>();
     private final AtomicBoolean sweeping = new AtomicBoolean();
@@ -67,11 +68,11 @@ public final class ConfigMapClaims implements Claims {
     }
 
     /**
-     * The claims that a rule needs.
+     * Returns the claims for a key rule: {@link Claims#NONE} if its keys cannot change.
      *
-     * @param token this process's name as a holder
-     * @param owns whether this process may work on a slot at this moment
-     * @throws IllegalStateException if claims are needed, and this account may not write them
+     * @param token this process's holder identity
+     * @param owns whether this process currently owns a slot
+     * @throws IllegalStateException if claims are needed and this account may not write them
      */
     public static Claims of(KubernetesClient client, ShardConfig config, KeyRule rule, Supplier<String> token,
             IntPredicate owns) {
@@ -129,7 +130,7 @@ public final class ConfigMapClaims implements Claims {
     }
 
     private Optional<ConfigMap> replace(ConfigMap claim) {
-        // A list, because workers have no right to get.
+        // Use list, because workers lack the get permission.
         List<ConfigMap> found = client.configMaps().inNamespace(claim.getMetadata().getNamespace())
                 .withField("metadata.name", claim.getMetadata().getName()).list().getItems();
         if (found.isEmpty() || !isOver(found.get(0))) {
@@ -146,7 +147,9 @@ public final class ConfigMapClaims implements Claims {
         }
     }
 
-    /** Whether the work under a claim has ended. One of this process has: the caller alone uses its name. */
+    /**
+     * Whether a claim is stale. This process's own claim always is, because the caller has exclusive use of its name.
+     */
     private boolean isOver(ConfigMap claim) {
         String holder = claim.getData().getOrDefault(HOLDER, "");
         int slot = slotOf(claim.getData());
@@ -200,7 +203,7 @@ public final class ConfigMapClaims implements Claims {
         }
     }
 
-    /** This version only: a newer one is somebody's claim. */
+    /** Deletes only this resourceVersion, because a newer one is a live claim. */
     private void delete(ConfigMap claim) {
         try {
             client.resource(claim).lockResourceVersion(claim.getMetadata().getResourceVersion()).delete();

@@ -10,7 +10,7 @@ public final class InstanceConditions {
 
     private InstanceConditions() {}
 
-    /** The conditions for a phase. Each keeps its time as long as its status stays. */
+    /** Returns the conditions for a phase. A condition keeps its lastTransitionTime while its status is unchanged. */
     public static List<Condition> of(ShardPhase phase, List<Condition> old, String now) {
         Condition ready = condition("Ready", phase == ShardPhase.Running, phase, old, now);
         return phase == ShardPhase.Running

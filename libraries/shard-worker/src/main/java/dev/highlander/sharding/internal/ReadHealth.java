@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides when a worker reports that it cannot read its objects, which costs it its share. After an outage of the API server, heartbeats resume
- * before the informers do, so a failure must last for a lease during which heartbeats succeed. Only a failed first list counts at once.
+ * Decides when a worker reports that it cannot read its objects, which makes the manager reassign its slots. After an
+ * API server outage, heartbeats resume before informers do, so a failure must last for a whole lease of successful
+ * heartbeats. Only a failed initial list counts at once.
  */
 public final class ReadHealth {
     private final Duration lease;
@@ -14,7 +15,6 @@ public final class ReadHealth {
     private long healthyAt;
     private volatile Optional<String> error = Optional.empty();
 
-    /** For a worker that has just started. */
     public ReadHealth(Duration lease, TimeSource time) {
         this.lease = lease;
         this.time = time;
@@ -22,10 +22,10 @@ public final class ReadHealth {
     }
 
     /**
-     * Takes a sample. For one thread.
+     * Records the current state. Call it from one thread only.
      *
-     * @param synced whether the first lists have arrived
-     * @param leaseLeft with three heartbeats in a lease, less than half of it remains only if one has failed
+     * @param synced whether the initial lists have arrived
+     * @param leaseLeft the remaining lease; with three heartbeats per lease, it falls below half only if one has failed
      */
     public void observe(boolean synced, Optional<String> listFailure, Duration leaseLeft) {
         if (synced && listFailure.isEmpty()) {

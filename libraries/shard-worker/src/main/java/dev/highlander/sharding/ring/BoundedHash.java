@@ -8,24 +8,26 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, 2018): a slot whose shard is full goes to the next one on the ring
- * that is not. The paper deals everything anew after a change, which pushes slots from one full shard to the next. Here they stay where they are as
- * long as the bounds allow:
- *
+ * Consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, 2018): a slot whose shard is full goes to
+ * the next shard on the ring that has room. The paper reassigns everything after a change, which cascades slots from
+ * one full shard to the next. Here slots stay in place as long as the bounds allow:
  * <ol>
- * <li>Who has more than the most gives up the surplus.
- * <li>If what is free then does not bring everybody to the least, the fullest give up what is missing.
- * <li>What is free is dealt along the ring, leaving enough for those below the least.
+ * <li>Shards above the upper bound release their surplus.
+ * <li>If the free slots cannot bring every shard to the lower bound, the fullest shards release the shortfall.
+ * <li>Free slots are assigned along the ring, reserving enough for shards below the lower bound.
  * </ol>
  *
- * <p>Every ring within these bounds takes the moves of the first two steps, so none is reached with fewer. But for rounding, that is no more than a
- * mean share when a shard joins, and only its own slots when one goes.
+ * <p>Any assignment within the bounds needs the moves of steps 1 and 2, so the number of moves is minimal. Apart from
+ * rounding, a joining shard moves at most the mean share, and a leaving shard only its own slots.
  *
- * @param virtualNodes points of the ring for each shard
- * @param factor how many times the mean a shard may get, at least 1
+ * @param virtualNodes the number of ring points per shard
+ * @param factor the upper bound as a multiple of the mean, at least 1
  */
 record BoundedHash(int virtualNodes, double factor) implements Strategy {
-    /** However much a shard may have, none has less than the mean divided by this: a new one is there to relieve the others. */
+    /**
+     * Whatever the upper bound, each shard gets at least the mean divided by this, so that a new shard relieves the
+     * others.
+     */
     private static final double WIDEST_BELOW = 1.1;
     private static final int NOBODY = -1;
 
@@ -44,14 +46,14 @@ record BoundedHash(int virtualNodes, double factor) implements Strategy {
         return deal.ring();
     }
 
-    /** A ring on its way into the bounds. Members are known by their places among the names. */
+    /** An assignment in progress. Members are identified by their index in {@code names}. */
     private static final class Deal {
         private final List<String> names;
         private final int least;
         private final int most;
         private final int[] owners = new int[SlotSet.SLOTS];
         private final int[] counts;
-        /** Free slots that those below the least do not need. */
+        /** The number of free slots that shards below the lower bound do not need. */
         private int spare;
 
         Deal(Ring present, List<String> names, int least, int most) {
@@ -65,7 +67,7 @@ record BoundedHash(int virtualNodes, double factor) implements Strategy {
                     member -> had.getOrDefault(names.get(member), SlotSet.NONE).forEach(slot -> give(slot, member)));
         }
 
-        /** Steps 1 and 2: how many of its slots each keeps. */
+        /** Steps 1 and 2: returns how many slots each member keeps. */
         int[] kept() {
             int[] kept = IntStream.of(counts).map(count -> Math.min(count, most)).toArray();
             int missing = -spare(kept);
@@ -80,7 +82,9 @@ record BoundedHash(int virtualNodes, double factor) implements Strategy {
             return kept;
         }
 
-        /** Takes the others away, first those whose next point on the ring is of somebody who needs them. */
+        /**
+         * Frees the surplus slots, preferring those whose next ring point belongs to a member below the lower bound.
+         */
         void free(int[] kept, VirtualNodes nodes) {
             free(kept, slot -> counts[nodes.memberAt(nodes.after(SlotSet.start(slot)))] < least);
             free(kept, ignored -> true);
@@ -96,7 +100,7 @@ record BoundedHash(int virtualNodes, double factor) implements Strategy {
             }
         }
 
-        /** Step 3. In the order of the slots, so that neighbours stay together: the fewer ranges, the smaller the objects. */
+        /** Step 3. Assigns in slot order to keep adjacent slots together: fewer ranges make smaller ShardInstances. */
         void along(VirtualNodes nodes) {
             spare = spare(counts);
             int[] next = IntStream.range(0, nodes.size()).toArray();
@@ -126,14 +130,17 @@ record BoundedHash(int virtualNodes, double factor) implements Strategy {
             return SlotSet.SLOTS - IntStream.of(held).map(count -> Math.max(count, least)).sum();
         }
 
-        /** The first point from {@code from} on whose member has room. Points of full members are jumped over ever after. */
+        /**
+         * Returns the first point at or after {@code from} whose member has room. Later searches skip the points of
+         * full members.
+         */
         private int withRoom(VirtualNodes nodes, int[] next, int from) {
             int point = from;
             while (counts[nodes.memberAt(point)] >= (spare > 0 ? most : least)) {
                 if (next[point] == point) {
                     next[point] = (point + 1) % next.length;
                 }
-                // Halves the way for whoever comes here later.
+                // Path halving, as in union-find.
                 next[point] = next[next[point]];
                 point = next[point];
             }

@@ -4,10 +4,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Consistent hashing with virtual nodes (Karger and others, 1997): who joins takes only what becomes its own, who goes leaves only what it
- * had. Does not look at the present ring, so what a shard owns depends on nothing but the names of all.
+ * Consistent hashing with virtual nodes (Karger et al., 1997): only the slots of a joining or leaving shard move. It
+ * ignores the current assignment, so the result depends only on the members' names.
  *
- * @param virtualNodes points of the ring for each shard; the more, the evener
+ * @param virtualNodes the number of ring points per shard; more give a more even distribution
  */
 record ConsistentHash(int virtualNodes) implements Strategy {
     @Override

@@ -9,27 +9,28 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * By what objects are told apart, and so where on the ring they belong; {@code keyBy} of a ShardConfig.
+ * Derives an object's sharding key and its position on the ring, as set by a ShardConfig's {@code keyBy}.
  *
- * <p>A uid's position is the upper half of its 64-bit FNV-1a hash, which is how API servers divide lists and watches (KEP-5866): so a worker can
- * ask for its own objects alone. Uids are random throughout. For all other keys that hash would be a trap: texts that differ in their last
- * letters only, as {@code team-1} and {@code team-2}, get the same upper half but for a few bits, and with it the same shard. They are
- * mixed once more (MurmurHash3's finalizer, by Austin Appleby).
+ * <p>A UID's position is the upper half of its 64-bit FNV-1a hash. API servers shard lists and watches the same way
+ * (KEP-5866), so a worker can request only its own objects. That works because UIDs are random. Keys that differ only
+ * in their last characters, such as {@code team-1} and {@code team-2}, would get nearly the same upper half and so the
+ * same shard. All other keys therefore also pass through MurmurHash3's finalizer (Austin Appleby).
  */
 public sealed interface KeyRule {
-    /** The text by which an object is told apart; objects with the same text have the same owner. */
+    /** Returns the object's sharding key. Objects with the same key have the same owner. */
     String keyOf(HasMetadata object);
 
-    /** Where on the ring an object belongs: a number from 0 to 2³²-1. */
+    /** Returns the object's position on the ring, from 0 to 2³²-1. */
     default long position(HasMetadata object) {
         return mixed(keyOf(object));
     }
 
     /**
-     * Reads a rule.
+     * Parses a {@code keyBy} value.
      *
-     * @param text {@code uid}, {@code namespace}, {@code name}, {@code namespace/name}, {@code label:NAME} or {@code path:.a.b}
-     * @throws IllegalArgumentException it is none of these
+     * @param text {@code uid}, {@code namespace}, {@code name}, {@code namespace/name}, {@code label:NAME} or
+     *     {@code path:.a.b}
+     * @throws IllegalArgumentException if it is none of these
      */
     static KeyRule parse(String text) {
         if (text.startsWith("label:")) {
@@ -48,7 +49,7 @@ public sealed interface KeyRule {
         };
     }
 
-    /** Each object by itself. */
+    /** Keys by UID, so each object is placed independently. */
     record Uid() implements KeyRule {
         @Override
         public String keyOf(HasMetadata object) {
@@ -60,13 +61,13 @@ public sealed interface KeyRule {
             return position(keyOf(object));
         }
 
-        /** Where a uid belongs. */
+        /** Returns the ring position of a UID. */
         public static long position(String uid) {
             return hash(uid) >>> 32;
         }
     }
 
-    /** All objects of a namespace together. */
+    /** Keys by namespace. */
     record Namespace() implements KeyRule {
         @Override
         public String keyOf(HasMetadata object) {
@@ -74,7 +75,7 @@ public sealed interface KeyRule {
         }
     }
 
-    /** All objects of a name together, whatever their kind and namespace. */
+    /** Keys by name, regardless of kind and namespace. */
     record Name() implements KeyRule {
         @Override
         public String keyOf(HasMetadata object) {
@@ -82,7 +83,7 @@ public sealed interface KeyRule {
         }
     }
 
-    /** All objects of a name in a namespace together, also when they are made anew. */
+    /** Keys by namespace and name, so a recreated object keeps its owner. */
     record FullName() implements KeyRule {
         @Override
         public String keyOf(HasMetadata object) {
@@ -90,14 +91,14 @@ public sealed interface KeyRule {
             return text(metadata.getNamespace()) + "/" + metadata.getName();
         }
 
-        /** Where objects of a name in a namespace belong. */
+        /** Returns the ring position of a namespace and name. */
         public static long position(String namespace, String name) {
             return mixed(namespace + "/" + name);
         }
     }
 
     /**
-     * All objects with the same value of a label together; those without it, too.
+     * Keys by the value of a label. Objects without the label share the empty key.
      *
      * @param name the label
      */
@@ -110,9 +111,9 @@ public sealed interface KeyRule {
     }
 
     /**
-     * All objects with the same value of a field together; those without it, too.
+     * Keys by the value of a field. Objects without the field share the empty key.
      *
-     * @param path its names from the top, with dots between them
+     * @param path the field's dot-separated path
      */
     record Path(String path) implements KeyRule {
         @Override
@@ -126,7 +127,7 @@ public sealed interface KeyRule {
         return Objects.requireNonNullElse(value, "");
     }
 
-    /** Where a text belongs that is not random by itself. */
+    /** Returns the ring position of a key that is not itself random. */
     static long mixed(String text) {
         long hash = hash(text);
         hash = (hash ^ (hash >>> 33)) * 0xFF51_AFD7_ED55_8CCDL;

@@ -7,14 +7,15 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * From the busiest shards to the idlest, a little at a time: at most {@value #PART_PER_ROUND} of the ring in one round, as Google's Slicer does (Adya and
- * others, 2016), and nothing while loads differ by less than {@value #BEARABLE}. When workers come or go, only their parts move, and the others keep the
- * balance that earlier rounds have found. The loads must have been measured on the ring that is given.
+ * Moves slots gradually from the most to the least loaded shards. A round moves at most {@value #PART_PER_ROUND} of the
+ * ring, as in Google's Slicer (Adya et al., 2016), and nothing if loads differ by less than {@value #BEARABLE}. When
+ * workers join or leave, only their shares move, so the balance of earlier rounds is preserved. The loads must have
+ * been measured on the given ring.
  */
 record LeastLoaded() implements Strategy {
-    /** The most that one round moves for balance, of the whole ring. */
+    /** The largest fraction of the ring that one rebalancing round moves. */
     static final double PART_PER_ROUND = 0.09;
-    /** By how much the busiest and the idlest may differ. */
+    /** The tolerated difference between the highest and lowest load. */
     static final double BEARABLE = 0.1;
 
     @Override
@@ -43,7 +44,10 @@ record LeastLoaded() implements Strategy {
         return Shares.deal(present, result);
     }
 
-    /** Who has nothing is to have as much as it can do; what that leaves over or takes widens no difference between the others' loads. */
+    /**
+     * Returns the shares after a membership change. New members get slots in proportion to capacity. The others absorb
+     * the change without widening the differences between their loads.
+     */
     private static Map<String, Double> regrouped(List<Member> members, int[] counts) {
         double settled = IntStream.range(0, counts.length).filter(i -> counts[i] > 0)
                 .mapToDouble(i -> members.get(i).capacity()).sum();
@@ -63,7 +67,10 @@ record LeastLoaded() implements Strategy {
         return shares;
     }
 
-    /** How many slots would give each the mean load, by what a slot costs it now; at least one, or it would be taken for new. */
+    /**
+     * Returns the slot count that would give each member the mean load, at its current load per slot. The minimum is
+     * one, because a member without slots counts as new.
+     */
     private static int[] wanted(List<Member> members, int[] counts) {
         double capacity = members.stream().mapToDouble(Member::capacity).sum();
         double mean = members.stream().mapToDouble(member -> member.load() * member.capacity()).sum() / capacity;
@@ -77,7 +84,7 @@ record LeastLoaded() implements Strategy {
         return wanted;
     }
 
-    /** Takes what is too much from each, the busiest first, up to the round's bound; returns how much that is. */
+    /** Removes surplus slots, busiest member first, up to the round's limit. Returns how many it removed. */
     private static int give(List<Member> members, int[] wanted, int[] counts) {
         int most = (int) (PART_PER_ROUND * SlotSet.SLOTS);
         int given = 0;
@@ -90,7 +97,7 @@ record LeastLoaded() implements Strategy {
         return given;
     }
 
-    /** Deals slots out to those who lack some, in proportion; what rounding leaves, or nobody lacks, one by one. */
+    /** Distributes slots in proportion to each member's deficit, and any remainder round-robin. */
     private static void take(int[] wanted, int[] counts, int slots) {
         int[] lacks = IntStream.range(0, counts.length).map(i -> Math.max(0, wanted[i] - counts[i])).toArray();
         long all = IntStream.of(lacks).asLongStream().sum();

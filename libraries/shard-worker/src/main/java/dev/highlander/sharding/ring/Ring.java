@@ -8,15 +8,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/**
- * Which shard has which slot. Each slot has one shard or none, so two shards can never have the same: there is no way to write that down. Immutable.
- */
+/** An immutable assignment of slots to shards. By construction, each slot has at most one shard. */
 public final class Ring {
-    /** Nobody has anything. */
+    /** The ring with no slot assigned. */
     public static final Ring EMPTY = new Ring(List.of(), new short[SlotSet.SLOTS]);
 
     private final List<String> shards;
-    /** For each slot the place of its shard in the list, counted from 1; 0 for none. */
+    /** For each slot, the 1-based index of its shard in {@link #shards}; 0 if unassigned. */
     private final short[] table;
 
     private Ring(List<String> shards, short[] table) {
@@ -25,9 +23,9 @@ public final class Ring {
     }
 
     /**
-     * The ring of which each shard has these slots.
+     * Builds a ring from each shard's slots.
      *
-     * @throws IllegalArgumentException two have the same slot
+     * @throws IllegalArgumentException if two shards have the same slot
      */
     public static Ring of(Map<String, SlotSet> slots) {
         List<String> shards = List.copyOf(slots.keySet());
@@ -56,7 +54,7 @@ public final class Ring {
         return place == 0 ? Optional.empty() : Optional.of(shards.get(place - 1));
     }
 
-    /** What each shard has, by name; shards without slots are left out. */
+    /** Returns the slots by shard name, omitting shards without slots. */
     public Map<String, SlotSet> slots() {
         int[][] found = new int[shards.size() + 1][];
         int[] counts = new int[shards.size() + 1];
@@ -78,13 +76,13 @@ public final class Ring {
         return slots;
     }
 
-    /** What one shard has. */
+    /** Returns the slots of one shard. */
     public SlotSet slotsOf(String shard) {
         int place = shards.indexOf(shard) + 1;
         return place == 0 ? SlotSet.NONE : slotsAt(place);
     }
 
-    /** Which of these slots each shard has; those that nobody has are left out. */
+    /** Groups the given slots by shard, omitting unassigned ones. */
     public Map<String, SlotSet> split(SlotSet some) {
         Map<String, BitSet> found = new TreeMap<>();
         some.forEach(slot -> {
@@ -97,7 +95,7 @@ public final class Ring {
         return parts;
     }
 
-    /** What nobody has. */
+    /** Returns the unassigned slots. */
     public SlotSet free() {
         return slotsAt(0);
     }
@@ -106,7 +104,7 @@ public final class Ring {
         return SlotSet.of(IntStream.range(0, table.length).filter(slot -> table[slot] == place));
     }
 
-    /** How many slots have another shard there than here, those without one included. */
+    /** Counts the slots whose assignment differs in the other ring, including those unassigned in only one. */
     public int difference(Ring other) {
         int different = 0;
         for (int slot = 0; slot < table.length; slot++) {
@@ -132,22 +130,21 @@ public final class Ring {
         return slots().toString();
     }
 
-    /** A ring under construction; not for several threads. */
+    /** Builds a ring. Not thread-safe. */
     static final class Builder {
         private final List<String> shards;
         private final short[] table = new short[SlotSet.SLOTS];
 
-        /** A ring in which these shards have nothing yet. */
         Builder(List<String> shards) {
             this.shards = List.copyOf(shards);
         }
 
-        /** Gives a slot to a shard, named by its place in the list, whoever had it. */
+        /** Assigns a slot to the shard with this index, replacing any previous owner. */
         void give(int slot, int shard) {
             table[slot] = (short) (shard + 1);
         }
 
-        /** The ring; nothing more is to be given. */
+        /** Returns the ring. The builder must not be used afterwards. */
         Ring build() {
             return new Ring(shards, table);
         }

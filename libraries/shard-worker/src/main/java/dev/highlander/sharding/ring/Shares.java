@@ -9,23 +9,23 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Says how much each member is to have, and moves no more slots than that takes: who has too many gives the surplus away, and nobody who gives
- * also gets.
+ * Assigns slots in proportion to weights, with the fewest moves: members release only their surplus, and no member both
+ * loses and gains slots.
  *
- * @param shares a number for each member by name, above 0; only their ratio matters
+ * @param shares returns a positive weight for each member's name; only the ratios matter
  */
 record Shares(Function<List<Member>, Map<String, Double>> shares) implements Strategy {
-    /** The same for all. */
+    /** Weights all members equally. */
     static Map<String, Double> equal(List<Member> members) {
         return members.stream().collect(Collectors.toMap(Member::name, ignored -> 1.0));
     }
 
-    /** As much as each can do. */
+    /** Weights members by capacity. */
     static Map<String, Double> byCapacity(List<Member> members) {
         return members.stream().collect(Collectors.toMap(Member::name, Member::capacity));
     }
 
-    /** The same for each zone, and in it by what each can do: so a shard that goes leaves its part to its own zone. */
+    /** Weights zones equally, and members within a zone by capacity, so a leaving shard's slots stay in its zone. */
     static Map<String, Double> byZone(List<Member> members) {
         Map<String, Double> zones = members.stream()
                 .collect(Collectors.groupingBy(Member::zone, Collectors.summingDouble(Member::capacity)));
@@ -39,7 +39,10 @@ record Shares(Function<List<Member>, Map<String, Double>> shares) implements Str
         return members.isEmpty() ? Ring.EMPTY : deal(present, counts(shares.apply(members), present));
     }
 
-    /** Whole numbers in the ratio of the shares that add up to all slots; what rounding leaves goes first to who has the most already. */
+    /**
+     * Converts weights to slot counts that add up to the whole ring. The rounding remainder goes first to the members
+     * with the largest surplus.
+     */
     private static Map<String, Integer> counts(Map<String, Double> shares, Ring present) {
         double sum = shares.values().stream().mapToDouble(Double::doubleValue).sum();
         Map<String, Integer> counts = new TreeMap<>();
@@ -56,9 +59,9 @@ record Shares(Function<List<Member>, Map<String, Double>> shares) implements Str
     }
 
     /**
-     * The ring in which each member has so many slots, reached with the fewest moves.
+     * Returns the ring with the given slot counts that needs the fewest moves.
      *
-     * @param counts for each member; all slots together
+     * @param counts the slots per member, which must add up to the whole ring
      */
     static Ring deal(Ring present, Map<String, Integer> counts) {
         List<String> names = counts.keySet().stream().sorted().toList();
@@ -74,7 +77,7 @@ record Shares(Function<List<Member>, Map<String, Double>> shares) implements Str
                 room[member]--;
             }
         }
-        // Neighbouring slots to one member: the fewer ranges, the smaller the objects and the cheaper the watches.
+        // Keep adjacent slots together: fewer ranges make smaller ShardInstances and cheaper watches.
         int next = 0;
         for (int member = 0; member < room.length; member++) {
             for (; room[member] > 0; room[member]--) {

@@ -10,15 +10,15 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Some slots of the ring. A slot is the smallest thing that has an owner: 2¹⁸ neighbouring positions.
+ * An immutable set of slots. A slot is the unit of ownership: 2¹⁸ adjacent positions on the ring.
  *
- * <p>So many ({@value #SLOTS}) that a thousand shards can have the same number but for a sixteenth, and so few that the ranges of a shard fit into
- * its object whatever the strategy. Immutable.
+ * <p>There are {@value #SLOTS} slots: enough to balance a thousand shards to within a sixteenth, and few enough that a
+ * shard's ranges fit into its ShardInstance under any strategy.
  */
 public final class SlotSet {
     /** How many slots the ring has. */
     public static final int SLOTS = 1 << 14;
-    /** No slot. */
+    /** The empty set. */
     public static final SlotSet NONE = new SlotSet(new BitSet());
     /** The whole ring. */
     public static final SlotSet ALL = of(IntStream.range(0, SLOTS));
@@ -42,7 +42,7 @@ public final class SlotSet {
         return (long) slot << POSITION_BITS;
     }
 
-    /** These slots. */
+    /** Returns the set of the given slot numbers. */
     public static SlotSet of(IntStream numbers) {
         BitSet slots = new BitSet(SLOTS);
         numbers.forEach(slots::set);
@@ -50,9 +50,9 @@ public final class SlotSet {
     }
 
     /**
-     * The slots of ranges.
+     * Converts hash ranges to slots.
      *
-     * @throws IllegalArgumentException a range does not begin and end where slots do
+     * @throws IllegalArgumentException if a range is not aligned to slot boundaries
      */
     public static SlotSet of(List<HashRange> ranges) {
         BitSet slots = new BitSet(SLOTS);
@@ -68,7 +68,7 @@ public final class SlotSet {
         return new SlotSet(slots);
     }
 
-    /** The same as the fewest ranges, in order. */
+    /** Converts the set to a minimal, sorted list of hash ranges. */
     public List<HashRange> ranges() {
         List<HashRange> ranges = new ArrayList<>();
         for (int from = slots.nextSetBit(0); from >= 0;) {
@@ -80,17 +80,17 @@ public final class SlotSet {
     }
 
     /**
-     * Ranges that contain all of these slots, and as few others as can be: for a server that is asked for a part of the ring and takes no
-     * long questions.
+     * Returns a limited number of ranges that cover these slots and as few others as possible, to keep a shard selector
+     * short.
      *
-     * @param most how many ranges there may be, at least 1
+     * @param most the maximum number of ranges, at least 1
      */
     public List<HashRange> cover(int most) {
         List<HashRange> exact = ranges();
         if (exact.size() <= most) {
             return exact;
         }
-        // The widest gaps are worth a range of their own.
+        // Split at the widest gaps.
         List<Integer> gaps = IntStream.range(1, exact.size()).boxed()
                 .sorted(Comparator.comparingLong((Integer i) -> exact.get(i - 1).end() - exact.get(i).start())
                         .thenComparing(Comparator.naturalOrder()))
@@ -105,60 +105,59 @@ public final class SlotSet {
         return cover;
     }
 
-    /** Whether a slot is among these. */
+    /** Whether the set contains the slot. */
     public boolean contains(int slot) {
         return slots.get(slot);
     }
 
-    /** Whether all of those are among these. */
+    /** Whether this is a superset of {@code others}. */
     public boolean containsAll(SlotSet others) {
         return others.minus(this).isEmpty();
     }
 
-    /** Whether any of those is among these. */
+    /** Whether the sets have a slot in common. */
     public boolean intersects(SlotSet others) {
         return slots.intersects(others.slots);
     }
 
-    /** These and those. */
+    /** Returns the union. */
     public SlotSet plus(SlotSet others) {
         BitSet sum = copy();
         sum.or(others.slots);
         return new SlotSet(sum);
     }
 
-    /** These without those. */
+    /** Returns the difference. */
     public SlotSet minus(SlotSet others) {
         BitSet rest = copy();
         rest.andNot(others.slots);
         return new SlotSet(rest);
     }
 
-    /** What is in both. */
+    /** Returns the intersection. */
     public SlotSet and(SlotSet others) {
         BitSet both = copy();
         both.and(others.slots);
         return new SlotSet(both);
     }
 
-    /** How many. */
+    /** Returns the number of slots. */
     public int size() {
         return slots.cardinality();
     }
 
-    /** Whether there is none. */
     public boolean isEmpty() {
         return slots.isEmpty();
     }
 
-    /** Shows each, in order. */
+    /** Calls the action for each slot, in ascending order. */
     public void forEach(IntConsumer action) {
         for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
             action.accept(slot);
         }
     }
 
-    /** Each, in order. */
+    /** Returns the slots in ascending order. */
     public IntStream stream() {
         return slots.stream();
     }

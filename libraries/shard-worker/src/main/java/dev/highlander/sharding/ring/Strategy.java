@@ -4,23 +4,23 @@ import dev.highlander.resources.shard.ShardConfigSpec;
 import java.util.List;
 
 /**
- * A rule by which slots are given to shards.
+ * Assigns slots to shards.
  *
- * <p>Pure: the answer depends on what is given and not on the order of the members, so every manager comes to the same one. Applied to its own answer
- * it changes nothing: a ring that was reached stays.
+ * <p>A strategy is deterministic and independent of the members' order, so every manager computes the same result. It
+ * is also idempotent: applied to its own result, it changes nothing.
  */
 @FunctionalInterface
 public interface Strategy {
     /**
-     * Who is to own what.
+     * Computes the desired assignment.
      *
-     * @param present who owns what, among them shards that are no members any more
-     * @param members who may own something, each name once
-     * @return a ring in which every slot has a member; an empty one if there are no members
+     * @param present the current assignment, which may include former members
+     * @param members the shards that may own slots, with unique names
+     * @return a ring with every slot assigned, or the empty ring if there are no members
      */
     Ring assign(Ring present, List<Member> members);
 
-    /** The rule that a config names. */
+    /** Returns the config's {@code loadBalanceStrategy}. */
     static Strategy of(ShardConfigSpec config) {
         return switch (config.loadBalanceStrategy()) {
             case CONSISTENT_HASH -> new ConsistentHash(config.virtualNodes());

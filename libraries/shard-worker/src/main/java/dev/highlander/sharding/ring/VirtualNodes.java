@@ -2,14 +2,18 @@ package dev.highlander.sharding.ring;
 
 import java.util.List;
 
-/** The points at which members stand on the ring. A position belongs to the first point at or after it, counted round the ring. */
+/**
+ * The virtual nodes of a consistent hash ring. A position belongs to the first point at or after it, wrapping around.
+ */
 final class VirtualNodes {
     private static final int MEMBER_BITS = 16;
 
-    /** Each a position with the member's place in the list below it, in order: of two at one position the earlier member comes first. */
+    /**
+     * Sorted. Each entry has the position in its high bits and the member's index in its low bits, which breaks ties.
+     */
     private final long[] points;
 
-    /** So many points for each member. Members must come in the order of their names, or the rare tie would depend on it. */
+    /** Creates {@code each} points per member. Members must be sorted by name, so that ties break deterministically. */
     VirtualNodes(List<Member> members, int each) {
         points = new long[members.size() * each];
         for (int place = 0; place < members.size(); place++) {
@@ -20,19 +24,18 @@ final class VirtualNodes {
         java.util.Arrays.sort(points);
     }
 
-    /** How many there are. */
     int size() {
         return points.length;
     }
 
-    /** The number of the first point at or after a position, round the ring. */
+    /** Returns the index of the first point at or after a position, wrapping around. */
     int after(long position) {
         int found = java.util.Arrays.binarySearch(points, position << MEMBER_BITS);
         int next = found >= 0 ? found : -found - 1;
         return next == points.length ? 0 : next;
     }
 
-    /** Whose point it is, as a place in the list of members. */
+    /** Returns the index of the member that owns a point. */
     int memberAt(int point) {
         return (int) (points[point] & ((1 << MEMBER_BITS) - 1));
     }

@@ -13,18 +13,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes down what a worker says of its shard. Pure. */
+/** Builds the ShardInstance status that a worker reports. Pure. */
 final class Account {
     private Account() {}
 
     /**
-     * What the worker has to say.
+     * The contents of a heartbeat.
      *
-     * @param self the process, in the state that it is in
+     * @param self this process and its state
      * @param progress what it has released
-     * @param lease for how long it promises to act at most
-     * @param figures how its work stands
-     * @param now by its own clock, for people
+     * @param lease how long it may keep working after this heartbeat
+     * @param figures its work statistics
+     * @param now its wall clock time, for display only
      */
     record Report(WorkerProcess self, Releases.Progress progress, Duration lease, Membership.Figures figures,
             SlotSet recovered, List<RetryResult> retries, String now) {}
@@ -59,9 +59,9 @@ final class Account {
     }
 
     /**
-     * The status of a shard for which this process would act.
+     * Returns the status that registers this process as the shard's candidate.
      *
-     * @return nothing if it says so already, or another process does
+     * @return empty if it is the candidate already, or another pod's process is and {@code displace} is false
      */
     static Optional<ShardInstanceStatus> candidate(ShardInstanceStatus before, WorkerProcess self, boolean displace) {
         WorkerProcess other = before.candidate();

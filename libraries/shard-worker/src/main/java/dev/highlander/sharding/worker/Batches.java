@@ -13,10 +13,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a processor several objects at once. Nobody waits for a batch to fill: while all places are taken, what comes gathers for the next free one. So batches are
- * small when there is little to do, and full when there is much.
+ * Groups tasks into batches for a processor. A batch never waits to fill up: tasks accumulate only while the
+ * concurrency limit is reached. Batches are therefore small under light load and full under heavy load.
  *
- * <p>A batch succeeds or fails as a whole. What has failed is tried again by itself, so that one bad object does not spoil others for long. Thread-safe.
+ * <p>A batch succeeds or fails as a whole. Its tasks are retried individually, so that one bad object does not keep
+ * failing others. Thread-safe.
  */
 final class Batches {
     private final Processor processor;
@@ -24,9 +25,9 @@ final class Batches {
     private final LoadMeter load;
     private final TimeSource time;
     private final Semaphore places;
-    /** The batch that others may still join. Guarded by this. */
+    /** The batch that still accepts tasks. Guarded by this. */
     private @Nullable Batch open;
-    /** The batches that wait for a place. Guarded by this. */
+    /** The batches that are waiting for a concurrency permit. Guarded by this. */
     private final Set<Batch> unstarted = new HashSet<>();
 
     /** A task in a batch; {@code processed} completes with false if it is withdrawn. */
@@ -41,12 +42,12 @@ final class Batches {
     }
 
     /**
-     * Has an object worked on, with others if there are any.
+     * Adds a task to a batch and waits for the result.
      *
-     * @param mayStart asked until the batch starts
+     * @param mayStart rechecked until the batch starts
      * @return false if the task was withdrawn, because it may no longer start
-     * @throws InterruptedException the caller was interrupted; its whole batch has ended then
-     * @throws Exception the batch has failed
+     * @throws InterruptedException if the caller was interrupted; the whole batch has ended by then
+     * @throws Exception if the batch failed
      */
     boolean process(Task task, BooleanSupplier mayStart) throws Exception {
         Item item = new Item(task, mayStart, new CompletableFuture<>());
@@ -55,7 +56,7 @@ final class Batches {
             return item.processed.get();
         } catch (InterruptedException e) {
             batch.thread.interrupt();
-            // Until it is over for certain, the object is not anybody else's.
+            // Keep the slot's permit until the batch has really ended.
             var ignored = item.processed.handle((unused, ignoredFailure) -> true).join();
             throw e;
         } catch (ExecutionException e) {
@@ -86,7 +87,7 @@ final class Batches {
         return batch;
     }
 
-    /** Nobody joins any more. */
+    /** Closes the batch to further tasks, and returns those that may still start. */
     private synchronized List<Task> close(Batch batch) {
         if (open == batch) {
             open = null;
@@ -98,7 +99,7 @@ final class Batches {
     }
 
     private final class Batch {
-        /** Guarded by the batches, and unchanged once the batch is closed. */
+        /** Guarded by the enclosing instance; unchanged once the batch is closed. */
         final List<Item> items = new ArrayList<>();
         final Thread thread = Thread.ofVirtual().name("shard-batch").unstarted(this::run);
 

@@ -31,10 +31,10 @@ final class CrashJournal {
     private static final Logger log = LoggerFactory.getLogger(CrashJournal.class);
     private static final Duration WRITE_DELAY = Duration.ofMillis(200);
 
-    /** Where the journal is kept. */
+    /** Storage for the journal. */
     @FunctionalInterface
     interface Store {
-        /** Replaces the journal, or deletes it if there are no slots. Throws if that is to be tried again. */
+        /** Replaces the journal, or deletes it if there are no slots. Throws on a retryable failure. */
         void write(SlotSet slots, Failures.Stored state);
     }
 
@@ -61,7 +61,7 @@ final class CrashJournal {
         return recovering;
     }
 
-    /** Those, and the slots of suspects. */
+    /** The recovering slots and the slots of suspects. */
     SlotSet slots() {
         return recovering.plus(SlotSet.of(failures.suspects().stream().mapToInt(Failure::slot)));
     }
@@ -79,7 +79,7 @@ final class CrashJournal {
         return history.suspected() || recovering.contains(history.slot());
     }
 
-    /** A task is about to start, and must not if this throws. */
+    /** Records that a task is about to start. If this throws, the task must not start. */
     void begin(Key key, Failure ifCrashed, boolean suspect) {
         inFlight.put(key, ifCrashed);
         changed(suspect || failures.hasCrashedAgain(ifCrashed.slot()));
@@ -91,7 +91,7 @@ final class CrashJournal {
         changed(suspect);
     }
 
-    /** These slots are leaving in good order, so their next owner must not find them in the journal. */
+    /** Removes slots that are handed over gracefully, so that their next owner does not find them in the journal. */
     void release(SlotSet slots) {
         recovering = recovering.minus(slots);
         if (written.intersects(slots)) {
@@ -126,7 +126,7 @@ final class CrashJournal {
         }
     }
 
-    /** Callers that wait for the same write share it. */
+    /** Writes the journal. Concurrent callers share one write (group commit). */
     private void write() {
         long request = requests.incrementAndGet();
         synchronized (this) {

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a worker does with the slots that it owns. It asks the worker's {@link Tenure} before each piece of work, and gives the permit back after it: a slot goes to
- * others when nothing of it is in work any more.
+ * The work that a worker does on its slots. An implementation takes a {@link Permit} from the worker's {@link Tenure}
+ * before each task and closes it afterwards. A slot is handed over only when it has no open permit.
  */
 public interface Duty extends Membership.Following, AutoCloseable {
     /** See {@link Processor#healthProblem}. */
@@ -18,7 +18,7 @@ public interface Duty extends Membership.Following, AutoCloseable {
         return Duration.ZERO;
     }
 
-    /** Begins no more work and ends what there is; called once, when the worker owns nothing any more. */
+    /** Stops all work. Called once, when the worker no longer owns any slot. */
     @Override
     void close();
 }

@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Runs a command for each object, which it reads as JSON from its standard input. It has succeeded if it ends with exit code 0. In its environment
- * stand {@code HIGHLANDER_LEASE} and {@code HIGHLANDER_EPOCH}, and what it is about. Interrupted, it kills the command and all that came from it.
+ * Runs a command for each object, with the object as JSON on standard input. Exit code 0 means success. The environment
+ * has {@code HIGHLANDER_LEASE}, {@code HIGHLANDER_EPOCH} and the task's details. An interrupt kills the command and its
+ * descendants.
  */
 final class ExecProcessor implements Processor {
     private static final int SHOWN = 500;
-    /** A process that the command has left behind may keep its output open. */
+    /** How long to wait for output after the exit: a leftover child process may keep the pipe open. */
     private static final Duration LAST_WORDS = Duration.ofSeconds(1);
 
     private final ObjectMapper json = new ObjectMapper();
@@ -44,7 +45,7 @@ final class ExecProcessor implements Processor {
         builder.environment().putAll(variables);
         Process process = builder.start();
         try {
-            // An interrupt does not end a wait on a pipe, so each has a thread, and this one waits only for the exit.
+            // Pipe I/O is not interruptible, so each pipe has its own thread and this one waits only for the exit.
             AtomicReference<String> said = new AtomicReference<>("");
             Thread reader = Thread.ofPlatform().daemon().name("exec-output")
                     .start(() -> read(process.getInputStream(), said));
@@ -67,11 +68,11 @@ final class ExecProcessor implements Processor {
         try (input) {
             input.write(object);
         } catch (IOException ignored) {
-            // It need not read what it does not want to know.
+            // The command need not read its input.
         }
     }
 
-    /** Keeps the last it said. */
+    /** Reads the output and keeps its tail. */
     private static void read(InputStream output, AtomicReference<String> said) {
         StringBuilder text = new StringBuilder();
         byte[] buffer = new byte[8192];
@@ -82,11 +83,11 @@ final class ExecProcessor implements Processor {
                 said.set(text.toString());
             }
         } catch (IOException ignored) {
-            // It was killed.
+            // The command was killed.
         }
     }
 
-    /** Returns when it is gone: until then the object is not anybody else's. */
+    /** Kills the process tree and waits for the command to exit, because the object must not be handed over before. */
     private static void kill(Process process) {
         List<ProcessHandle> descendants = process.descendants().toList();
         // The parent first, or a shell would go on to its next command. By its handle, as Process would wait to close a full pipe.

@@ -44,7 +44,7 @@ record Failure(int selection, String kind, String name, String version, int slot
         return crashes > 0;
     }
 
-    /** After one more attempt that failed, and that the worker survived. */
+    /** Returns the history after a failed attempt that the worker survived. */
     Failure failed(String error, int maxAttempts, long now) {
         String shown = error.codePointCount(0, error.length()) > MAX_REASON
                 ? error.substring(0, error.offsetByCodePoints(0, MAX_REASON)) + "…"
@@ -53,14 +53,14 @@ record Failure(int selection, String kind, String name, String version, int slot
                 now);
     }
 
-    /** After one more attempt during which the worker died. Only an object that ran alone is blamed. */
+    /** Returns the history after an attempt during which the worker died. Only an object that ran alone is blamed. */
     Failure crashed(int maxAttempts, long now) {
         boolean blamed = suspected() && (attempts + 1 >= maxAttempts || crashes + 1 >= MAX_CRASHES);
         return new Failure(selection, kind, name, version, slot, attempts + 1, crashes + 1, blamed,
                 "its worker died while processing it", now);
     }
 
-    /** With all its attempts again. */
+    /** Returns a copy with the attempts reset. */
     Failure retried() {
         return new Failure(selection, kind, name, version, slot, 0, crashes, false, reason, atMillis);
     }

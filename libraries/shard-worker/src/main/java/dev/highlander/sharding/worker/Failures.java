@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class Failures implements StateTransfer.Memory {
     private static final Logger log = LoggerFactory.getLogger(Failures.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** So many fit into a ConfigMap with the longest names and reasons. */
+    /** The number of failures that fit into a ConfigMap, given the longest names and reasons. */
     private static final int PER_PART = 400;
 
     private final Map<Key, Failure> failures = new ConcurrentHashMap<>();
@@ -88,7 +88,10 @@ final class Failures implements StateTransfer.Memory {
                 .limit(ShardInstanceStatus.SAMPLE).map(Failure::letter).toList();
     }
 
-    /** Gives the dead letter with this key, or all for {@link ShardNames#RETRY_ALL}, new attempts. Returns those. */
+    /**
+     * Resets the attempts of the dead letter with this key, or of all for {@link ShardNames#RETRY_ALL}. Returns their
+     * keys.
+     */
     List<Key> retry(String wanted) {
         List<Key> retried = new ArrayList<>();
         failures.forEach((key, failure) -> {

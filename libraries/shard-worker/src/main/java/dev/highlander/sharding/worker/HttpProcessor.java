@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Sends each object as JSON to an address. It has succeeded if the answer is 200 to 299. The request carries lease and epoch, so that a receiver with a
- * {@link dev.highlander.ownership.fence.HttpFenceGate} refuses what comes too late.
+ * Posts each object as JSON to a URL. A 2xx response means success. The request carries the lease and epoch, so that a
+ * receiver with a {@link dev.highlander.ownership.fence.HttpFenceGate} rejects requests from a former owner.
  */
 final class HttpProcessor implements Processor {
     private static final int SHOWN = 500;

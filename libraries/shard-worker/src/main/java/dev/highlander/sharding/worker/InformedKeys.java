@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows what a config selects, and finds in it what belongs to a slot. If keys are uids and the API server can tell them apart, it sends this worker its own
- * alone; else it sends everything, and the rest is passed over here.
+ * A {@link KeySource} backed by informers for the config's selections, indexed by slot. If keys are UIDs and the API
+ * server supports shard selectors, it sends only this worker's objects. Otherwise they are filtered here.
  */
 final class InformedKeys implements KeySource {
     private static final String SLOT = "slot";
@@ -44,14 +44,14 @@ final class InformedKeys implements KeySource {
     private final Consumer<Key> sink;
     private final TimeSource time;
     private volatile SlotSet owned = SlotSet.NONE;
-    /** What has left lately. Of who follows alone. */
+    /** Recently released slots that are still cached. Used only by the thread that calls {@link #follow}. */
     private SlotSet leftovers = SlotSet.NONE;
     private long leftAt;
 
-    /** One selection, followed. */
+    /** A selection and its informer. */
     private record Source(Selected selected, Informer<GenericKubernetesResource> objects) {}
 
-    /** Which objects are meant. */
+    /** A selection with its parsed label and namespace selectors. */
     private record Selected(int number, String apiVersion, String kind, LabelQuery labels,
             Optional<Informer<Namespace>> namespaces,
             LabelQuery namespaceLabels) {
@@ -66,7 +66,7 @@ final class InformedKeys implements KeySource {
                     }).orElse(true);
         }
 
-        /** The whole object: in a list the items do not say themselves what they are. */
+        /** Fills in apiVersion and kind, which list items lack. */
         GenericKubernetesResource whole(GenericKubernetesResource object) {
             if (object.getKind() != null && object.getApiVersion() != null) {
                 return object;
@@ -85,11 +85,11 @@ final class InformedKeys implements KeySource {
     }
 
     /**
-     * Begins to follow.
+     * Starts the informers.
      *
-     * @param namespace the config's own
-     * @param sink told of keys; must not block
-     * @throws IllegalArgumentException the API server knows no such kind
+     * @param namespace the config's namespace
+     * @param sink receives keys; must not block
+     * @throws IllegalArgumentException if the API server does not serve a selected kind
      */
     InformedKeys(KubernetesClient client, ShardConfigSpec config, String namespace, Consumer<Key> sink,
             TimeSource time) {
@@ -126,7 +126,7 @@ final class InformedKeys implements KeySource {
         if (resource.getNamespaced() && !everywhere) {
             source.inNamespace(namespace);
         }
-        // What the server can leave out need not travel.
+        // Filter on the server where possible.
         selection.labelSelector().ifPresent(labels -> labels.matchLabels().forEach(source::withLabel));
         if (rule instanceof KeyRule.Uid) {
             source.part(new SlotPart(SlotSet.NONE));
@@ -145,7 +145,7 @@ final class InformedKeys implements KeySource {
         }
     }
 
-    /** Its objects may be meant now, or no more. */
+    /** Requeues a namespace's objects, because its labels may now match the selector. */
     private void namespaceChanged(String name) {
         for (Source source : sources) {
             if (source.selected().namespaces().isPresent()) {
@@ -159,13 +159,13 @@ final class InformedKeys implements KeySource {
     @Override
     public void follow(SlotSet now, SlotSet arriving) {
         SlotSet before = owned;
-        // From here on changes are offered; then what has not changed.
+        // Set this first, so that no change is missed while the cached objects are queued below.
         owned = now;
         SlotSet gained = now.minus(before);
         SlotSet kept = now.plus(arriving).plus(leftovers(before.minus(now)));
         for (Source source : sources) {
             if (rule instanceof KeyRule.Uid) {
-                // What arrives is read before it is this worker's: then nothing has to wait for it.
+                // Prefetch arriving slots, so that work can start as soon as they are owned.
                 source.objects().follow(new SlotPart(kept));
             }
             gained.forEach(slot -> source.objects().byIndex(SLOT, Integer.toString(slot))
@@ -173,7 +173,7 @@ final class InformedKeys implements KeySource {
         }
     }
 
-    /** What has left is forgotten a little later: the processor is needed by those who wait for it now. */
+    /** Delays the eviction of released slots, to leave the CPU to the handover. */
     private SlotSet leftovers(SlotSet left) {
         if (!left.isEmpty()) {
             leftovers = leftovers.plus(left);

@@ -3,9 +3,9 @@ package dev.highlander.sharding.worker;
 import dev.highlander.reconcile.NamespacedName;
 
 /**
- * The name of an object that is divided among workers.
+ * Identifies a sharded object.
  *
- * @param selection which of the config's selections it is of, counted from 0
- * @param name its name
+ * @param selection the 0-based index of its entry in the config's {@code sharded} list
+ * @param name its namespace and name
  */
 public record Key(int selection, NamespacedName name) {}

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows each object that a config selects, and whose slot is the worker's, to a {@link Processor}. */
+/** The standard {@link Duty}: passes each selected object in the worker's slots to a {@link Processor}. */
 final class KeyDuty implements Duty {
     private static final Logger log = LoggerFactory.getLogger(KeyDuty.class);
 
@@ -52,14 +52,14 @@ final class KeyDuty implements Duty {
     private @Nullable Instant recoveryQueuedAt;
     private boolean deadLettersMoved;
     private Optional<String> reportedReadError = Optional.empty();
-    /** What goes along when keys change hands. */
+    /** The state that moves with a slot. */
     private final List<StateTransfer> luggage = new ArrayList<>();
 
     /**
-     * Begins.
+     * Starts the informers and the work queue.
      *
-     * @param processor closed with this
-     * @throws IllegalArgumentException the config names a kind that is not there
+     * @param processor closed by {@link #close}
+     * @throws IllegalArgumentException if the API server does not serve a selected kind
      */
     KeyDuty(KubernetesClient client, ShardWorker.Place place, Processor processor, Tenure tenure, TimeSource time,
             InstantSource clock) {
@@ -180,7 +180,7 @@ final class KeyDuty implements Duty {
         return deadLettersMoved || !readHealth.error().equals(reportedReadError);
     }
 
-    /** What can't be read for long is taken over unread, before the hand-over would be called off. */
+    /** Gives up prefetching after half the migration timeout, so that the handover is not cancelled. */
     @Override
     public boolean isPrepared(SlotSet arriving) {
         if (!arriving.equals(expected)) {

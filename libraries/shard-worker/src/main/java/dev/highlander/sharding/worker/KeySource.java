@@ -10,43 +10,44 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a worker the objects of its slots. It may know others, too: the worker asks its tenure before each.
+ * Supplies a worker with the objects in its slots. It may also know other objects, so the worker checks its
+ * {@link Tenure} before each task.
  *
- * <p>Thread-safe. What it brings is a key, again and again: whenever the object changes, and when its slot is gained.
+ * <p>It emits an object's key whenever the object changes, and when its slot is gained. Thread-safe.
  */
 public interface KeySource extends AutoCloseable {
     /**
-     * Brings the objects that a config selects, for any API server.
+     * Returns an informer-based source of the objects that a config selects. Works with any API server.
      *
-     * @param namespace the config's own
-     * @param sink told of keys; must not block
+     * @param namespace the config's namespace
+     * @param sink receives keys; must not block
      * @param time a monotonic clock
-     * @throws IllegalArgumentException the API server knows no such kind
+     * @throws IllegalArgumentException if the API server does not serve a selected kind
      */
     static KeySource informed(KubernetesClient client, ShardConfigSpec config, String namespace, Consumer<Key> sink,
             TimeSource time) {
         return new InformedKeys(client, config, namespace, sink, time);
     }
 
-    /** The worker owns these slots now, and may soon own those that arrive. Every key of a slot that it did not own before is brought. */
+    /** Sets the slots that the worker owns and those that it may own soon. Emits all keys of newly owned slots. */
     void follow(SlotSet owned, SlotSet arriving);
 
-    /** Whether all objects of some slots that were said to arrive are known here. */
+    /** Whether all objects of the given arriving slots are cached. */
     default boolean knows(SlotSet arriving) {
         return true;
     }
 
-    /** The object of a key as it was last seen; null if it is gone. */
+    /** Returns the cached object, or null if it no longer exists. */
     @Nullable
     GenericKubernetesResource get(Key key);
 
     /** The slot to which an object belongs. */
     int slotOf(GenericKubernetesResource object);
 
-    /** How many objects there are in the slots that are followed. */
+    /** Returns the number of objects in the owned slots. */
     int count();
 
-    /** Some of them, as {@code kind/namespace/name}. */
+    /** Returns up to {@code most} owned objects, as {@code kind/namespace/name}. */
     List<String> sample(int most);
 
     @Override

@@ -22,14 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Works on keys: many at once, never one key twice at once, each only while the tenure allows it. What fails is tried again after growing pauses; what fails
- * too often becomes a dead letter.
+ * Runs a worker's tasks: concurrently, but one at a time per key, and only while the {@link Tenure} allows it. A failed
+ * task is retried with backoff, and becomes a dead letter after its last attempt.
  */
 final class KeyWork implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(KeyWork.class);
     private static final Duration UNTIL_PROVEN = Duration.ofSeconds(1);
     private static final int MOST_THREADS = 10_000;
-    /** From 100 ms to a minute: what a command or a receiver refuses it will mostly refuse a moment later, too. */
+    /** From 100 ms to a minute, because an immediate retry of a command or HTTP call usually fails again. */
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), 2, Duration.ofMinutes(1), 0.2);
 
     private final Tenure tenure;
@@ -53,14 +53,13 @@ final class KeyWork implements AutoCloseable {
     private final LongAdder failed = new LongAdder();
     private volatile Optional<KeySource> source = Optional.empty();
 
-    /** How much was done. */
     record Counts(long processed, long failed, int queued) {}
 
     /**
-     * Work that has not begun.
+     * Creates the runner without starting it.
      *
-     * @param shard whose work it is
-     * @param configUid the config's uid, of which the names of leases are made
+     * @param shard the shard's name
+     * @param configUid the config's UID, which is part of the tasks' lease names
      */
     KeyWork(Tenure tenure, Claims claims, Failures failures, CrashJournal journal, Processor processor,
             Processing processing, String shard, String configUid,
@@ -80,20 +79,20 @@ final class KeyWork implements AutoCloseable {
         this.batches = processing.batch() == 1
                 ? Optional.empty()
                 : Optional.of(new Batches(processor, processing, load, time));
-        // A thread waits for each object of a batch, and as many again for those that gather meanwhile.
+        // One thread blocks for each task of the running batches, and of the batch that is filling.
         int threads = processing.batch() == 1
                 ? processing.concurrency()
                 : Math.min(MOST_THREADS, (processing.concurrency() + 1) * processing.batch());
         this.controller = Controller.named("shard").<Key>reconciler(this::work).workers(threads).time(time).build();
     }
 
-    /** Begins; keys may have been offered before. */
+    /** Starts the worker threads. Keys may be offered before. */
     void start(KeySource keys) {
         source = Optional.of(keys);
         controller.start();
     }
 
-    /** A key is to be looked at. */
+    /** Enqueues a key. */
     void offer(Key key) {
         waiting.offered(key, clock.millis());
         controller.enqueue(key);
@@ -140,11 +139,12 @@ final class KeyWork implements AutoCloseable {
         int slot = keys.slotOf(object);
         Optional<Permit> asked = tenure.enter(slot);
         if (asked.isEmpty()) {
-            // Another's by now; when it is gained again it is brought again. Or still this worker's, which can't reach the API server to prove it.
+            // If the slot has moved, the key is emitted again when it returns. If it is still assigned here, the lease
+            // could not be renewed, so retry.
             return tenure.owned().contains(slot) ? Outcome.again(UNTIL_PROVEN) : Outcome.done();
         }
         boolean claimed = false;
-        // Marks and failures move with their slot, so they are complete only under its permit.
+        // Processed versions and failures move with their slot, so they are complete only under its permit.
         try (Permit permit = asked.get()) {
             if (marks.isDone(object.getMetadata())) {
                 failures.remove(key);
@@ -197,7 +197,7 @@ final class KeyWork implements AutoCloseable {
         }
     }
 
-    /** Has the processor work on an object once. */
+    /** Makes one attempt to process an object. */
     private Outcome attempt(Key key, GenericKubernetesResource object, Permit permit, Failure history) {
         Task task = new Task(object, LeaseName.of(leasePrefix + permit.slot()), permit.epoch(), shard,
                 history.attempts() + 1, processing.timeout());
@@ -260,12 +260,12 @@ final class KeyWork implements AutoCloseable {
         return retried.size();
     }
 
-    /** The object of some slots that has waited longest. */
+    /** Returns the longest-waiting object in the given slots. */
     Optional<WaitingObject> oldestWaiting(SlotSet slots) {
         return waiting.oldest(source.orElseThrow(), slots);
     }
 
-    /** What is in use of the capacity since this was last asked. */
+    /** Returns the fraction of the capacity used since the last call. */
     double load() {
         return load.read();
     }
@@ -274,7 +274,6 @@ final class KeyWork implements AutoCloseable {
         return new Counts(processed.sum(), failed.sum(), controller.metrics().ready());
     }
 
-    /** What was done, for the next owner. */
     Marks marks() {
         return marks;
     }

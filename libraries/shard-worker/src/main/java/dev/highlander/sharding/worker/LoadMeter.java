@@ -2,20 +2,23 @@ package dev.highlander.sharding.worker;
 
 import java.util.function.LongSupplier;
 
-/** Measures how much of a worker's capacity is in use: the mean number of keys in work since it was last asked, as a part of those possible. Thread-safe. */
+/**
+ * Measures a worker's utilization: the time-weighted mean number of tasks in flight since the last reading, divided by
+ * the capacity. Thread-safe.
+ */
 public final class LoadMeter {
     private final int capacity;
     private final LongSupplier clock;
-    /** All below is guarded by this. */
+    /** The fields below are guarded by this. */
     private int inWork;
     private double area;
     private long since;
     private long begin;
 
     /**
-     * A meter that has seen nothing.
+     * Creates a meter.
      *
-     * @param capacity keys that can be in work at once
+     * @param capacity the maximum number of concurrent tasks
      * @param clock a monotonic clock, in nanoseconds
      */
     public LoadMeter(int capacity, LongSupplier clock) {
@@ -25,7 +28,7 @@ public final class LoadMeter {
         this.begin = since;
     }
 
-    /** One more is in work, or one less. */
+    /** Adjusts the number of tasks in flight: 1 when a task starts, -1 when it ends. */
     public synchronized void add(int change) {
         advance();
         inWork += change;

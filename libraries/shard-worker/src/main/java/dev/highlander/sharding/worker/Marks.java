@@ -14,38 +14,39 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which version of each object was done. It goes along when keys change hands in good order, so that a move gives nobody anything to do again: else each removal of a
- * worker would look like a reason to add one. Objects and versions are remembered by their hashes of 64 bits. Thread-safe.
+ * The last processed resourceVersion of each object. It moves with the slots in a graceful handover, so that a move
+ * causes no reprocessing. Otherwise the load after each scale-down would trigger a scale-up. UIDs and versions are
+ * stored as 64-bit hashes. Thread-safe.
  */
 final class Marks implements StateTransfer.Memory {
     private static final int SIZE = 2 * Long.BYTES + Short.BYTES;
-    /** As many as fit into one ConfigMap. */
+    /** The number of entries that fit into one ConfigMap. */
     private static final int MOST = (1 << 20) / SIZE;
-    /** So many marks may be obsolete before they are looked for. */
+    /** The number of obsolete entries that is tolerated before a cleanup. */
     private static final int SPARE = 10_000;
 
     private final Map<Long, Mark> marks = new ConcurrentHashMap<>();
 
-    /** A version, and where its object belongs. */
+    /** A hashed resourceVersion and the object's slot. */
     private record Mark(long version, int slot) {}
 
-    /** Whether an object has been done as it is. */
+    /** Whether this version of the object has been processed. */
     boolean isDone(ObjectMeta object) {
         Mark mark = marks.get(hash(object.getUid()));
         return mark != null && mark.version == hash(object.getResourceVersion());
     }
 
-    /** An object has been done. */
+    /** Records that this version of the object has been processed. */
     void done(ObjectMeta object, int slot) {
         marks.put(hash(object.getUid()), new Mark(hash(object.getResourceVersion()), slot));
     }
 
     /**
-     * Forgets objects that are deleted or belong to others, if there are many.
+     * Removes the entries of deleted or moved objects, once there are many.
      *
-     * @param leaving slots whose marks are still to be handed over
-     * @param keys how many objects are owned
-     * @param owned all of those
+     * @param leaving slots whose entries have yet to be handed over
+     * @param keys the number of owned objects
+     * @param owned the owned objects
      */
     void keep(SlotSet leaving, int keys, Supplier<Stream<ObjectMeta>> owned) {
         if (marks.size() > 2 * keys + SPARE) {
@@ -57,7 +58,7 @@ final class Marks implements StateTransfer.Memory {
         }
     }
 
-    /** Forgets what was done in some slots. */
+    /** Removes the entries of the given slots. */
     void forget(SlotSet slots) {
         marks.values().removeIf(mark -> slots.contains(mark.slot));
     }

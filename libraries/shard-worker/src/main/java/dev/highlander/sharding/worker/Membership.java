@@ -22,10 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker's place in its config: reads what its shard may do, tells its {@link Tenure}, and reports. It is the worker's side of the protocol of
- * {@code docs/shards/shards.md}, and knows neither threads nor the network: who drives it calls {@link #turn} when it says so, or sooner.
+ * The worker's side of the shard protocol ({@code docs/internals/shard-protocol.md}): reads the ShardInstance's spec,
+ * updates the {@link Tenure}, and writes heartbeats to the status. It starts no threads and does I/O only through a
+ * {@link ShardStore}. The caller invokes {@link #turn} again after the delay that it returns, or sooner.
  *
- * <p>Versions of the shard may be shown from any thread; everything else is for one thread.
+ * <p>Any thread may pass in watch events. Everything else must be called from one thread.
  */
 public final class Membership {
     private static final Logger log = LoggerFactory.getLogger(Membership.class);
@@ -48,7 +49,7 @@ public final class Membership {
     private @Nullable ShardInstance newest;
     private volatile boolean stopping;
 
-    // Of the driving thread alone.
+    // Used only by the thread that calls {@link #turn}.
     private String uid = "";
     /** The spec that the tenure saw last. */
     private @Nullable ShardInstanceSpec seen;
@@ -67,7 +68,7 @@ public final class Membership {
     private Figures counted = Figures.NONE;
     private long countedAt;
 
-    /** What a worker has to say of its work. */
+    /** The statistics that a worker reports in its heartbeat. */
     public record Figures(double load, int capacity, int queued, int keys, List<String> sample, long processed,
             long failed,
             List<DeadLetter> deadLetters, int deadLetterCount, Optional<WaitingObject> oldestWaiting,
@@ -82,19 +83,23 @@ public final class Membership {
         }
     }
 
-    /** Whose place it is: told what it owns, and asked how it does. */
+    /** Callbacks that notify a worker of ownership changes and collect its statistics. */
     public interface Following {
-        /** These slots may be worked on, as far as the tenure says so; those may come. Told again and again. */
+        /**
+         * Called repeatedly with the slots that are assigned and those that may arrive. The {@link Tenure} still
+         * decides whether a task may start.
+         */
         void owns(SlotSet owned, SlotSet arriving);
 
         /**
-         * Whether work on these slots, which may come, could begin at once. They are not taken from who has them before; asked again and again until it is so.
+         * Whether work on the arriving slots could start at once. Polled until true; their current owner keeps them
+         * until then.
          */
         default boolean isPrepared(SlotSet arriving) {
             return true;
         }
 
-        /** These slots are this worker's from now on: called before any key of theirs can be worked on; again if it fails. */
+        /** Called when the worker gains slots, before any of their keys is processed. Called again if it throws. */
         default void inherits(SlotSet gained) {}
 
         /** Like {@link #inherits(SlotSet)}; {@code recovering} is the part of {@code gained} whose earlier worker died. */
@@ -112,24 +117,27 @@ public final class Membership {
             return 0;
         }
 
-        /** Whether the last {@link #figures} are too wrong to stand until the next heartbeat. */
+        /** Whether the {@link #figures} must be reported again before the next regular heartbeat. */
         default boolean needsRecount() {
             return false;
         }
 
-        /** Nothing of these slots is in work or will be: called before anybody else can get them; again if it fails. */
+        /**
+         * Called when the worker releases slots, after their last task and before another worker can get them. Called
+         * again if it throws.
+         */
         default void leaves(SlotSet slots, long epoch) {}
 
-        /** How the work stands. */
+        /** Returns the current statistics. */
         Figures figures();
     }
 
     /**
-     * A place that is not taken yet.
+     * Creates a membership that has not joined yet.
      *
-     * @param joining the shard as it is to be made if there is none
-     * @param tokens gives a new name to each life of this process as a holder
-     * @param lease for how long the worker promises to act at most after a report
+     * @param joining the ShardInstance to create if none exists
+     * @param tokens supplies a unique holder identity each time this process joins
+     * @param lease how long the worker may keep working after a heartbeat
      */
     public Membership(ShardStore store, ShardInstance joining, Identity identity, Supplier<String> tokens,
             Duration lease,
@@ -152,7 +160,7 @@ public final class Membership {
         return lease.dividedBy(REPORTS_PER_LEASE);
     }
 
-    /** Shows a version of the shard; returns whether it is newer than what was known. */
+    /** Records an observed version of the ShardInstance. Returns whether it is newer than the known one. */
     public synchronized boolean take(ShardInstance object) {
         if (newest != null && ShardStore.version(object) <= ShardStore.version(newest)) {
             return false;
@@ -161,9 +169,9 @@ public final class Membership {
         return true;
     }
 
-    /** Tells that the shard was removed, and what it was last. */
+    /** Records that the ShardInstance was deleted, given its final state. */
     public synchronized void gone(ShardInstance last) {
-        // Of one that was made anew nobody wants to know that the old one is gone.
+        // Ignore the deletion of an earlier object with the same name.
         if (newest != null && newest.getMetadata().getUid().equals(last.getMetadata().getUid())) {
             newest = null;
         }
@@ -173,7 +181,7 @@ public final class Membership {
         return Optional.ofNullable(newest);
     }
 
-    /** From now on it wants to end: it works on until others have what it owns. */
+    /** Starts a graceful shutdown. The worker continues until others have taken over its slots. */
     public void stop() {
         stopping = true;
     }
@@ -182,16 +190,16 @@ public final class Membership {
         return stopping;
     }
 
-    /** Whether it was to end, and owns nothing any more. */
+    /** Whether the worker is stopping and no longer owns any slot. */
     public boolean isFinished() {
         return finished;
     }
 
     /**
-     * Looks at the shard as it is now, and says what there is to say.
+     * Runs one step of the protocol: applies the latest spec, and writes the status if necessary.
      *
-     * @return after how long to look again if nothing changes
-     * @throws KubernetesClientException the API server cannot be reached or refuses; the tenure stands as long as its lease
+     * @return the delay until the next call, unless something changes first
+     * @throws KubernetesClientException if a request fails; the worker keeps its slots until its lease expires
      */
     public Duration turn() {
         Optional<ShardInstance> known = newest();
@@ -202,7 +210,7 @@ public final class Membership {
         }
         ShardInstance now = known.get();
         if (!now.getMetadata().getUid().equals(uid)) {
-            // Never seen, or made anew: what an earlier object granted is void.
+            // The ShardInstance is new or was recreated, so any earlier assignment is void.
             if (!uid.isEmpty()) {
                 tenure.lose();
             }
@@ -213,7 +221,7 @@ public final class Membership {
             restart();
         }
         if (mustBeatFirst(now)) {
-            // It stands by its last word, and says no more yet.
+            // Renew the lease without reporting new progress.
             boolean ignored = send(now, reportedProgress);
             return Duration.ZERO;
         }
@@ -226,7 +234,7 @@ public final class Membership {
         try {
             released = releaseIdle(now.getSpec()) && say(now);
         } finally {
-            // Whatever came of that: a slot that leaves and comes back must not look as if it had always been here.
+            // Notify even after a failure, so that a slot that leaves and returns is seen as newly gained.
             following.owns(tenure.owned(), slots(now.getSpec().arriving()));
         }
         if (released) {
@@ -268,7 +276,7 @@ public final class Membership {
         waitingSince = time.nanos();
     }
 
-    /** The shard was taken away. When what is in work has ended, this process joins again under another name. */
+    /** Handles the loss of the shard: waits for tasks in flight to end, then rejoins with a new token. */
     private Duration comeBack(ShardInstanceSpec spec) {
         tenure.lose();
         if (tenure.inWork() > 0) {
@@ -279,7 +287,7 @@ public final class Membership {
         return Duration.ZERO;
     }
 
-    /** Asks to be the holder. Another process that asks already is displaced only if it got no answer for a whole lease. */
+    /** Registers as the shard's candidate. Displaces another candidate only after waiting for a whole lease. */
     private Duration apply(ShardInstance now) {
         if (stopping) {
             finished = true;
@@ -304,7 +312,8 @@ public final class Membership {
     }
 
     /**
-     * The epoch to be reported: one with which something is to arrive only when all is prepared for it, unless others wait to hear that something has left.
+     * Returns the progress to report. An epoch with arriving slots is acknowledged only once the worker is prepared for
+     * them, unless that would delay reporting a release.
      */
     private Releases.Progress progress(ShardInstanceSpec spec) {
         long known = reportedProgress.acknowledged();
@@ -330,7 +339,7 @@ public final class Membership {
         return say(now) && !finished ? untilCount() : Duration.ZERO;
     }
 
-    /** Reports of what nothing is in work any more; returns whether it was heard. */
+    /** Reports the current progress. Returns whether the write succeeded. */
     private boolean say(ShardInstance now) {
         Releases.Progress progress = progress(now.getSpec());
         boolean heard = send(now, progress);
@@ -338,9 +347,7 @@ public final class Membership {
         return heard;
     }
 
-    /**
-     * Whether a report is due before anything else: what is known of keys can take a while to be handed over or taken, and the lease must not end meanwhile.
-     */
+    /** Whether to send a heartbeat first. Transferring state can be slow, and the lease must not expire meanwhile. */
     private boolean mustBeatFirst(ShardInstance now) {
         ShardInstanceSpec spec = now.getSpec();
         boolean moving = !tenure.owned().containsAll(SlotSet.of(spec.hashRanges()))
@@ -349,7 +356,7 @@ public final class Membership {
                 && time.since(reported).compareTo(interval()) >= 0;
     }
 
-    /** Reports; returns whether it was heard. */
+    /** Writes a heartbeat, which renews the lease. Returns whether the write succeeded. */
     private boolean send(ShardInstance now, Releases.Progress progress) {
         SlotSet recovered = SlotSet.of(now.getSpec().recovering()).and(tenure.owned()).minus(following.recovering());
         ShardInstanceStatus status = Account.holder(now.getSpec(), now.statusOrSilent(),
@@ -368,12 +375,12 @@ public final class Membership {
         return true;
     }
 
-    /** How long until all is to be counted anew and reported. A report that can't wait for that says what was counted last. */
+    /** Returns the time until the next regular heartbeat. An earlier report reuses the last statistics. */
     private Duration untilCount() {
         return interval().minus(time.since(countedAt));
     }
 
-    /** Returns whether the shard was still in that version; if not, what is there now has been read. */
+    /** Writes the status. On a conflict or a missing object, rereads the ShardInstance and returns false. */
     private boolean write(ShardInstance at, ShardInstanceStatus status) {
         try {
             take(store.updateStatus(at.with(status)));
@@ -406,9 +413,10 @@ public final class Membership {
     }
 
     /**
-     * Says that the process has ended, so that nobody waits for its lease to. To be called when nothing is in work and nothing can begin any more.
+     * Reports that this process has ended, so that the manager need not wait for its lease to expire. Call it only when
+     * no task is in flight or can start.
      *
-     * @return whether it could be said, or need not be
+     * @return whether the report was written or was unnecessary
      */
     public boolean sayGoodbye() {
         expiry.cancel();

@@ -4,7 +4,10 @@ import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.Supported;
 import java.util.function.Consumer;
 
-/** Leave to work on one key, on the thread that asked for it. Closed when the work is done; until then its slot is not given to others. */
+/**
+ * Permission to work on one key, on the thread that acquired it. Close it when the work is done; its slot is not handed
+ * over until then.
+ */
 @Supported
 public final class Permit implements AutoCloseable {
     private final int slot;
@@ -27,12 +30,14 @@ public final class Permit implements AutoCloseable {
         return slot;
     }
 
-    /** The epoch to show to whatever is acted upon: higher than that of anybody who owned the key before. */
+    /**
+     * Returns the fencing token to pass to external systems. It is higher than that of any earlier owner of the key.
+     */
     public Epoch epoch() {
         return epoch;
     }
 
-    /** Interrupts the work, if it is not done. */
+    /** Interrupts the working thread, unless the permit is closed. */
     public synchronized void interrupt() {
         if (!closed) {
             interrupted = true;
@@ -48,7 +53,7 @@ public final class Permit implements AutoCloseable {
             }
             closed = true;
             if (interrupted) {
-                // Meant for this work; what the thread does next has nothing to do with it.
+                // Clear the interrupt, so that it does not affect the thread's next task.
                 Thread.interrupted();
             }
         }

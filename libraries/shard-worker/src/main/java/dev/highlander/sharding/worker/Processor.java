@@ -5,27 +5,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Works on objects, one at a time for each object and many at once.
+ * Processes sharded objects. Different objects are processed concurrently, but the same object never is.
  *
- * <p>It is shown each object once, and again after each change, by whichever worker owns it then. When a worker has died, others show what it had once more, so it must bear to be
- * shown an object without need. It is interrupted when its
- * time is up or when the worker owns the object no more, and is to end then: until it does, nobody else gets the object, unless the worker's lease
- * runs out.
+ * <p>The worker that owns an object passes it to the processor once, and again after each change. Delivery is at least
+ * once: after a worker dies, its objects are processed again, so a processor must be idempotent. It is interrupted on a
+ * timeout or when the worker loses the object, and must then return. Until it does, no other worker gets the object,
+ * unless the lease expires.
  */
 @FunctionalInterface
 public interface Processor extends AutoCloseable {
     /**
-     * Works on one object.
+     * Processes one object.
      *
-     * @throws Exception it failed, and is tried again after a while, up to the attempts that the config allows
+     * @throws Exception to retry with backoff, up to the config's number of attempts
      */
     void process(Task task) throws Exception;
 
     /**
-     * Works on several objects at once, which succeed or fail together; called instead of {@link #process} if the config's {@code batch} is above 1. What has failed
-     * comes again, each object by itself.
+     * Processes a batch, which succeeds or fails as a whole. Called instead of {@link #process} if the config's
+     * {@code batch} is above 1.
      *
-     * @throws Exception one of them failed
+     * @throws Exception to retry each object of the batch individually
      */
     default void processAll(List<Task> tasks) throws Exception {
         for (Task task : tasks) {
@@ -34,24 +34,27 @@ public interface Processor extends AutoCloseable {
     }
 
     /**
-     * Whether it begins anew with the objects that come to it, as operators do that learn about them by reconciling. Else what the last owner was done with, and has not
-     * changed since, is not shown again.
+     * Whether to reprocess all objects of a gained slot, as an operator that builds its state by reconciling requires.
+     * If false, unchanged objects that the previous owner processed are skipped.
      */
     default boolean beginsAnew() {
         return false;
     }
 
     /**
-     * Gives up what it remembers of the objects of some slots, for their next owner. Nothing of them is in work. Asked only if the config says
-     * {@code migration.statePreserving}.
+     * Removes and returns the processor's state for the given slots, for their next owner. They have no task in flight.
+     * Called only if the config sets {@code migration.statePreserving}.
      *
-     * @return up to 1 MiB, which only {@link #adopt} must understand, and which is no secret; empty if there is nothing
+     * @return up to 1 MiB in any format that {@link #adopt} reads, without secrets; empty if there is no state
      */
     default byte[] release(SlotSet slots) {
         return new byte[0];
     }
 
-    /** Takes what the last owner of some slots gave up, before any object of theirs is worked on here. May be given the same twice. */
+    /**
+     * Restores the state that the slots' previous owner released, before any of their objects is processed. May be
+     * called twice with the same state.
+     */
     default void adopt(SlotSet slots, byte[] state) {}
 
     /**
@@ -62,7 +65,7 @@ public interface Processor extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Frees what it holds; called once, when nothing is in work any more. */
+    /** Releases resources. Called once, when no task is in flight. */
     @Override
     default void close() {}
 }

@@ -5,18 +5,18 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Makes the processor that a config names. */
+/** Creates the processor that a ShardConfig specifies. */
 public final class Processors {
-    /** What holds for a worker whose config names no processor. */
+    /** The settings for a config without a processor. */
     static final Processing NOTHING = new Processing(Optional.empty(), Optional.empty(), Optional.empty(),
             Optional.empty(), 16, 1, Duration.ofSeconds(30), 10);
 
     private Processors() {}
 
     /**
-     * The processor; one that does nothing if none is named.
+     * Returns the configured processor, or a no-op if there is none.
      *
-     * @throws IllegalArgumentException the named class cannot be used
+     * @throws IllegalArgumentException if the configured class cannot be instantiated
      */
     public static Processor of(Processing processing) {
         if (processing.exec().isPresent()) {

@@ -29,25 +29,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One worker: joins its config, works on the keys of its shard, and reports. A thread of its own drives its {@link Membership}: at each change of the shard, and
- * at least three times in a lease.
+ * A shard worker: joins a ShardConfig, processes the keys of its shard, and sends heartbeats. A dedicated thread runs
+ * its {@link Membership} on each change of the ShardInstance, and at least three times per lease.
  */
 public final class ShardWorker implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ShardWorker.class);
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), 2, Duration.ofSeconds(1), 0.2);
     private static final Duration LOOK_FOR_SUCCESSORS = Duration.ofMillis(500);
-    /** Longer than all requests of a turn take to time out: an API server that is away is no reason for a restart. */
+    /**
+     * The liveness threshold. It exceeds the request timeouts of one step, so that an API server outage does not cause
+     * a restart.
+     */
     private static final Duration LONGEST_TURN = Duration.ofMinutes(5);
-    /** For a task that has timed out to end, and for the last report. */
+    /** Extra shutdown time for a timed-out task to end and for the final report. */
     private static final Duration STOP_MARGIN = Duration.ofSeconds(2);
 
     /**
-     * Whose worker it is.
+     * A worker's configuration.
      *
-     * @param identity its place
-     * @param config as it stands in the cluster; read once: when it changes, workers are started anew
-     * @param wanted what that says
-     * @param patience how long it goes on at most when it is to end and others do not take its keys over
+     * @param identity the worker's identity
+     * @param config the ShardConfig; read only once, because workers are restarted when it changes
+     * @param wanted the config's parsed spec
+     * @param patience the handover timeout: how long a stopping worker waits for others to take over its keys
      */
     public record Place(Identity identity, ShardConfig config, ShardConfigSpec wanted, Duration patience) {}
 
@@ -80,30 +83,30 @@ public final class ShardWorker implements AutoCloseable {
         this.duty = maker.apply(tenure);
         this.membership = new Membership(store, joining(place), identity, () -> UUID.randomUUID().toString(),
                 place.wanted().healthCheckInterval(), tenure, duty, time, clock);
-        // A thread of the system's: however busy the processors of virtual ones are, it has to report in time.
+        // A platform thread, so that busy virtual threads cannot delay heartbeats.
         this.reporter = Thread.ofPlatform().daemon().name("shard " + identity.shard()).unstarted(this::run);
         informers.watch(client, ShardInstance.class).inNamespace(identity.namespace())
                 .withField("metadata.name", identity.shard()).handler(new Changes()).start();
     }
 
     /**
-     * Starts a worker with the processor that its config names.
+     * Starts a worker with the processor that its config specifies.
      *
-     * @param client reaches the API server, and does not repeat requests by itself; stays the caller's
-     * @throws IllegalArgumentException the config names a class or a kind that is not there
+     * @param client must have automatic retries disabled; the caller closes it
+     * @throws IllegalArgumentException if the config names an unknown class or kind
      */
     public static ShardWorker start(KubernetesClient client, Place place, TimeSource time, InstantSource clock) {
         return start(client, place, Processors.of(place.wanted().processor().orElse(Processors.NOTHING)), time, clock);
     }
 
-    /** The same with a processor of the caller's, which the worker closes. */
+    /** Starts a worker with the given processor, which the worker closes. */
     public static ShardWorker start(KubernetesClient client, Place place, Processor processor, TimeSource time,
             InstantSource clock) {
         return startDuty(client, place, tenure -> new KeyDuty(client, place, processor, tenure, time, clock), time,
                 clock);
     }
 
-    /** The same for a worker that finds its work itself; {@code duty} makes what does it, which the worker closes. */
+    /** Starts a worker with a custom {@link Duty}, which finds its own work. The worker closes the duty. */
     public static ShardWorker startDuty(KubernetesClient client, Place place, Function<Tenure, Duty> duty,
             TimeSource time, InstantSource clock) {
         ShardWorker worker = new ShardWorker(client, place, duty, time, clock);
@@ -111,7 +114,7 @@ public final class ShardWorker implements AutoCloseable {
         return worker;
     }
 
-    /** The shard as it is made when there is none: it owns nothing. */
+    /** Returns the initial ShardInstance, which owns no slots. */
     private static ShardInstance joining(Place place) {
         Identity identity = place.identity();
         ShardConfig config = place.config();
@@ -126,24 +129,30 @@ public final class ShardWorker implements AutoCloseable {
         return shard;
     }
 
-    /** What it may work on. */
+    /** Returns the worker's slot ownership and lease. */
     public Tenure tenure() {
         return tenure;
     }
 
-    /** Whether it goes on reporting, or trying to, or has finished; if not, only a restart helps. */
+    /**
+     * The liveness check: whether the heartbeat thread is making progress or has stopped normally. If not, restart the
+     * worker.
+     */
     public boolean isLive() {
         return reporter.isAlive()
                 ? time.since(lastTurn).compareTo(LONGEST_TURN.plus(place.wanted().healthCheckInterval())) < 0
                 : membership.isStopping();
     }
 
-    /** Whether the manager has admitted it, and its lease stands. */
+    /** The readiness check: whether the manager has admitted the worker and its lease is valid. */
     public boolean isReady() {
         return tenure.remaining().isPositive();
     }
 
-    /** Why it cannot read its objects, or else the result of {@link Processor#healthProblem}. A check that throws counts as a problem. */
+    /**
+     * Returns why the worker cannot read its objects, or else the result of {@link Processor#healthProblem}. A check
+     * that throws counts as a problem.
+     */
     public Optional<String> healthProblem() {
         try {
             return duty.healthProblem();
@@ -159,7 +168,7 @@ public final class ShardWorker implements AutoCloseable {
     }
 
     private synchronized void await(Duration longest) throws InterruptedException {
-        // Real time on purpose: a thread waits in real time, also when the worker's clock is a test's.
+        // Deliberately real time: the thread waits in real time even when the worker has a test clock.
         long begin = System.nanoTime();
         for (long left = longest.toMillis(); !woken && left > 0; left = longest.toMillis()
                 - (System.nanoTime() - begin) / 1_000_000) {
@@ -182,7 +191,7 @@ public final class ShardWorker implements AutoCloseable {
                     await(next);
                 } catch (RuntimeException e) {
                     if (Thread.currentThread().isInterrupted()) {
-                        break; // in the middle of a request: there is no successor to be waited for
+                        break; // Shutdown interrupted a request.
                     }
                     if (++failures == 1) {
                         log.warn("shard={} cannot report, and works on for {} ms at most: {}", place.identity().shard(),
@@ -199,8 +208,9 @@ public final class ShardWorker implements AutoCloseable {
     }
 
     /**
-     * Lets others take the keys over, works on until they have, and ends. If there is nobody else, or it takes longer than the patience, it starts no more tasks,
-     * gives those in flight their whole timeout, and saves what was done for the next owner.
+     * Shuts down gracefully: keeps working until other workers have taken over the keys. If there is no other worker,
+     * or the handover timeout expires, it starts no more tasks, gives those in flight their full timeout, and saves its
+     * progress for the next owner.
      */
     @Override
     public void close() {
@@ -220,7 +230,7 @@ public final class ShardWorker implements AutoCloseable {
             if (!awaitSuccessors(begin)) {
                 log.info("shard={} stops with {} slots that no worker has taken over", place.identity().shard(),
                         tenure.owned().size());
-                // Tasks without a timeout of their own get the rest of the worker's.
+                // Tasks without their own timeout get the rest of the handover timeout.
                 finishTasks(duty.taskTimeout().isZero()
                         ? place.patience().minusNanos(System.nanoTime() - begin)
                         : duty.taskTimeout());
@@ -236,7 +246,7 @@ public final class ShardWorker implements AutoCloseable {
         informers.close();
     }
 
-    /** The reporter renews the lease meanwhile, and has ended when this returns. */
+    /** Waits for tasks in flight while the reporter renews the lease. The reporter has ended when this returns. */
     private void finishTasks(Duration taskTimeout) throws InterruptedException {
         tenure.stopAdmitting();
         finishing = true;
@@ -257,7 +267,7 @@ public final class ShardWorker implements AutoCloseable {
         }
     }
 
-    /** Returns whether others have taken over; gives up when there is nobody who could, as when all workers are ended at once. */
+    /** Returns whether other workers took over. Gives up if none can, as when all workers stop at once. */
     private boolean awaitSuccessors(long begin) throws InterruptedException {
         while (hasSuccessor() && System.nanoTime() - begin < place.patience().toNanos()) {
             if (finished.await(LOOK_FOR_SUCCESSORS.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -291,7 +301,7 @@ public final class ShardWorker implements AutoCloseable {
         }
     }
 
-    /** Versions of the shard. */
+    /** Passes the ShardInstance's watch events to the membership. */
     private final class Changes implements ResourceEventHandler<ShardInstance> {
         @Override
         public void onAdd(ShardInstance object) {

@@ -9,14 +9,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of some slots, where keys are uids: their positions are the upper halves of the hashes by which API servers tell objects apart.
+ * Expresses slots as an informer's shard selector. Applies only to UID keys, whose ring position is the upper half of
+ * the hash that the API server shards by.
  *
- * @param slots those; none is a part, too
+ * @param slots the slots; may be empty
  */
 record SlotPart(SlotSet slots) implements Part {
-    /** What stands in an address must pass proxies that take 8 KiB. Some objects of others come along instead. */
+    /** Keeps the URL within the 8 KiB that proxies accept, at the cost of receiving some other workers' objects. */
     private static final int MOST_RANGES = 64;
-    /** A range has to have something in it. No uid is known that has this hash. */
+    /** Selects nothing in practice: a range cannot be empty, but no known UID has this hash. */
     private static final String NOTHING = range("0x0000000000000000", "0x0000000000000001");
 
     @Override

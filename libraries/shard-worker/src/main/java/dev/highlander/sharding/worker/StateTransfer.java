@@ -24,14 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes along what one worker remembers of keys that change hands. For that moment it stands in a config map, which says of which slots it is: the old owner writes it
- * before it lets go, the new one reads it before it begins. What a worker that died had in its memory is lost, as ever.
+ * Transfers a worker's in-memory state when slots move, through a ConfigMap that is annotated with the slots. The old
+ * owner writes it before releasing them, and the new owner reads it before starting work. A crashed worker's state is
+ * lost.
  */
 final class StateTransfer {
     private static final Logger log = LoggerFactory.getLogger(StateTransfer.class);
-    /** What a config map can hold. */
+    /** The size limit of a ConfigMap, in bytes. */
     private static final int MOST = 1 << 20;
-    /** Label; its value is the kind of memory. */
+    /** The label whose value is the kind of state. */
     static final String STATE = "shard.io/state";
     private static final String RANGES = "shard.io/ranges";
     private static final String EPOCH = "shard.io/epoch";
@@ -43,14 +44,14 @@ final class StateTransfer {
     private final ShardConfig config;
     private final String kind;
     private final Memory memory;
-    /** Released from memory and not yet written. Of the reporting thread alone. */
+    /** State that was released but not yet written. Used only by the reporting thread. */
     private final Deque<ConfigMap> unwritten = new ArrayDeque<>();
-    /** The names under which those were released: a memory gives its state up only once. */
+    /** The names under which that state was released, because it can be released only once. */
     private final Set<String> released = new HashSet<>();
 
-    /** What somebody remembers of keys. */
+    /** Per-slot state that can be transferred. */
     interface Memory {
-        /** Gives up what is remembered of some slots; empty if there is nothing. */
+        /** Removes and returns the state of the given slots; empty if there is none. */
         byte[] release(SlotSet slots);
 
         /** Whether {@link #release} gives up only as much as fits into a ConfigMap, and is to be called until it returns nothing. */
@@ -58,14 +59,14 @@ final class StateTransfer {
             return false;
         }
 
-        /** Takes what another has given up. */
+        /** Restores state that another worker released. */
         void adopt(SlotSet slots, byte[] state);
     }
 
     /**
-     * A way for one kind of memory.
+     * Creates the transfer for one kind of state.
      *
-     * @param kind a word by which it is told from others
+     * @param kind distinguishes its ConfigMaps from those of other kinds
      */
     StateTransfer(KubernetesClient client, Identity identity, ShardConfig config, String kind, Memory memory) {
         this.client = client;
@@ -75,9 +76,9 @@ final class StateTransfer {
         this.memory = memory;
     }
 
-    /** Keeps the state of slots that this worker lets go of. To be called again if it fails. */
+    /** Saves the state of slots that this worker releases. Call it again if it throws. */
     void leaves(SlotSet slots, long epoch) {
-        // With one epoch slots may leave for several others, each with a state of its own.
+        // Include the first slot: in one epoch, slots may move to several workers, each with its own state.
         String name = identity.shard() + "-" + kind + "-" + epoch + "-" + slots.stream().min().orElse(0);
         if (!released.contains(name)) {
             release(name, slots, epoch);
@@ -131,7 +132,7 @@ final class StateTransfer {
                 throw e;
             }
             if (e.getCode() != ShardStore.CONFLICT) {
-                // A refusal would be the same again, and the keys are worth more than what is known of them.
+                // A retry would be rejected again, and moving the keys matters more than their state.
                 log.error("shard={} epoch={} {} does not go along: {}", identity.shard(), epoch(map), kind,
                         e.getMessage());
             }
@@ -150,7 +151,7 @@ final class StateTransfer {
                 .sorted(Comparator.comparingLong(StateTransfer::epoch)).toList();
     }
 
-    /** Gives the memory what others have left, among the {@linkplain #list saved state}, for slots that are this worker's from now on. */
+    /** Adopts the part of the {@linkplain #list saved state} that belongs to newly gained slots. */
     void inherits(SlotSet gained, List<ConfigMap> saved) {
         for (ConfigMap map : saved) {
             SlotSet slots = slots(map);

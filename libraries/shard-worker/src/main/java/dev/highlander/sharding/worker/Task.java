@@ -6,18 +6,18 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import java.time.Duration;
 
 /**
- * One object to be worked on.
+ * One attempt to process an object.
  *
- * @param object as it was last seen here; shared, so not to be changed
- * @param lease what the epoch belongs to: the object's part of the ring
- * @param epoch higher than that of anybody who owned the object before; to be shown to what is acted upon
- * @param shard for which this is done
- * @param attempt which try this is, from 1
- * @param longest how long it may take before it is interrupted
+ * @param object the cached object; shared, so do not modify it
+ * @param lease the name of the lease that the epoch belongs to, one per slot
+ * @param epoch the fencing token to pass to external systems; higher than that of any earlier owner
+ * @param shard the name of the worker's shard
+ * @param attempt the attempt number, starting at 1
+ * @param longest the timeout after which the task is interrupted
  */
 public record Task(GenericKubernetesResource object, LeaseName lease, Epoch epoch, String shard, int attempt,
         Duration longest) {
-    /** {@code kind/namespace/name}, for people. */
+    /** Returns {@code kind/namespace/name}, for display. */
     public String name() {
         String namespace = object.getMetadata().getNamespace();
         return object.getKind() + "/" + (namespace == null ? "" : namespace + "/") + object.getMetadata().getName();

@@ -6,9 +6,10 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.util.List;
 
 /**
- * Several objects as a command or a receiver gets them. Each carries its own lease and epoch, in the annotations {@value #LEASE} and {@value #EPOCH}.
+ * A batch as a Kubernetes List, for exec and HTTP processors. Each item carries its lease and epoch in the annotations
+ * {@value #LEASE} and {@value #EPOCH}.
  *
- * @param items copies; what the worker has stays as it is
+ * @param items annotated copies of the cached objects
  */
 @JsonPropertyOrder({"apiVersion", "kind", "items"})
 record TaskList(String apiVersion, String kind, List<GenericKubernetesResource> items) {

@@ -13,18 +13,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * What one process may work on, and until when: the worker's side of the protocol of {@code docs/internals/shard-protocol.md}, rules 2 and 3.
+ * A worker's slot ownership and lease: decides which keys it may process, and until when. Implements rules 2 and 3 of
+ * {@code docs/internals/shard-protocol.md}.
  *
- * <p>It may work on a key while the newest spec that it has seen names it as holder and has the key's slot, and the lease that its last answered report
- * began has not ended. The lease is counted from before the report left, by this process's own monotonic clock, and is a little shorter than what was
- * promised: so it ends before anybody who watches for reports can find that it has ended.
+ * <p>A worker may process a key while the latest spec that it has seen names it as holder and contains the key's slot,
+ * and the lease from its last acknowledged heartbeat has not expired. The lease is measured on the local monotonic
+ * clock from before the heartbeat was sent, and is slightly shorter than advertised. It therefore expires here before
+ * the manager can consider it expired.
  *
- * <p>Knows no network and starts no thread; time is the given clock's. Thread-safe; {@link #enter} never waits.
+ * <p>Does no I/O and starts no thread. Thread-safe; {@link #enter} never blocks.
  */
 public final class Tenure {
-    /** By how much the speeds of two clocks may differ, as a part of the lease. */
+    /** The tolerated clock drift, as a fraction of the lease. */
     private static final double DRIFT = 0.01;
-    /** For the way from the clock to the effect. */
+    /** A safety margin for the time between checking the clock and acting. */
     private static final Duration MARGIN = Duration.ofMillis(100);
 
     private final LongSupplier clock;
@@ -36,7 +38,7 @@ public final class Tenure {
     /** Guarded by this for writing. */
     private volatile Lease lease = new Lease(false, 0);
 
-    /** What the newest spec says. */
+    /** The assignment in the latest spec. */
     private record Grant(long epoch, boolean mine, SlotSet slots, Since since, List<Leaving> leaving) {
         static final Grant NONE = new Grant(0, false, SlotSet.NONE, Since.NEVER, List.of());
 
@@ -46,7 +48,7 @@ public final class Tenure {
         }
     }
 
-    /** For each slot the epoch with which it last came. Immutable. */
+    /** The epoch at which each slot was last gained. Immutable. */
     private static final class Since {
         static final Since NEVER = new Since(new long[SlotSet.SLOTS]);
 
@@ -70,15 +72,15 @@ public final class Tenure {
         }
     }
 
-    /** Until when; nothing if it has not begun. */
+    /** The lease's monotonic deadline, which is valid only once it has begun. */
     private record Lease(boolean begun, long deadline) {}
 
     /**
-     * The tenure of a process that owns nothing yet.
+     * Creates a tenure without slots.
      *
-     * @param token the process's own name
+     * @param token this process's holder identity
      * @param clock a monotonic clock, in nanoseconds
-     * @param letGo told when work on something that is to leave has ended; must not block
+     * @param letGo called when a task ends while slots are waiting to be released; must not block
      */
     public Tenure(String token, LongSupplier clock, Runnable letGo) {
         this.token = token;
@@ -86,24 +88,25 @@ public final class Tenure {
         this.letGo = letGo;
     }
 
-    /** The process's own name. */
+    /** Returns this process's holder identity. */
     public String token() {
         return token;
     }
 
     /**
-     * Asks for leave to work on a key.
+     * Tries to acquire a permit to work on a key.
      *
-     * @param slot where the key belongs
-     * @return leave, to be closed when the work is done; nothing if the key is not this process's, or not any more
+     * @param slot the key's slot
+     * @return a permit to close after the work, or empty if this process does not currently own the slot
      */
     public Optional<Permit> enter(int slot) {
         while (admits(slot)) {
             Grant seen = grant;
             if (!seen.mine || !seen.slots.contains(slot)) {
-                continue; // It has changed this moment.
+                continue; // The assignment has just changed.
             }
-            // First seen to be at work, then asked whether it may: who takes the slot away does it the other way round.
+            // Register the permit, then check ownership. A release does the reverse, so one of the two always sees the
+            // other.
             Permit permit = new Permit(slot, new Epoch(seen.since.of(slot)), this::leave);
             inWork.add(permit);
             if (grant.epoch == seen.epoch && admits(slot)) {
@@ -137,7 +140,7 @@ public final class Tenure {
         return now.mine && now.slots.contains(slot) && remaining().isPositive();
     }
 
-    /** What it owns, as long as its lease stands. */
+    /** Returns the assigned slots, without checking the lease. */
     public SlotSet owned() {
         Grant now = grant;
         return now.mine ? now.slots : SlotSet.NONE;
@@ -156,33 +159,34 @@ public final class Tenure {
         return SlotSet.of(inWork.stream().mapToInt(Permit::slot));
     }
 
-    /** How long the lease stands; not positive if it does not. */
+    /** Returns the remaining lease time; zero or negative if there is no valid lease. */
     public Duration remaining() {
         Lease now = lease;
         return now.begun ? Duration.ofNanos(now.deadline - clock.getAsLong()) : Duration.ZERO;
     }
 
-    /** How many keys are in work. */
+    /** Returns the number of open permits. */
     public int inWork() {
         return inWork.size();
     }
 
-    /** Takes note of a version of the shard's spec; older ones than it knows are ignored. */
+    /** Applies a shard spec, unless its epoch is older than the known one. */
     public synchronized void see(ShardInstanceSpec spec) {
         if (spec.epoch() >= grant.epoch) {
             grant = grant.next(spec, !token.isEmpty() && spec.holder().equals(token));
         }
     }
 
-    /** Whether this process was the holder, and is no more: it will never be again. */
+    /** Whether this process has lost the shard. That is final for its current token. */
     public synchronized boolean isOver() {
         return lease.begun && !grant.mine;
     }
 
     /**
-     * Is about to promise a lease. If it is shorter than the one that stands, that ends with it: the promise may be heard even if no answer comes.
+     * Prepares a lease renewal; call it before sending the heartbeat. A shorter lease takes effect at once, because the
+     * write may succeed even if no response arrives.
      *
-     * @return the reading of the clock from which the lease counts, for {@link #promised}
+     * @return the clock reading at which the lease starts, for {@link #promised}
      */
     public synchronized long promise(Duration length) {
         long sent = clock.getAsLong();
@@ -193,7 +197,10 @@ public final class Tenure {
         return sent;
     }
 
-    /** The promise was accepted, on a version of the shard that named this process as holder. */
+    /**
+     * Completes a lease renewal: the heartbeat was accepted on a version of the shard that names this process as
+     * holder.
+     */
     public synchronized void promised(long sent, Duration length) {
         lease = new Lease(true, sent + usable(length));
     }
@@ -202,9 +209,7 @@ public final class Tenure {
         return (long) (length.toNanos() * (1 - DRIFT)) - MARGIN.toNanos();
     }
 
-    /**
-     * The highest epoch of which it can be said that the process works on nothing that a spec up to then took away.
-     */
+    /** Returns the highest epoch up to which no revoked slot has a task in flight. */
     public long conformsTo() {
         Grant now = grant;
         return now.leaving.stream().sorted(Comparator.comparingLong(Leaving::epoch))
@@ -216,14 +221,14 @@ public final class Tenure {
         return inWork.stream().anyMatch(permit -> slots.contains(permit.slot()));
     }
 
-    /** Interrupts all work if the lease has ended; to be called when it would. */
+    /** Interrupts all tasks if the lease has expired. Call it at the lease's deadline. */
     public void expire() {
         if (!remaining().isPositive()) {
             interrupt();
         }
     }
 
-    /** The shard is this process's no more, whatever it has seen: nothing may begin, and what is in work is interrupted. */
+    /** Gives up the shard, regardless of its spec: no task may start, and those in flight are interrupted. */
     public synchronized void lose() {
         grant = new Grant(grant.epoch, false, SlotSet.NONE, Since.NEVER, List.of());
         lease = new Lease(true, clock.getAsLong());
@@ -231,9 +236,9 @@ public final class Tenure {
     }
 
     /**
-     * Begins anew, under another name, for a shard of which nothing is known.
+     * Resets the tenure, with a new token and no slots.
      *
-     * @throws IllegalStateException something is in work still: it would be mistaken for work of the new tenure
+     * @throws IllegalStateException if tasks are in flight, because they would be attributed to the new token
      */
     public synchronized void restart(String newToken) {
         if (!inWork.isEmpty()) {

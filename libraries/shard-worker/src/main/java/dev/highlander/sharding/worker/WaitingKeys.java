@@ -18,7 +18,7 @@ final class WaitingKeys {
         waits.merge(key, new Wait(now, now, 1), (old, ignored) -> new Wait(old.since, now, old.offers + 1));
     }
 
-    /** To be read before the object is, and passed to {@link #settled}. */
+    /** Returns how often the key was offered. Read it before the object, and pass it to {@link #settled}. */
     long offers(Key key) {
         Wait wait = waits.get(key);
         return wait == null ? 0 : wait.offers;
@@ -30,7 +30,7 @@ final class WaitingKeys {
                 wait) -> wait.offers == offers ? null : new Wait(wait.lastOffered, wait.lastOffered, wait.offers));
     }
 
-    /** The object of some slots that has waited longest. */
+    /** Returns the longest-waiting object in the given slots. */
     Optional<WaitingObject> oldest(KeySource keys, SlotSet slots) {
         long since = Long.MAX_VALUE;
         String name = null;

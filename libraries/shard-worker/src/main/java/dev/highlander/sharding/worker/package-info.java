@@ -1,8 +1,9 @@
 /**
- * Works on the keys that a shard owns.
+ * The shard worker, which processes the keys that its shard owns.
  *
- * <p>In: the shard's ShardInstance, the objects that its ShardConfig selects, and a {@link dev.highlander.sharding.worker.Processor}. Out: what that
- * does, and the worker's reports. {@link dev.highlander.sharding.worker.Tenure} decides what may be worked on and until when; it knows no network.
+ * <p>{@link dev.highlander.sharding.worker.ShardWorker} watches its ShardInstance and the objects that the ShardConfig
+ * selects, passes those objects to a {@link dev.highlander.sharding.worker.Processor}, and sends heartbeats.
+ * {@link dev.highlander.sharding.worker.Tenure} decides which keys may be processed, and until when.
  */
 @NullMarked
 package dev.highlander.sharding.worker;

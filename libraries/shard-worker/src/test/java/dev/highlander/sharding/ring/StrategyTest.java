@@ -15,11 +15,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Balance, few moves, and the same answer everywhere. Members come and go by seeded chance; a failure names the strategy and the step. */
+/** Checks balance, minimal movement and determinism under seeded membership changes. */
 class StrategyTest {
     private static final int STEPS = 60;
 
-    /** A strategy with what it promises: the greatest share in terms of the mean, and moves beyond the fewest possible, as a part of the ring. */
+    /**
+     * A strategy and its bounds: the largest share relative to the mean, and the excess movement as a fraction of the
+     * ring.
+     */
     record Promise(String name, Strategy strategy, double peak, double needless) {
         @Override
         public String toString() {

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** In which order a worker does things when keys change hands. */
+/** The order of a worker's steps during a handover. */
 class MembershipTest {
     private static final HashRange LOW = new HashRange(0, (1L << 31) - 1);
     private static final HashRange HIGH = new HashRange(1L << 31, HashRange.LAST);
@@ -41,7 +41,7 @@ class MembershipTest {
         private long version;
         boolean away;
 
-        /** The manager writes. */
+        /** Updates the assignment, as the manager would. */
         void grant(long epoch, List<HashRange> ranges, List<Leaving> leaving, Arriving... arriving) {
             put(present
                     .with(new ShardInstanceSpec("a", "keys", epoch, "me", null, ranges, leaving, List.of(arriving))));
@@ -126,7 +126,7 @@ class MembershipTest {
         return shard;
     }
 
-    /** The worker owns everything, and has said so. */
+    /** Makes the worker own and acknowledge the whole ring. */
     private void owning() {
         membership.turn();
         membership.turn();
@@ -182,7 +182,7 @@ class MembershipTest {
         assertThat(done).as("else it would not be looked at anew when it comes back").endsWith("follows 8192");
     }
 
-    /** Else its keys would rest while they are read. */
+    /** Otherwise its keys would be unprocessed while they are listed. */
     @Test
     void whatArrivesIsAcceptedOnlyWhenWorkOnItCanBegin() {
         owning();

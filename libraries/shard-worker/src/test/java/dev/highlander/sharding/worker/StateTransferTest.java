@@ -24,7 +24,7 @@ class StateTransferTest {
         cluster.close();
     }
 
-    /** Gives its state up once, as a real one does. */
+    /** Exports its state only once, as a real processor does. */
     private static final class Memory implements StateTransfer.Memory {
         byte[] state = new byte[0];
         final List<SlotSet> adopted = new ArrayList<>();
