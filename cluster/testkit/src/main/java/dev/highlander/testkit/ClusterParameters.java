@@ -9,8 +9,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Fills in clusters and clients; a test finds its class's cluster, if there is one of the kind that it asks for, before it gets its own.
- * Uses only what both JUnit 5 and 6 have.
+ * Resolves cluster and client parameters. A test reuses its class's cluster if that has the requested configuration,
+ * and otherwise gets its own. Uses only APIs common to JUnit 5 and 6.
  */
 final class ClusterParameters implements ParameterResolver {
     private static final ExtensionContext.Namespace OURS = ExtensionContext.Namespace.create(ClusterParameters.class);
@@ -44,7 +44,7 @@ final class ClusterParameters implements ParameterResolver {
         return parameter.getParameter().getType() == TestCluster.class ? cluster : cluster.client();
     }
 
-    /** By the nearest annotation: on the method, its class, or a class around that. */
+    /** Reads the nearest annotation: on the method, its class, or an enclosing class. */
     private static Kind kind(ExtensionContext context) {
         Optional<HighlanderTest> annotation = AnnotationSupport.findAnnotation(context.getElement(),
                 HighlanderTest.class);

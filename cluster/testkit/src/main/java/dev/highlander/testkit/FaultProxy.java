@@ -14,23 +14,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TCP proxy on loopback that stands for the network between a client and a server, and breaks as networks do.
- *
+ * A TCP proxy on loopback that injects network faults between a client and a server.
  * <ul>
- * <li>{@link #delay}: all bytes arrive later, in order, at full rate;
- * <li>{@link #silence}: nothing arrives in one direction or both, and nobody is told: the connections are half open. After {@link #heal}
- * the bytes arrive, as TCP would have repeated them;
- * <li>{@link #reset}: all connections break at once; new ones are possible;
- * <li>{@link #sever}: the same, and new ones are refused until {@link #heal}.
+ * <li>{@link #delay} adds latency, without reordering or limiting throughput.
+ * <li>{@link #silence} blackholes one or both directions, leaving connections half open. The bytes arrive after
+ *     {@link #heal}, as TCP would have retransmitted them.
+ * <li>{@link #reset} resets all connections, but accepts new ones.
+ * <li>{@link #sever} resets all connections and refuses new ones until {@link #heal}.
  * </ul>
  *
- * <p>Faults concern present and future connections alike. Thread-safe.
+ * <p>Faults apply to both existing and future connections. Thread-safe.
  */
 public final class FaultProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FaultProxy.class);
     private static final int CONNECT_MILLIS = 5_000;
 
-    /** Which way bytes go. */
+    /** The direction of traffic. */
     public enum Direction {
         /** From the client to the server. */
         TO_SERVER,
@@ -43,24 +42,24 @@ public final class FaultProxy implements AutoCloseable {
     private final AtomicLong accepted = new AtomicLong();
     private final Weather weather = new Weather();
     private final InetSocketAddress address;
-    // Guarded by this: both.
+    // Both fields are guarded by this.
     private ServerSocket listener;
     private boolean closed;
 
     /**
-     * Begins to listen on a free loopback port.
+     * Listens on a free loopback port.
      *
-     * @param server where the bytes go
+     * @param server the address to forward to
      */
     public FaultProxy(InetSocketAddress server) throws IOException {
         this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), server);
     }
 
     /**
-     * Begins to listen on an address of this machine.
+     * Listens on a local address.
      *
-     * @param address a resolved one; its port may be 0 for any that is free
-     * @param server where the bytes go
+     * @param address a resolved address; port 0 picks a free port
+     * @param server the address to forward to
      */
     public FaultProxy(InetSocketAddress address, InetSocketAddress server) throws IOException {
         this.server = server;
@@ -103,12 +102,12 @@ public final class FaultProxy implements AutoCloseable {
         connections.add(connection);
         connection.start("fault-proxy-" + port() + "-" + accepted.get());
         if (from.isClosed()) {
-            // Severed between being accepted and being counted: nobody else would break this one.
+            // sever() ran between the accept and the registration, so it missed this connection.
             connection.reset();
         }
     }
 
-    /** Where clients connect to. */
+    /** The address that clients connect to. */
     public InetSocketAddress address() {
         return address;
     }
@@ -123,17 +122,17 @@ public final class FaultProxy implements AutoCloseable {
         return connections.size();
     }
 
-    /** How many connections there have been. */
+    /** The total number of connections accepted. */
     public long accepted() {
         return accepted.get();
     }
 
-    /** Bytes arrive so much later from now on, in both directions; zero or more. */
+    /** Sets the latency added in each direction. Must not be negative. */
     public void delay(Duration delay) {
         weather.delay(delay);
     }
 
-    /** Nothing arrives in these directions from now on; all others work. Without any: in none. */
+    /** Blackholes the given directions and restores the others. Without arguments, it restores both. */
     public void silence(Direction... directions) {
         Set<Direction> silent = EnumSet.noneOf(Direction.class);
         silent.addAll(Set.of(directions));

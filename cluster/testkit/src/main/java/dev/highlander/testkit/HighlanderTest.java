@@ -9,11 +9,12 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives a JUnit test its own cluster: parameters of type {@link TestCluster} and
- * {@link io.fabric8.kubernetes.client.KubernetesClient} (an administrator's) are filled in.
+ * Gives a JUnit test its own cluster, by injecting parameters of type {@link TestCluster} and
+ * {@link io.fabric8.kubernetes.client.KubernetesClient} (with administrator rights).
  *
- * <p>A parameter of a test method means a fresh cluster for that test; one of the constructor or of a {@code @BeforeAll} method means one for
- * the whole class. Either is closed afterwards. The annotation on a method goes before that on its class. Works with JUnit 5 and 6.
+ * <p>A test method's parameter gets a fresh cluster for that test. A parameter of the constructor or of a
+ * {@code @BeforeAll} method gets one for the whole class. Both are closed afterwards. An annotation on a method
+ * overrides the one on its class. Works with JUnit 5 and 6.
  */
 @Documented
 @Inherited
@@ -24,6 +25,6 @@ public @interface HighlanderTest {
     /** Whether Kubernetes' controllers run; see {@link TestCluster#withControllers(int)}. */
     boolean controllers() default false;
 
-    /** How many simulated nodes there are. With any, the controllers run too. */
+    /** The number of simulated nodes. A positive number also enables the controllers. */
     int nodes() default 0;
 }

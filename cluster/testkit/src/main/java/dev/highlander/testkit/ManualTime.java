@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * but only one may advance it.
  */
 public final class ManualTime implements TimeSource {
-    /** Readings become negative after the first hour: only their differences mean anything, and careless comparisons shall fail. */
+    /** Readings overflow after the first hour, to expose code that compares them instead of their differences. */
     private static final long ORIGIN = Long.MAX_VALUE - Duration.ofHours(1).toNanos();
 
     private record Timer(long due, long number, Runnable action) {}
 
-    // Guarded by this: all of them.
+    // The fields below are guarded by this.
     private final TreeSet<Timer> timers = new TreeSet<>(
             Comparator.comparingLong(Timer::due).thenComparingLong(Timer::number));
     private final Instant start;
@@ -29,12 +29,12 @@ public final class ManualTime implements TimeSource {
     private long timersSet;
     private Duration wallStep = Duration.ZERO;
 
-    /** Begins at noon of the first day of 2026. */
+    /** Starts the wall clock at 2026-01-01T12:00:00Z. */
     public ManualTime() {
         this(Instant.parse("2026-01-01T12:00:00Z"));
     }
 
-    /** Begins at that instant of the wall clock. */
+    /** Starts the wall clock at the given instant. */
     public ManualTime(Instant start) {
         this.start = start;
     }
@@ -55,7 +55,7 @@ public final class ManualTime implements TimeSource {
         timers.remove(timer);
     }
 
-    /** The wall clock that belongs to this time. */
+    /** Returns a wall clock that advances with this one. */
     public InstantSource clock() {
         return this::instant;
     }
@@ -64,15 +64,15 @@ public final class ManualTime implements TimeSource {
         return start.plusNanos(elapsed).plus(wallStep);
     }
 
-    /** Sets the wall clock forward, or back if negative, as an administrator would; the monotonic clock does not notice. */
+    /** Steps the wall clock forward, or back if negative. The monotonic clock is unaffected. */
     public synchronized void stepWallClock(Duration by) {
         wallStep = wallStep.plus(by);
     }
 
     /**
-     * Lets time pass and runs the timers that fall due.
+     * Advances the clock and runs the timers that fall due.
      *
-     * @param duration how much, zero or more
+     * @param duration must not be negative
      */
     public void advance(Duration duration) {
         if (duration.isNegative()) {
@@ -111,7 +111,7 @@ public final class ManualTime implements TimeSource {
         pause(duration);
     }
 
-    /** How many timers are set. */
+    /** Returns the number of pending timers. */
     public synchronized int timers() {
         return timers.size();
     }

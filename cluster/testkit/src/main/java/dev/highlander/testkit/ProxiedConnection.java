@@ -14,14 +14,17 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One connection through the proxy: for each direction a thread that reads and one that delivers when it is time. */
+/**
+ * One connection through the {@link FaultProxy}. Each direction has a reader thread and a thread that delivers the
+ * bytes when they are due.
+ */
 final class ProxiedConnection {
     private static final Logger LOG = LoggerFactory.getLogger(ProxiedConnection.class);
-    /** Read ahead in each direction at most, in pieces of up to 16 KiB: what a network holds in flight. */
+    /** The maximum number of chunks, of up to 16 KiB each, in flight in each direction. */
     private static final int PIECES = 64;
     private static final int PIECE_BYTES = 16 << 10;
 
-    /** Bytes and when they are due, in nanoseconds; none: the end of the stream. */
+    /** A chunk and its due time in nanoseconds. An empty chunk marks the end of the stream. */
     private record Piece(Bytes bytes, long due) {}
 
     private static final class Bytes {
@@ -123,7 +126,7 @@ final class ProxiedConnection {
             }
         }
         for (Thread thread : threads) {
-            // A thread that waits for better weather or a due time has nothing to wait for any more.
+            // Wake threads that are blocked by a delay or a blackhole.
             if (thread != null && !thread.equals(Thread.currentThread())) {
                 thread.interrupt();
             }

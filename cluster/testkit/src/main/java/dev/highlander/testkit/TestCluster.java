@@ -25,16 +25,16 @@ import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kubernetes API in the JVM: real storage in memory, real validation, watches, custom resources; nothing happens but what the test does,
- * unless it is started {@linkplain #withControllers with controllers}.
- *
+ * An in-process Kubernetes API server with in-memory storage, and real validation, watches and custom resources.
+ * Objects change only when the test changes them, unless the cluster is started
+ * {@linkplain #withControllers with controllers}.
  * <pre>{@code
  * try (TestCluster cluster = TestCluster.start()) {
  *     cluster.client().configMaps().inNamespace("default").resource(map).create();
  * }
  * }</pre>
- *
- * <p>Calls need no network. {@link #kubeconfig} and {@link #url} open a TLS port on loopback for {@code kubectl} and other programs.
+ * Calls need no network. {@link #kubeconfig} and {@link #url} open a TLS port on loopback for {@code kubectl} and other
+ * programs.
  */
 public final class TestCluster implements AutoCloseable {
     private static final TrustedUser ADMIN = new TrustedUser("test-admin",
@@ -84,12 +84,11 @@ public final class TestCluster implements AutoCloseable {
      */
     public record Options(InstantSource clock, @Nullable TimeSource time, StoreOptions store,
             List<String> namespaces, @Nullable NodeStreams nodes, ServiceAddresses services) {
-        /** Copies the list. */
         public Options {
             namespaces = List.copyOf(namespaces);
         }
 
-        /** The machine's clocks, the store's usual limits and the namespaces of a fresh cluster. */
+        /** Returns options with the system clocks, the default store limits and the standard namespaces. */
         public static Options defaults() {
             return new Options(InstantSource.system(), null, StoreOptions.defaults(),
                     List.of("default", "kube-system", "kube-public", "kube-node-lease"), null, ServiceAddresses.USUAL);
@@ -100,7 +99,7 @@ public final class TestCluster implements AutoCloseable {
             return new Options(manual.clock(), manual, store, namespaces, nodes, services);
         }
 
-        /** A copy with other limits of the store. */
+        /** A copy with different store options. */
         public Options withStore(StoreOptions other) {
             return new Options(clock, time, other, namespaces, nodes, services);
         }
@@ -116,7 +115,7 @@ public final class TestCluster implements AutoCloseable {
             return withStore(other);
         }
 
-        /** A copy with a way to nodes. */
+        /** A copy that serves logs and exec through the given node streams. */
         public Options withNodeStreams(NodeStreams others) {
             return new Options(clock, time, store, namespaces, others, services);
         }
@@ -132,7 +131,10 @@ public final class TestCluster implements AutoCloseable {
             return withNodeStreams(others);
         }
 
-        /** A copy with other addresses for services: clusters whose services answer on one machine need different ones. */
+        /**
+         * A copy with different cluster IP and node port ranges. Clusters that proxy Services on the same machine need
+         * distinct ranges.
+         */
         public Options withServiceAddresses(ServiceAddresses others) {
             return new Options(clock, time, store, namespaces, nodes, others);
         }
@@ -149,12 +151,12 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** An empty cluster. */
+    /** Starts an empty cluster. */
     public static TestCluster start() {
         return new TestCluster(Options.defaults());
     }
 
-    /** An empty cluster of that kind. */
+    /** Starts an empty cluster with the given options. */
     public static TestCluster start(Options options) {
         return new TestCluster(options);
     }
@@ -187,16 +189,16 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** A client that may do everything; closed with the cluster. */
+    /** Returns an administrator's client, which is closed with the cluster. */
     public KubernetesClient client() {
         return admin;
     }
 
     /**
-     * A client of another user; closed with the cluster.
+     * Returns a client for another user, which is closed with the cluster.
      *
      * @param user the user's name, for example {@code system:serviceaccount:default:app}
-     * @param groups the user's groups; {@code system:authenticated} comes by itself
+     * @param groups the user's groups; {@code system:authenticated} is added
      */
     public KubernetesClient client(String user, String... groups) {
         List<String> all = new java.util.ArrayList<>(List.of(groups));
@@ -213,12 +215,12 @@ public final class TestCluster implements AutoCloseable {
         return server.handler();
     }
 
-    /** The storage, for looking behind the API. */
+    /** Returns the underlying store, for inspecting it without the API. */
     public Store store() {
         return store;
     }
 
-    /** Forgets all history, as a compaction does: clients that come back with an old version must list again. */
+    /** Compacts the store's whole history, so that clients with an old resourceVersion must relist. */
     public void compact() {
         store.compact(store.view().revision());
     }
@@ -234,12 +236,15 @@ public final class TestCluster implements AutoCloseable {
         compact();
     }
 
-    /** A kubeconfig of an administrator; the cluster listens from the first call of this or of {@link #url} on. Removed at the end. */
+    /**
+     * Returns an administrator's kubeconfig, which is deleted on close. The first call of this method or {@link #url}
+     * opens the TLS port.
+     */
     public Path kubeconfig() throws IOException {
         return listener().kubeconfig();
     }
 
-    /** Where the cluster listens, for example {@code https://127.0.0.1:41234}. */
+    /** Returns the API server's URL, for example {@code https://127.0.0.1:41234}. */
     public URI url() throws IOException {
         return listener().url();
     }
@@ -254,7 +259,7 @@ public final class TestCluster implements AutoCloseable {
         return open;
     }
 
-    /** Ends watches and listeners and forgets everything. Idempotent. */
+    /** Stops watches and listeners and discards all data. Idempotent. */
     @Override
     public synchronized void close() {
         IllegalStateException failure = null;
@@ -262,7 +267,7 @@ public final class TestCluster implements AutoCloseable {
             try {
                 closed.pop().close();
             } catch (Exception e) {
-                // The others are closed all the same.
+                // Continue closing the others.
                 failure = failure == null
                         ? new IllegalStateException("the test cluster did not close cleanly")
                         : failure;

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** What the network is like at the moment. */
+/** A {@link FaultProxy}'s current latency and blackholed directions. */
 final class Weather {
-    // Guarded by this: both.
+    // Both fields are guarded by this.
     private final Set<Direction> silent = EnumSet.noneOf(Direction.class);
     private Duration delay = Duration.ZERO;
 

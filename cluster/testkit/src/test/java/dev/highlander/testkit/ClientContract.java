@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What programs written for fabric8's client rely on, whatever way they reach the cluster. */
+/** The behaviour that fabric8 clients rely on, over every transport. */
 @Timeout(120)
 abstract class ClientContract {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
@@ -153,7 +153,7 @@ abstract class ClientContract {
         assertThat(seen.getMetadata().getGeneration()).isEqualTo(pod.getMetadata().getGeneration());
     }
 
-    /** Notes what a watch brings, and how it ends. */
+    /** Records a watch's events and how it ends. */
     private static final class Notes implements Watcher<ConfigMap> {
         final List<String> notes = Collections.synchronizedList(new ArrayList<>());
         final CountDownLatch closed = new CountDownLatch(1);
@@ -193,7 +193,7 @@ abstract class ClientContract {
         assertThat(endOfWatch(version)).isEqualTo(410);
     }
 
-    /** The code with which a watch from that version ends: refused at once, or with an error event. */
+    /** The status code that ends a watch from that version, either as the response or as an error event. */
     private int endOfWatch(String version) throws InterruptedException {
         Notes notes = new Notes();
         try (Watch watch = maps().withResourceVersion(version).watch(notes)) {
@@ -234,7 +234,7 @@ abstract class ClientContract {
             direct().withName("i0").delete();
             direct().resource(map("i1", "2")).update();
             direct().resource(map("i2", "1")).create();
-            // Something that the informer is not told of, so that its own version is older than all that is remembered.
+            // A write that the informer does not see, so that its version falls out of the retained history.
             String newest = direct().resource(new ConfigMapBuilder().withNewMetadata().withName("other").endMetadata()
                     .build()).create().getMetadata().getResourceVersion();
             cluster().forgetHistory();
@@ -250,7 +250,7 @@ abstract class ClientContract {
         }
     }
 
-    /** Past everything that may be cut. */
+    /** Bypasses the transport under test. */
     private NonNamespaceOperation<ConfigMap, ConfigMapList, Resource<ConfigMap>> direct() {
         return cluster().client().configMaps().inNamespace("default");
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What operators written for fabric8's client rely on for kinds of their own, whatever way they reach the cluster. */
+/** The custom resource behaviour that fabric8 operators rely on, over every transport. */
 @Timeout(120)
 abstract class CustomResourceContract {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
@@ -57,7 +57,7 @@ abstract class CustomResourceContract {
         return way.client().resources(Toy.class).inNamespace("default");
     }
 
-    /** Past everything that may be cut. */
+    /** Bypasses the transport under test. */
     private NonNamespaceOperation<Toy, KubernetesResourceList<Toy>, Resource<Toy>> direct() {
         return way.cluster().client().resources(Toy.class).inNamespace("default");
     }

@@ -3,7 +3,7 @@ package dev.highlander.testkit;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 
-/** Within the JVM. There is no connection to cut, but a watch ends after an hour at the latest. */
+/** The in-JVM transport. It has no connection to cut, but watches time out within an hour. */
 final class LocalWay implements Way {
     private final ManualTime time = new ManualTime();
     private final TestCluster cluster = TestCluster.start(TestCluster.Options.defaults().in(time));
@@ -25,7 +25,7 @@ final class LocalWay implements Way {
 
     @Override
     public void sever() {
-        // Nothing can come between.
+        // There is no network to partition.
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** What an informer's listener knows of the objects: a word about each, by name. */
+/** Records a summary of each object that an informer reports, by name. */
 final class Mirror<T extends HasMetadata> implements ResourceEventHandler<T> {
     final Map<String, String> seen = new ConcurrentHashMap<>();
     private final Function<T, String> word;

@@ -14,13 +14,11 @@ import io.fabric8.kubernetes.model.annotation.Version;
 final class Toy extends CustomResource<Toy.Spec, Toy.Status> implements Namespaced {
     private static final long serialVersionUID = 1;
 
-    /** What is wished for. */
     static final class Spec {
         public int size;
         public String color = "";
     }
 
-    /** What is there. */
     static final class Status {
         public boolean ready;
     }

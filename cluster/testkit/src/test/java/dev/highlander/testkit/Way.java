@@ -3,20 +3,19 @@ package dev.highlander.testkit;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 
-/** A cluster and a way to it: each client contract holds on every way. */
+/** A cluster and a transport to it, over which the client contracts run. */
 interface Way extends AutoCloseable {
     TestCluster cluster();
 
-    /** A client on this way. */
     KubernetesClient client();
 
-    /** Cuts all connections, or what stands for that: every watch ends and is begun anew. */
+    /** Drops all connections, so that every watch restarts. */
     void cut();
 
-    /** Cuts all connections and lets none be made, where that can be. */
+    /** Drops all connections and refuses new ones, if the transport can. */
     void sever();
 
-    /** Lets connections be made again; none from before lives on. */
+    /** Accepts new connections again; earlier ones stay closed. */
     void heal() throws IOException;
 
     @Override

@@ -1,22 +1,22 @@
 package dev.highlander.testkit.history;
 
-/** What a client asks for. */
+/** A client's request on one key. */
 public sealed interface Action {
     /** A linearizable read. */
     record Read() implements Action {}
 
     /**
-     * A write, whatever the key holds.
+     * An unconditional write.
      *
-     * @param value given to no other write of the history
+     * @param value unique within the history
      */
     record Write(String value) implements Action {}
 
     /**
-     * A write on a condition.
+     * A compare-and-swap.
      *
-     * @param value given to no other write of the history
-     * @param expected the revision that the key must have; 0 for "it must hold nothing"
+     * @param value unique within the history
+     * @param expected the revision that the key must have; 0 if it must be absent
      */
     record WriteIf(String value, long expected) implements Action {}
 }

@@ -3,13 +3,12 @@ package dev.highlander.testkit.history;
 import java.util.Map;
 
 /**
- * What a node holds after all is over and it has caught up.
+ * A node's final state, after the run has ended and the node has caught up.
  *
- * @param node its name
- * @param entries all keys of the history that hold something
+ * @param node the node's name
+ * @param entries all keys of the history that have a value
  */
 public record EndState(String node, Map<String, Entry> entries) {
-    /** Copies. */
     public EndState {
         entries = Map.copyOf(entries);
     }

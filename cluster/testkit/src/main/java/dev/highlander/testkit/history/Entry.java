@@ -1,16 +1,15 @@
 package dev.highlander.testkit.history;
 
 /**
- * What a key holds.
+ * A key's value and revision.
  *
- * @param value its value; empty if there is none
- * @param revision the place in the log of the write that it comes from, 1 or more; 0 if the key holds nothing
+ * @param value the value; empty if the key is absent
+ * @param revision the log index of the write, starting at 1; 0 if the key is absent
  */
 public record Entry(String value, long revision) {
-    /** The key holds nothing. */
+    /** The entry of an absent key. */
     public static final Entry ABSENT = new Entry("", 0);
 
-    /** Checks the revision. */
     public Entry {
         if (revision < 0) {
             throw new IllegalArgumentException("revision " + revision + ", expected 0 or more");

@@ -3,15 +3,14 @@ package dev.highlander.testkit.history;
 import java.util.List;
 
 /**
- * All that was seen of a group.
+ * The recorded history of a test run against a replicated group.
  *
- * @param operations what clients asked, in any order
- * @param reigns who held the leader's lease, in any order
- * @param leads who was Raft's leader, in any order
- * @param ends what each node holds in the end
+ * @param operations the clients' operations, in any order
+ * @param reigns the intervals in which nodes held the leader's lease, in any order
+ * @param leads the observed Raft leaders, in any order
+ * @param ends each node's final state
  */
 public record History(List<Operation> operations, List<Reign> reigns, List<Lead> leads, List<EndState> ends) {
-    /** Copies. */
     public History {
         operations = List.copyOf(operations);
         reigns = List.copyOf(reigns);

@@ -11,15 +11,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Holds a history against what Raft and the ownership promise:
- *
+ * Checks a history against the safety properties of Raft and of leases.
  * <ol>
- * <li>reads and writes are linearizable ({@link LinearizabilityCheck});
- * <li>a term has one leader at most (Ongaro and Ousterhout, "In search of an understandable consensus algorithm", 2014, figure 3: election
- * safety);
- * <li>no two own the leader's lease at one instant; epochs grow and are given once;
- * <li>what was acknowledged is there in the end on every node (ibid., leader completeness), all nodes hold the same (state machine safety),
- * and revisions, which are places in the log, are unique and grow.
+ * <li>Reads and writes are linearizable.
+ * <li>Election safety: a term has at most one leader (Ongaro and Ousterhout, "In search of an understandable consensus
+ *     algorithm", 2014, figure 3).
+ * <li>No two nodes hold the leader's lease at once, and epochs strictly increase.
+ * <li>Acknowledged writes survive on every node (ibid., leader completeness), all nodes end in the same state (state
+ *     machine safety), and revisions, which are log indexes, are unique and increasing.
  * </ol>
  */
 public final class HistoryCheck {
@@ -32,7 +31,7 @@ public final class HistoryCheck {
         this.began = history.began();
     }
 
-    /** What must not have been; none if every promise was kept. */
+    /** Returns the violations; empty if all properties hold. */
     public static List<Violation> of(History history) {
         HistoryCheck check = new HistoryCheck(history);
         check.linearizable();
@@ -72,7 +71,7 @@ public final class HistoryCheck {
     private void oneOwner() {
         List<Reign> reigns = history.reigns().stream()
                 .sorted(Comparator.comparingLong(reign -> reign.from() - began)).toList();
-        // The one that ends last of all before: later ones may begin within it though others have ended in between.
+        // Compare with the earlier interval that ends last, which need not be the previous one.
         Reign longest = null;
         Reign highest = null;
         for (Reign reign : reigns) {
@@ -92,7 +91,9 @@ public final class HistoryCheck {
                 (reign.from() - began) / 1e6, (reign.until() - began) / 1e6);
     }
 
-    /** Unique, one for each write, and in the order of time among writes of which one was answered before the other was asked. */
+    /**
+     * Checks that each write has exactly one unique revision, and that revisions respect the real-time order of writes.
+     */
     private void revisions() {
         Map<Long, String> valueOf = new HashMap<>();
         Map<String, Long> revisionOf = new HashMap<>();
@@ -151,7 +152,7 @@ public final class HistoryCheck {
         return operation.outcome() instanceof Outcome.Done(Entry entry) ? entry.revision() : 0;
     }
 
-    /** No write that was answered as done is missing: the key holds it, or a later one. */
+    /** Checks durability: each key ends with its last acknowledged write or a later one. */
     private void kept() {
         Map<String, Operation> newest = new LinkedHashMap<>();
         acknowledged().forEach(operation -> newest.merge(operation.key(), operation,

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A history as lines of JSON, one object each, whose {@code is} says of what kind it is: {@code operation}, {@code reign}, {@code lead}
- * or {@code end}. Instants are nanoseconds of the machine's monotonic clock.
+ * Serializes a history as JSON Lines. Each object's {@code is} field gives its type: {@code operation}, {@code reign},
+ * {@code lead} or {@code end}. Times are nanoseconds on the machine's monotonic clock.
  */
 public final class HistoryLines {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private HistoryLines() {}
 
-    /** The lines. */
+    /** Serializes a history. */
     public static List<String> of(History history) {
         List<String> lines = new ArrayList<>();
         history.operations().forEach(operation -> lines.add(line(operation(operation))));
@@ -37,9 +37,9 @@ public final class HistoryLines {
     }
 
     /**
-     * Reads {@link #of}.
+     * Parses the output of {@link #of}.
      *
-     * @throws IllegalArgumentException if a line is not of that form; says which
+     * @throws IllegalArgumentException if a line is malformed; the message has its number
      */
     public static History parse(List<String> lines) {
         List<Operation> operations = new ArrayList<>();

@@ -1,11 +1,11 @@
 package dev.highlander.testkit.history;
 
 /**
- * A process was Raft's leader and took commands, as it says itself.
+ * A node's own report that it was the Raft leader and accepted commands.
  *
- * @param node its name
- * @param life which of its processes, from 1
- * @param term in which term
- * @param seen when, in nanoseconds of the machine's one monotonic clock
+ * @param node the node's name
+ * @param life the node's incarnation, starting at 1
+ * @param term the Raft term
+ * @param seen the time, in nanoseconds on the machine's monotonic clock
  */
 public record Lead(String node, int life, long term, long seen) {}

@@ -14,23 +14,25 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for an order of one key's operations that explains what each was told: one in which each takes effect at an instant between
- * question and answer. If there is none, the key was not linearizable. Keys are looked at one by one: a history is linearizable if and
- * only if that of each key is (Herlihy and Wing, "Linearizability: a correctness condition for concurrent objects", TOPLAS 12(3), 1990,
- * theorem 1; as a way to be faster: Horn and Kroening, "Faster linearizability checking via P-compositionality", FORTE 2015).
+ * Searches for a linearization of one key's operations: an order in which each takes effect between its invocation and
+ * its response, and which explains all results. Keys are checked separately, because a history is linearizable if and
+ * only if each key's history is (Herlihy and Wing, "Linearizability: a correctness condition for concurrent objects",
+ * TOPLAS 12(3), 1990, theorem 1; as an optimization: Horn and Kroening, "Faster linearizability checking via
+ * P-compositionality", FORTE 2015).
  *
- * <p>The search is that of Wing and Gong ("Testing and verifying concurrent objects", JPDC 17, 1993) with the memory that Lowe added
- * ("Testing for linearizability", Concurrency and Computation 29(4), 2017), on a doubly linked list of questions and answers as in
- * Athalye's Porcupine: take the first question whose effect is possible now; at an answer whose question has not been taken, go back. What
- * has been taken, together with the state that it led to, is never tried twice.
+ * <p>The algorithm is that of Wing and Gong ("Testing and verifying concurrent objects", JPDC 17, 1993) with Lowe's
+ * memoization ("Testing for linearizability", Concurrency and Computation 29(4), 2017), on a doubly linked list of
+ * invocations and responses as in Athalye's Porcupine. It linearizes the first invocation that is legal in the current
+ * state, and backtracks at a response whose invocation is not linearized yet. No pair of linearized set and state is
+ * explored twice.
  *
- * <p>A key is a register whose writes get growing revisions. An operation whose outcome is unknown may take effect at any time after its
- * question, or never: its question is in the list, an answer is not. Its revision is that with which somebody saw its value, as each
- * value is written once. If nobody ever saw it, it is left out: as no read or refusal shows it, and nobody can have made a condition of its
- * revision, any order with it is one without it.
+ * <p>The model is a register whose writes get increasing revisions. An operation with an unknown outcome may take
+ * effect at any time after its invocation, or never, so it has no response in the list. Values are unique, so its
+ * revision is the one with which its value was observed. If the value was never observed, the operation is dropped: no
+ * result or precondition can depend on it.
  */
 final class LinearizabilityCheck {
-    /** Of what has been tried: what that may take in memory, roughly, and what one entry takes besides its bits. */
+    /** The approximate memory limit of the memoization table, and the overhead per entry besides its bit set. */
     private static final long MOST_BYTES = 256L << 20;
     private static final int ENTRY_BYTES = 128;
 
@@ -39,9 +41,9 @@ final class LinearizabilityCheck {
     private final long began;
     private final long mostTried;
 
-    /** An operation that may take effect, and what it then does. */
+    /** An operation to linearize, with its observed result. */
     private record Step(Operation operation, Entry told, boolean required) {
-        /** The state after it; null if it can't take effect in this state. */
+        /** Returns the next state, or null if the operation is illegal in this one. */
         @Nullable
         Entry from(Entry state) {
             return switch (operation.action()) {
@@ -58,7 +60,7 @@ final class LinearizabilityCheck {
         }
     }
 
-    /** A question or an answer in the list. */
+    /** An invocation or a response in the linked list. */
     private static final class Event {
         private final int step;
         private final boolean question;
@@ -91,14 +93,14 @@ final class LinearizabilityCheck {
     /**
      * Checks one key.
      *
-     * @param operations all of this key
-     * @param began the instant from which messages count
+     * @param operations all operations on the key
+     * @param began the origin of the times in messages
      */
     static Optional<Violation> of(String key, List<Operation> operations, long began) {
         return new LinearizabilityCheck(key, operations, began).search();
     }
 
-    /** Values that somebody saw, with their revisions. */
+    /** Returns all observed values, with their revisions. */
     private static Map<String, Entry> seen(List<Operation> operations) {
         Map<String, Entry> seen = new HashMap<>();
         for (Operation operation : operations) {
@@ -184,7 +186,7 @@ final class LinearizabilityCheck {
         return Optional.empty();
     }
 
-    /** All questions and answers by their instants; of one instant the questions come first, as that allows more orders. */
+    /** Links all events in time order. On a tie invocations come first, which allows more linearizations. */
     private Event list() {
         List<Event> events = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
@@ -215,7 +217,7 @@ final class LinearizabilityCheck {
         }
     }
 
-    /** In the opposite order of {@link #lift}, so that each finds its neighbours as it left them. */
+    /** Undoes {@link #lift} in reverse order, so that each event's neighbours are still valid. */
     private static void unlift(Event question) {
         if (question.answer != null) {
             link(question.answer);

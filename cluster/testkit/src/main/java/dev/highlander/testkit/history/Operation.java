@@ -1,15 +1,15 @@
 package dev.highlander.testkit.history;
 
 /**
- * One thing that a client asked a node for. Instants are nanoseconds of the machine's one monotonic clock.
+ * One client request and its outcome. Times are nanoseconds on the machine's monotonic clock.
  *
- * @param client who asked; a client has one operation at a time
- * @param node which node it asked
- * @param key of which key
- * @param action for what
- * @param invoked when, not later than the node was asked
- * @param completed when it was answered or given up, not earlier than the answer came
- * @param outcome what it was told
+ * @param client the client, which runs one operation at a time
+ * @param node the node that received the request
+ * @param key the key
+ * @param action the request
+ * @param invoked a time no later than the request was sent
+ * @param completed a time no earlier than the response arrived or the client gave up
+ * @param outcome the result
  */
 public record Operation(int client, String node, String key, Action action, long invoked, long completed,
         Outcome outcome) {
@@ -25,12 +25,12 @@ public record Operation(int client, String node, String key, Action action, long
         }
     }
 
-    /** Whether it is a write that was answered as done. */
+    /** Whether this is a write that was acknowledged as successful. */
     public boolean isAcknowledgedWrite() {
         return outcome instanceof Outcome.Done && !(action instanceof Action.Read);
     }
 
-    /** In a message; instants in milliseconds after another one. */
+    /** Describes the operation, with times in milliseconds after {@code since}. */
     String told(long since) {
         String asked = switch (action) {
             case Action.Read _ -> "read";

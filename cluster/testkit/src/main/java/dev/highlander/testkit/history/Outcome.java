@@ -1,24 +1,26 @@
 package dev.highlander.testkit.history;
 
-/** What a client was told. */
+/** The result of an operation, as the client saw it. */
 public sealed interface Outcome {
     /**
-     * It was done.
+     * The operation succeeded.
      *
-     * @param entry what was read, or what has been written
+     * @param entry the entry that was read or written
      */
     record Done(Entry entry) implements Outcome {}
 
     /**
-     * The condition did not hold.
+     * A compare-and-swap failed its precondition.
      *
-     * @param present what the key holds instead
+     * @param present the key's actual entry
      */
     record Refused(Entry present) implements Outcome {}
 
-    /** It was not done, and will not be. */
+    /** The operation definitely did not and will not take effect. */
     record Failed() implements Outcome {}
 
-    /** No answer, or one that says nothing: it may have been done, may be done at any later time, or never. */
+    /**
+     * The outcome is indeterminate, as after a timeout: the operation may have taken effect, may do so later, or never.
+     */
     record Unknown() implements Outcome {}
 }

@@ -1,17 +1,16 @@
 package dev.highlander.testkit.history;
 
 /**
- * A time in which a process held the leader's lease, as it says itself. Instants are nanoseconds of the machine's one monotonic clock.
+ * An interval in which a node held the leader's lease, by its own report. Times are nanoseconds on the machine's
+ * monotonic clock.
  *
- * @param node its name
- * @param life which of its processes, from 1
- * @param epoch of the ownership
- * @param from when it was told that it owns
- * @param until the last instant at which it certainly still could act: what it told of its loss, the deadline that it knew or its end,
- *        whichever came first
+ * @param node the node's name
+ * @param life the node's incarnation, starting at 1
+ * @param epoch the lease's epoch
+ * @param from when the node was notified of the acquisition
+ * @param until the earliest of its reported loss, its last known deadline and the end of its process
  */
 public record Reign(String node, int life, long epoch, long from, long until) {
-    /** Checks the order. */
     public Reign {
         if (until - from < 0) {
             throw new IllegalArgumentException(

@@ -1,29 +1,29 @@
 package dev.highlander.testkit.history;
 
 /**
- * Something that must not have been.
+ * A violation of a safety property.
  *
- * @param promise what it breaks
- * @param text what was seen, in a line
+ * @param promise the violated property
+ * @param text a one-line description
  */
 public record Violation(Promise promise, String text) {
-    /** What is promised. */
+    /** The safety properties that are checked. */
     public enum Promise {
-        /** Reads and writes are as if each had happened at one instant between question and answer. */
+        /** Each read and write appears to take effect at one instant between its invocation and its response. */
         LINEARIZABLE,
-        /** A term has one leader. */
+        /** A term has at most one leader. */
         ONE_LEADER,
-        /** At no instant do two own the leader's lease. */
+        /** No two nodes hold the leader's lease at once. */
         ONE_OWNER,
-        /** Epochs grow and are given once. */
+        /** Epochs strictly increase. */
         EPOCHS_GROW,
-        /** What was acknowledged is still there in the end, on every node. */
+        /** Acknowledged writes survive on every node. */
         KEPT,
-        /** Revisions of writes are unique and grow, and a write has one. */
+        /** Each write has exactly one revision, and revisions are unique and increasing. */
         REVISIONS_GROW,
-        /** All nodes hold the same in the end. */
+        /** All nodes end in the same state. */
         REPLICAS_AGREE,
-        /** The search for an order came to its end; without that the history shows nothing. */
+        /** The linearizability search finished within its memory limit. Otherwise the result is inconclusive. */
         DECIDED
     }
 

@@ -1,10 +1,8 @@
 /**
- * What clients and servers of something replicated saw, and whether it can have been: pure code, no clock, no I/O but the reading and
- * writing of a history's lines.
+ * Checks recorded histories of a replicated store for linearizability, Raft safety and lease exclusivity.
  *
- * <p>In: a {@link dev.highlander.testkit.history.History}. Out: the
- * {@link dev.highlander.testkit.history.Violation}s of what a linearizable store, a Raft group and an
- * ownership promise; none if all was kept.
+ * <p>{@link dev.highlander.testkit.history.HistoryCheck} takes a {@link dev.highlander.testkit.history.History} and
+ * returns its {@link dev.highlander.testkit.history.Violation}s. It uses no clock or I/O.
  */
 @NullMarked
 package dev.highlander.testkit.history;

@@ -22,8 +22,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ValidatingAdmissionPolicy with its binding, evaluated as Kubernetes documents it, but for namespace selectors, exclusions and authorizers,
- * which the policies here do not use. An expression that fails is an error of the test.
+ * Evaluates a ValidatingAdmissionPolicy and its binding as Kubernetes documents it, except for namespace selectors,
+ * exclusions and authorizers, which our policies do not use. An evaluation error fails the test.
  */
 final class AdmissionPolicy {
     private static final CelOptions OPTIONS = CelOptions.current().enableHeterogeneousNumericComparisons(true).build();
@@ -34,7 +34,7 @@ final class AdmissionPolicy {
     private static final CelRuntime RUNTIME = CelRuntimeFactory.legacyCelRuntimeBuilder().setOptions(OPTIONS).build();
 
     private final String name;
-    /** Knows the variables before, and of what type they are: {@code variables.x} is written {@code variables_x} here. */
+    /** Declares the preceding variables with their types; {@code variables.x} is written {@code variables_x} here. */
     private CelCompiler compiler = COMPILER;
     private final JsonNode constraints;
     private final JsonNode bound;
@@ -61,7 +61,6 @@ final class AdmissionPolicy {
         }
     }
 
-    /** What a policy says against a write. */
     record Denial(String policy, String reason, String message) {}
 
     AdmissionPolicy(JsonNode policy, JsonNode binding) {
@@ -101,7 +100,7 @@ final class AdmissionPolicy {
         }
     }
 
-    /** Of exactly that type: Kubernetes refuses a policy otherwise. */
+    /** The result type must match exactly, or Kubernetes rejects the policy. */
     private CelRuntime.Program compile(String source, @Nullable CelType result) {
         try {
             CelAbstractSyntaxTree tree = tree(source);
@@ -114,7 +113,7 @@ final class AdmissionPolicy {
         }
     }
 
-    /** What it says first against a write, if anything; {@code candidates} are all objects that might be its parameters. */
+    /** The first denial of a write, if any; {@code candidates} are the possible parameter objects. */
     Optional<Denial> deny(Write write, List<JsonNode> candidates) {
         if (!selects(constraints, write) || (!bound.isMissingNode() && !selects(bound, write))) {
             return Optional.empty();
@@ -145,7 +144,7 @@ final class AdmissionPolicy {
         return object && ruled;
     }
 
-    /** A star stands for all resources, and not for their subresources. */
+    /** A wildcard matches all resources, but not their subresources. */
     private static boolean resource(JsonNode resources, Write write) {
         boolean found = false;
         for (JsonNode pattern : resources) {

@@ -49,7 +49,7 @@ final class FencingManifests {
         return new AdmissionPolicy(objects.get(0), objects.get(1));
     }
 
-    /** What they say first against a write. */
+    /** The first denial of a write, if any. */
     static Optional<AdmissionPolicy.Denial> deny(List<AdmissionPolicy> policies, AdmissionPolicy.Write write,
             List<JsonNode> parameters) {
         return policies.stream().flatMap(policy -> policy.deny(write, parameters).stream()).findFirst();

@@ -58,12 +58,12 @@ class FencingTest {
     }
 
     /**
-     * A write and what becomes of it.
+     * A write and its expected outcome.
      *
-     * @param before the object as it stands; null for a creation
-     * @param fence what the tenant's fence says; empty for one without data, null for none
+     * @param before the existing object; null for a creation
+     * @param fence the value of the tenant's fence; empty for one without data, null for none
      * @param manager the field manager
-     * @param refused what the refusal says; empty if the write passes
+     * @param refused the denial message; empty if the write is admitted
      */
     private record Case(String name, String resource, @Nullable Shape before, Shape after, @Nullable String fence,
             String manager, String refused) {
@@ -361,7 +361,7 @@ class FencingTest {
             Random random = new Random(i);
             writers.add(Thread.ofVirtual().start(() -> {
                 for (int n = 0; n < 50; n++) {
-                    // No version is named: the server reads again and retries, and must ask admission again.
+                    // Without a resourceVersion the server retries internally, and must rerun admission.
                     raise(n / 5 + random.nextInt(5)).ifPresent(made -> history.put(
                             made.at("/metadata/resourceVersion").asLong(),
                             made.at("/metadata/annotations").path(EPOCH).asLong()));

@@ -1,6 +1,6 @@
 /**
- * The manifests of {@code deploy/fencing}: that they fit Kubernetes' schema, say what they should, and say the same as the API server's own
- * step.
+ * Checks that the manifests of {@code deploy/fencing} match Kubernetes' schema, enforce the intended rules, and agree
+ * with the API server's built-in admission.
  */
 @NullMarked
 package dev.highlander.testkit.fencing;

@@ -29,7 +29,7 @@ class HistoryCheckTest {
     void aReadMaySeeAConcurrentWriteOrNot() {
         broken(new Seen().write("k", "x", 5, 0, 10).read("k", Entry.ABSENT, 1, 9)).isEmpty();
         broken(new Seen().write("k", "x", 5, 0, 10).read("k", entry("x", 5), 1, 9)).isEmpty();
-        // Touching counts as concurrent.
+        // Intervals that touch count as concurrent.
         broken(new Seen().write("k", "x", 5, 0, 10).read("k", Entry.ABSENT, 10, 11)).isEmpty();
     }
 
@@ -58,7 +58,7 @@ class HistoryCheckTest {
         broken(lost.read("k", Entry.ABSENT, 100, 101)).isEmpty();
         broken(lost.read("k", entry("x", 9), 200, 201)).isEmpty();
         broken(lost.write("k", "y", 12, 300, 301).read("k", entry("y", 12), 302, 303)).isEmpty();
-        // But not before it was asked for, and not twice.
+        // But not before its invocation, and not twice.
         broken(new Seen().read("k", entry("x", 9), 0, 1).lostWrite("k", "x", 2, 3))
                 .containsExactly(Promise.LINEARIZABLE);
         broken(lost.read("k", entry("x", 9), 400, 401)).containsExactly(Promise.LINEARIZABLE);
@@ -83,7 +83,7 @@ class HistoryCheckTest {
 
     @Test
     void aRefusalThatTookEffectIsFound() {
-        // Carried out by one leader, sent again to the next one, and refused there because of itself.
+        // Applied by one leader, then retried on the next, where it conflicts with itself.
         broken(new Seen().write("k", "x", 5, 0, 1).refused("k", "y", 5, entry("y", 6), 2, 9)
                 .read("k", entry("y", 6), 10, 11)).containsExactly(Promise.LINEARIZABLE);
         broken(new Seen().write("k", "x", 5, 0, 1).refused("k", "y", 5, entry("x", 5), 2, 9))
@@ -120,7 +120,7 @@ class HistoryCheckTest {
             seen.lostWrite("k", "lost" + round, from, from + 90);
             seen.read("k", entry("v" + revision, revision), from + 91, from + 99);
             if (round % 30 == 0) {
-                // An unknown one that takes effect.
+                // A write of unknown outcome that takes effect.
                 seen.read("k", entry("lost" + round, ++revision), from + 99, from + 99);
             }
         }
@@ -142,7 +142,7 @@ class HistoryCheckTest {
     void ownersFollowOneAnother() {
         broken(new Seen().reign("a", 1, 0, 10).reign("b", 2, 10, 20).reign("a", 3, 25, 30)).isEmpty();
         broken(new Seen().reign("a", 1, 0, 10).reign("b", 2, 9, 20)).containsExactly(Promise.ONE_OWNER);
-        // Within a long one, after a short one.
+        // A term inside a long term, after a short one.
         broken(new Seen().reign("a", 1, 0, 100).reign("b", 2, 10, 20).reign("c", 3, 50, 60))
                 .containsExactly(Promise.ONE_OWNER, Promise.ONE_OWNER);
     }
@@ -155,7 +155,7 @@ class HistoryCheckTest {
         broken(new Seen().reign("b", 3, 11, 20).reign("a", 2, 0, 10)).isEmpty();
     }
 
-    // ---- Revisions, and what is there in the end
+    // ---- Revisions and final state
 
     @Test
     void revisionsAreUniqueAndGrow() {
@@ -177,7 +177,7 @@ class HistoryCheckTest {
     void whatWasAcknowledgedIsThereInTheEnd() {
         Seen seen = new Seen().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3).write("l", "z", 7, 4, 5);
         broken(seen.end(new EndState("a", Map.of("k", entry("y", 6), "l", entry("z", 7))))).isEmpty();
-        // A later write of unknown outcome may stand in its place.
+        // A later write of unknown outcome may have replaced it.
         broken(new Seen().write("k", "x", 5, 0, 1).lostWrite("k", "y", 2, 3)
                 .end(new EndState("a", Map.of("k", entry("y", 9))))).isEmpty();
         broken(new Seen().write("k", "x", 5, 0, 1).end(new EndState("a", Map.of()))).containsExactly(Promise.KEPT);

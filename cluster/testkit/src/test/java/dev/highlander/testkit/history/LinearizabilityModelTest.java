@@ -11,11 +11,11 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Histories of a real register with chance for a scheduler: what it answers is always fine; one answer changed to an older one is not. */
+/** Randomly scheduled histories of a correct register must pass, and must fail once a read is made stale. */
 class LinearizabilityModelTest {
     private static final int OPERATIONS = 400;
 
-    /** The history of a register that carries out each operation at an instant between its question and its answer, or never answers. */
+    /** Records a register that applies each operation between its invocation and its response, or never responds. */
     private static List<Operation> record(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         record Planned(int client, Action action, long invoked, long effect, long completed, boolean heard) {}
@@ -23,7 +23,7 @@ class LinearizabilityModelTest {
         for (int i = 0; i < OPERATIONS; i++) {
             long invoked = i * 10L + random.nextInt(10);
             boolean heard = random.nextInt(10) > 0;
-            // Whoever hears nothing may have its effect long after.
+            // An operation without a response may take effect much later.
             long effect = invoked + random.nextInt(heard ? 40 : 400);
             long completed = heard ? effect + random.nextInt(40) : invoked + 50;
             Action action = switch (random.nextInt(3)) {
@@ -38,7 +38,7 @@ class LinearizabilityModelTest {
         Entry state = Entry.ABSENT;
         Entry before = Entry.ABSENT;
         long revision = 1;
-        // Nobody expects a revision that nobody has been told.
+        // Clients expect only revisions that some response has contained.
         Set<Entry> told = new HashSet<>(Set.of(Entry.ABSENT));
         for (Planned plan : plans) {
             revision += 1 + random.nextInt(3);
@@ -77,14 +77,14 @@ class LinearizabilityModelTest {
         List<Operation> history = record(seed);
         assertThat(LinearizabilityCheck.of("k", history, 0)).as("seed %d", seed).isEmpty();
 
-        // A read long after the last write that sees the state of the beginning.
+        // A read long after the last write that returns the initial state.
         long end = history.stream().mapToLong(Operation::completed).max().orElseThrow();
         List<Operation> late = new ArrayList<>(history);
         late.add(new Operation(-1, "a", "k", new Action.Read(), end + 1, end + 2, new Outcome.Done(Entry.ABSENT)));
         assertThat(LinearizabilityCheck.of("k", late, 0)).as("seed %d", seed).get()
                 .extracting(Violation::promise).isEqualTo(Violation.Promise.LINEARIZABLE);
 
-        // One of the reads of the later half answers with what had been overwritten long before it was asked.
+        // A read in the second half returns a value that was overwritten long before.
         List<Operation> changed = new ArrayList<>(history);
         for (int i = changed.size() - 1; i > changed.size() / 2; i--) {
             Operation read = changed.get(i);

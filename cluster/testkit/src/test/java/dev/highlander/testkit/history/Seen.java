@@ -3,7 +3,7 @@ package dev.highlander.testkit.history;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes down a history in a few lines. Each operation has a client of its own unless that matters. */
+/** A history builder. By default each operation has its own client. */
 final class Seen {
     private final List<Operation> operations = new ArrayList<>();
     private final List<Reign> reigns = new ArrayList<>();
