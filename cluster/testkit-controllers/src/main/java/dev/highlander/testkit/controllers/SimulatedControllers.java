@@ -62,7 +62,7 @@ public final class SimulatedControllers implements ClusterControllers {
         return () -> stops.forEach(Runnable::run);
     }
 
-    /** By the machine's clock: the test's own may be paused. */
+    /** Polls in real time, because the test's clock may be paused. */
     private static void await(String what, BooleanSupplier ready) {
         long began = System.nanoTime();
         while (!ready.getAsBoolean()) {
