@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Workers get no more than the author of their config has, and take nothing over. The manager here has all rights, as that of {@code up}. */
+/**
+ * Workers get no more permissions than their config's author, and adopt no existing objects. The manager is fully
+ * privileged, as in {@code up}.
+ */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AuthorRightsTest {

@@ -39,7 +39,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With the rights of {@code deploy/shards}, and no others, a manager employs workers, and they work with those that it gives them. */
+/**
+ * The permissions in {@code deploy/shards} suffice for a manager to deploy workers, and those it grants suffice for the
+ * workers.
+ */
 @Timeout(120)
 class RightsTest {
     private static final Path MANIFEST = Path.of("..", "..", "deploy", "shards", "manager.yaml");

@@ -17,8 +17,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The promises under seeded trouble. One seed again: {@code -Dshards.seed=N}; more of it: {@code -Dshards.runs=N}, and {@code -Dshards.minutes=N} of trouble in each,
- * of which a day has 1,440. */
+/**
+ * Checks the guarantees under seeded faults. {@code -Dshards.seed=N} replays a seed, {@code -Dshards.runs=N} sets the
+ * number of runs, and {@code -Dshards.minutes=N} their simulated length.
+ */
 class ShardSimulationTest {
     @ParameterizedTest
     @EnumSource

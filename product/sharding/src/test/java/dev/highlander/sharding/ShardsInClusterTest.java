@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Manager and workers before a real API server, with objects that change all the time. */
+/** A manager and workers against a real API server, with constantly changing objects. */
 @Timeout(300)
 @Tag("long")
 class ShardsInClusterTest {
@@ -55,7 +55,7 @@ class ShardsInClusterTest {
     private final List<ShardWorker> workers = new ArrayList<>();
     private final Witness witness = new Witness();
 
-    /** Notes who works on what at this moment. */
+    /** Tracks which worker is processing which object. */
     private final class Witness {
         final Map<String, String> working = new ConcurrentHashMap<>();
         final Map<String, String> done = new ConcurrentHashMap<>();
@@ -75,7 +75,7 @@ class ShardsInClusterTest {
                     return Math.max(before, now);
                 });
                 try {
-                    // Work that takes a moment, as any that asks somebody.
+                    // Simulate work that makes a remote call.
                     var _ = person.configMaps().withName(task.object().getMetadata().getName()).require();
                 } finally {
                     working.remove(task.name());
@@ -100,7 +100,7 @@ class ShardsInClusterTest {
 
     @AfterEach
     void end() {
-        // Workers first, for who is to end in good order waits for others to take over.
+        // Close the workers first, because a graceful stop waits for the handover.
         workers.reversed().forEach(ShardWorker::close);
         managers.forEach(ShardManager::close);
         time.close();
@@ -116,19 +116,19 @@ class ShardsInClusterTest {
         // The first worker to report gets all keys, and may be done with them before the second has its share.
         await().atMost(Duration.ofSeconds(60)).until(() -> changed(0) && owners().keySet().equals(Set.of("a", "b")));
 
-        // One more joins while everything changes.
+        // A third worker joins during the updates.
         ShardWorker third = worker(config, "c");
         change(1);
         await().atMost(Duration.ofSeconds(60)).until(() -> changed(1) && owners().size() == 3);
 
-        // One ends as it should: it has given its keys up before it is gone.
+        // A graceful stop hands over the keys first.
         third.close();
         workers.remove(third);
         assertThat(owners()).doesNotContainKey("c");
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> owners().keySet().equals(Set.of("a", "b")) && owned() == 1L << 32);
 
-        // Another manager takes over, and the old one does not know.
+        // Another manager takes over without the old one noticing.
         ShardManager second = manager();
         change(2);
         worker(config, "d");
@@ -137,7 +137,7 @@ class ShardsInClusterTest {
         managers.remove(first);
         assertThat(second).isNotNull();
 
-        // A worker's object is removed by hand: its keys rest for a lease, and then have an owner again.
+        // A ShardInstance is deleted by hand: its keys are reassigned after one lease duration.
         person.resources(ShardInstance.class).withName("a").delete();
         change(3);
         await().atMost(Duration.ofSeconds(60)).until(() -> changed(3) && owned() == 1L << 32);
@@ -230,7 +230,7 @@ class ShardsInClusterTest {
         }
     }
 
-    /** Whether every object has been worked on as it is now. */
+    /** Whether the current version of every object has been processed. */
     private boolean changed(int round) {
         return person.configMaps().withLabel("app", "keys").list().getItems().stream()
                 .allMatch(map -> Integer.toString(round).equals(map.getData().get("round"))
@@ -238,7 +238,7 @@ class ShardsInClusterTest {
                                 + map.getMetadata().getResourceVersion()));
     }
 
-    /** What each shard owns, in positions; those that own nothing are left out. */
+    /** The number of ring positions of each shard that owns any. */
     private Map<String, Long> owners() {
         Map<String, Long> owners = new TreeMap<>();
         for (ShardInstance shard : person.resources(ShardInstance.class).list().getItems()) {

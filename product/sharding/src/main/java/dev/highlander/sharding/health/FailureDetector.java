@@ -1,14 +1,20 @@
 package dev.highlander.sharding.health;
 
-/** Says from heartbeats how likely it is that none will follow. One for each worker; not for several threads. */
+/**
+ * An accrual failure detector: estimates from past heartbeats how likely it is that a worker has failed. One per
+ * worker; not thread-safe.
+ */
 public interface FailureDetector {
     /**
-     * A heartbeat was seen.
+     * Records a heartbeat.
      *
      * @param now the monotonic clock, in nanoseconds
      */
     void heartbeat(long now);
 
-    /** How sure it is that the worker is gone: from 0, without an end. At 1 it errs in one of 10 cases, at 2 in one of 100, and so on. */
+    /**
+     * Returns the suspicion level φ, from 0 upwards. The chance of a false positive is 1 in 10 at level 1, 1 in 100 at
+     * level 2, and so on.
+     */
     double suspicion(long now);
 }

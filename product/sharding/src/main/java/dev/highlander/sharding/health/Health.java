@@ -1,13 +1,15 @@
 package dev.highlander.sharding.health;
 
-/** What can be said of a worker from its heartbeats alone. */
+/** A worker's health, judged only by its heartbeats. */
 public enum Health {
-    /** It reports as it did before. */
+    /** Heartbeats arrive as usual. */
     ALIVE,
-    /** It is silent for longer than its past lets expect: it gets nothing new, and loses nothing. */
+    /** A heartbeat is unusually late. The worker keeps its slots but gets no new ones. */
     SUSPECT,
-    /** Its lease has ended: it acts no more, by its own clock. */
+    /** The lease has expired, so the worker has stopped by its own clock. */
     LAPSED,
-    /** It has been silent for two leases: if others are, too, that is no hiccup between them and the watcher. */
+    /**
+     * No heartbeat for two leases. Even if many workers are affected, this is no longer treated as a network glitch.
+     */
     GONE
 }

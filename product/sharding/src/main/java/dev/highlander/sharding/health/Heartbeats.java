@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What one watcher has seen of the heartbeats of all shards. A watcher that begins gives everybody a whole lease first. Not for several threads.
+ * Tracks the heartbeats of a config's shards, as observed by one manager. A new observer first grants every worker a
+ * full lease. Not thread-safe.
  */
 public final class Heartbeats {
-    /** One wrong suspicion in 10⁸ intervals, and no harm done by it. */
+    /** The φ threshold: one false positive in 10⁸ intervals, which is harmless. */
     private static final double SUSPICIOUS = 8;
     private static final long NO_HEARTBEAT = -1;
 
@@ -32,9 +33,9 @@ public final class Heartbeats {
     }
 
     /**
-     * Notes the newest version of a shard, and judges its worker.
+     * Records the latest version of a shard and returns its worker's health.
      *
-     * @param silent how long a process that was made holder and has never reported is waited for
+     * @param silent how long to wait for a new holder's first heartbeat
      * @param now the monotonic clock, in nanoseconds
      */
     public Health judge(String shard, ShardInstanceSpec spec, ShardInstanceStatus status, Duration silent, long now) {
@@ -57,7 +58,7 @@ public final class Heartbeats {
         return reported && seen.detector.suspicion(now) >= SUSPICIOUS ? Health.SUSPECT : Health.ALIVE;
     }
 
-    /** How long until the next worker is found silent if none reports, at most {@code longest}. */
+    /** Returns the time until the next lease expires without further heartbeats, capped at {@code longest}. */
     public Duration untilNextLapse(Duration longest, long now) {
         return Duration
                 .ofNanos(shards.values().stream().mapToLong(seen -> seen.heartbeat.remaining(seen.lease, now).toNanos())

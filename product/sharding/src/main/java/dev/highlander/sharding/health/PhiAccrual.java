@@ -6,9 +6,12 @@ package dev.highlander.sharding.health;
  */
 public final class PhiAccrual implements FailureDetector {
     private static final int KEPT = 100;
-    /** Of the mean: what comes like clockwork would else be suspected for a hiccup. */
+    /**
+     * The minimum standard deviation, as a fraction of the mean, so that a very regular worker is not suspected after a
+     * small delay.
+     */
     private static final double LEAST_DEVIATION = 0.25;
-    /** More than this says nothing more. */
+    /** The cap on φ. */
     private static final double MOST = 300;
 
     private final double[] intervals = new double[KEPT];
@@ -17,9 +20,9 @@ public final class PhiAccrual implements FailureDetector {
     private boolean begun;
 
     /**
-     * A detector that has seen nothing.
+     * Creates a detector.
      *
-     * @param expected the interval at which heartbeats are expected, in nanoseconds; it counts as one that was seen
+     * @param expected the expected heartbeat interval in nanoseconds, used as the first sample
      */
     public PhiAccrual(long expected) {
         intervals[0] = expected;
@@ -52,7 +55,7 @@ public final class PhiAccrual implements FailureDetector {
         return phi((now - last - mean) / deviation);
     }
 
-    /** By the logistic approximation of the normal distribution, as Akka's detector has it; right to 0.00014. */
+    /** Uses the logistic approximation of the normal distribution, as Akka's detector does. Accurate to 0.00014. */
     private static double phi(double deviations) {
         double exponent = -deviations * (1.5976 + 0.070566 * deviations * deviations);
         if (exponent < -600) {

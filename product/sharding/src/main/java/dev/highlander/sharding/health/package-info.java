@@ -1,7 +1,6 @@
 /**
- * Who is alive.
- *
- * <p>In: when heartbeats were seen, by the watcher's own monotonic clock. Out: alive, suspect, or lapsed, which alone is certain. Pure.
+ * Failure detection for shard workers. Classifies a worker as alive, suspect or lapsed from the times of its heartbeats
+ * on the observer's monotonic clock. Only a lapsed lease proves that a worker has stopped. Does no I/O.
  */
 @NullMarked
 package dev.highlander.sharding.health;

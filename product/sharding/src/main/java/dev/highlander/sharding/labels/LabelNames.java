@@ -1,22 +1,25 @@
 package dev.highlander.sharding.labels;
 
 /**
- * The names under which a config's objects say whose they are.
+ * The label and annotation keys that assign a config's objects to replicas.
  *
- * @param config name of the ShardConfig, of 47 letters at most; several may select the same object
+ * @param config the ShardConfig's name, at most 47 characters; several configs may select the same object
  */
 public record LabelNames(String config) {
-    /** Label: the replica that looks after the object. */
+    /** The label that names the replica that owns the object. */
     public String shard() {
         return "shard.io/shard-" + config;
     }
 
-    /** Label, {@code true}: that replica is to let go of it, and says that it has by removing both labels. */
+    /**
+     * The label that, when {@code true}, asks the owner to release the object. The owner acknowledges by removing both
+     * labels.
+     */
     public String drain() {
         return "shard.io/drain-" + config;
     }
 
-    /** Annotation: how many replicas have had the object so far; to be shown to whatever is changed outside of the cluster. */
+    /** The annotation that counts the object's assignments: the fencing token for changes outside the cluster. */
     public String epoch() {
         return "shard.io/epoch-" + config;
     }

@@ -33,17 +33,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Labels the objects that a config selects with the replica that is to look after them, and moves them when replicas come, go or die.
- *
+ * Labels each object that a config selects with its owning replica, and reassigns objects when replicas join, leave or
+ * die.
  * <ol>
- * <li>A replica is there as long as it keeps a Lease of its name, with the label {@code shard.io/config}, that it has created itself.
- * <li>An object of a living replica is moved by asking: the label {@code drain}, and the replica removes both labels when it has let go.
- * <li>A Lease that was not renewed is first taken from its replica, by a compare-and-swap on the version that was not renewed. Then nobody is asked.
- * <li>It is removed when no object names it any more. Only then can a replica of that name join again; so what was decided about it before is void.
+ * <li>A replica is a member while it renews a Lease that it created, with its own name and the label
+ *     {@code shard.io/config}.
+ * <li>To move an object from a live replica, the sharder sets the drain label. The replica removes both labels once it
+ *     has released the object.
+ * <li>An expired Lease is first revoked by a compare-and-swap on the expired version. Its objects are then reassigned
+ *     without draining.
+ * <li>The Lease is deleted when no object names the replica. Only then can a replica of that name rejoin, so no earlier
+ *     assignment applies to it.
  * </ol>
  *
- * <p>Every write names the version of the object that it was decided on. Start one at a time, as an elected part does; a second one that does not know
- * that it was replaced can do nothing that the first did not see.
+ * <p>Every write is conditional on the resourceVersion that it was based on. Run one instance, under leader election. A
+ * deposed instance cannot overwrite a version that it has not seen.
  */
 public final class LabelSharder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LabelSharder.class);
@@ -68,12 +72,12 @@ public final class LabelSharder implements AutoCloseable {
     private final Thread starter;
     private volatile Ring ring = Ring.EMPTY;
     private volatile Map<String, Labelling.Standing> standings = Map.of();
-    /** Since when replicas are asked to let go of objects, of those that have not. */
+    /** When the wait began for each object that its owner has not released yet. */
     private final Map<Key, Long> asked = new ConcurrentHashMap<>();
 
-    // Of the reviewing controller's one worker alone.
+    // Used only by the single worker of {@link #reviewing}.
     private final Presence presence = new Presence();
-    /** Uids of Leases that were removed: the informer may show them a moment longer. */
+    /** The UIDs of deleted Leases, which may still be in the informer cache. */
     private final Set<String> removed = new HashSet<>();
     private Set<String> members = Set.of();
 
@@ -94,13 +98,13 @@ public final class LabelSharder implements AutoCloseable {
     }
 
     /**
-     * Starts to label. Returns at once.
+     * Starts the sharder in the background.
      *
-     * @param client reaches the API server; stays the caller's
-     * @param namespace of the config, where the replicas' Leases are
-     * @param config its name
-     * @param spec what it says; read once
-     * @throws IllegalArgumentException it selects nothing, or a kind that is not there
+     * @param client the caller closes it
+     * @param namespace the namespace of the config and of the replicas' Leases
+     * @param config the config's name
+     * @param spec the config's spec, read only once
+     * @throws IllegalArgumentException if the spec selects nothing, or an unknown kind
      */
     public static LabelSharder start(KubernetesClient client, String namespace, String config, ShardConfigSpec spec,
             TimeSource time) {
@@ -121,22 +125,22 @@ public final class LabelSharder implements AutoCloseable {
             reviewing.start();
             labelling.start();
         } catch (InterruptedException | IllegalStateException ignored) {
-            Thread.currentThread().interrupt(); // closed before it began
+            Thread.currentThread().interrupt(); // closed during startup
         }
     }
 
-    /** Which replica an object belongs to that is about to be created; nothing if that is not known. */
+    /** Returns the replica for an object that is about to be created, or empty if that is not known yet. */
     public Optional<String> ownerOf(HasMetadata object) {
         boolean placed = !(rule instanceof KeyRule.Uid) || object.getMetadata().getUid() != null;
         return placed ? ring.shardAt(rule.position(object)) : Optional.empty();
     }
 
-    /** What the labels are called. */
+    /** Returns the label keys of this config. */
     public LabelNames names() {
         return names;
     }
 
-    /** Looks at the replicas: who is there, and who is no more. */
+    /** Reconciles the replicas' Leases, and rebuilds the ring if membership has changed. */
     private Outcome review() {
         List<Lease> shown = leases.list();
         removed.retainAll(shown.stream().map(lease -> lease.getMetadata().getUid()).toList());
@@ -155,7 +159,7 @@ public final class LabelSharder implements AutoCloseable {
                 log.warn("replica={} has not renewed its lease: others get its objects", replica);
                 writes.end(lease);
             }
-            // One that has lapsed counts when the write is back from the server.
+            // An expired replica counts as ended only once the informer shows the revocation.
             next.put(replica, state == Presence.State.ENDED ? Labelling.Standing.ENDED : Labelling.Standing.ACTING);
             if (state == Presence.State.HELD && !Presence.isDrained(lease)) {
                 staying.add(replica);
@@ -175,7 +179,7 @@ public final class LabelSharder implements AutoCloseable {
     }
 
     private void lookAtAll() {
-        // Still expected, so that a source that reads only what it is to follow keeps them.
+        // Dropping and regaining all slots requeues every key. Marking them as arriving keeps them cached.
         objects.follow(SlotSet.NONE, SlotSet.ALL);
         objects.follow(SlotSet.ALL, SlotSet.NONE);
     }
@@ -217,13 +221,16 @@ public final class LabelSharder implements AutoCloseable {
             };
         } catch (KubernetesClientException e) {
             if (e.getCode() == CONFLICT || e.getCode() == GONE) {
-                return Outcome.done(); // It has changed, and comes again as soon as that is heard.
+                return Outcome.done(); // The object changed; its watch event requeues it.
             }
             throw e;
         }
     }
 
-    /** An owner that nobody has heard of is given a Lease that has ended: so it can't come back while its objects are moved. */
+    /**
+     * Waits for the owner to release an object. After the timeout, an owner without a Lease gets a revoked one, so that
+     * it cannot join while its objects move.
+     */
     private Outcome await(Key key, GenericKubernetesResource object) {
         long since = asked.computeIfAbsent(key, ignored -> time.nanos());
         String owner = owner(object).orElse("");
@@ -244,7 +251,7 @@ public final class LabelSharder implements AutoCloseable {
         return labels == null ? Optional.empty() : Optional.ofNullable(labels.get(names.shard()));
     }
 
-    /** Labels no more. The labels stay, and the replicas go on with what they have. */
+    /** Stops the sharder. The labels remain, and the replicas keep their objects. */
     @Override
     public void close() {
         starter.interrupt();

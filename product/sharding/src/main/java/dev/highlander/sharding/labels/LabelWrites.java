@@ -16,7 +16,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.List;
 import java.util.Map;
 
-/** Writes labels and Leases, each only if it still is in the version that was decided on. */
+/** The {@link LabelSharder}'s writes to labels and Leases, each conditional on the observed resourceVersion. */
 final class LabelWrites {
     private static final int CONFLICT = 409;
     private static final int GONE = 404;
@@ -33,14 +33,14 @@ final class LabelWrites {
         this.selections = spec.sharded();
     }
 
-    /** Asks the replica that has an object to let go of it. */
+    /** Asks an object's owner to release it. */
     void drain(GenericKubernetesResource object) {
         ObjectNode metadata = version(object);
         metadata.putObject("labels").put(names.drain(), "true");
         patch(object, metadata);
     }
 
-    /** Gives an object to a replica. */
+    /** Assigns an object to a replica. */
     void give(GenericKubernetesResource object, Labelling.Give give) {
         ObjectNode metadata = version(object);
         metadata.putObject("labels").put(names.shard(), give.to()).putNull(names.drain());
@@ -57,13 +57,13 @@ final class LabelWrites {
                 JsonNodeFactory.instance.objectNode().set("metadata", metadata).toString());
     }
 
-    /** Takes a Lease from a replica that has not renewed it. If it has, after all, nothing happens. */
+    /** Revokes an expired Lease. Does nothing if it was renewed meanwhile. */
     void end(Lease lease) {
         Lease ended = new LeaseBuilder(lease).editSpec().withHolderIdentity("").endSpec().build();
         unlessChanged(() -> client.resource(ended).update());
     }
 
-    /** A Lease that has ended, for a replica that objects name and nobody knows. */
+    /** Creates a revoked Lease for a replica that objects name but that has no Lease. */
     void createEnded(String replica) {
         Lease lease = new LeaseBuilder().withNewMetadata().withName(replica).withNamespace(namespace)
                 .withLabels(Map.of(ShardNames.CONFIG, names.config())).endMetadata().withNewSpec()
@@ -71,13 +71,13 @@ final class LabelWrites {
         unlessChanged(() -> client.resource(lease).create());
     }
 
-    /** Removes one; returns whether it was still in that version. */
+    /** Deletes a Lease. Returns false if it has changed. */
     boolean remove(Lease lease) {
         return unlessChanged(() -> client.resource(lease)
                 .lockResourceVersion(lease.getMetadata().getResourceVersion()).delete());
     }
 
-    /** Whether any object bears a replica's name, as the API server itself says. */
+    /** Whether any object is labelled with the replica. Bypasses the cache. */
     boolean isNamed(String replica) {
         return selections.stream().anyMatch(selection -> {
             var kind = client.genericKubernetesResources(selection.apiVersion(), selection.kind());

@@ -5,40 +5,40 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What an object's labels are to say next. Pure. */
+/** The next change to an object's shard labels. Pure. */
 sealed interface Labelling {
-    /** They are as they should be, or somebody else has to do something first. */
+    /** No change: the labels are correct, or the sharder is {@code waiting} for the owner. */
     record Fine(boolean waiting) implements Labelling {}
 
-    /** The replica that has it is to let go. */
+    /** Ask the current owner to release the object. */
     record Drain(String from) implements Labelling {}
 
     /**
-     * Nobody works on it any more, so it can be somebody's.
+     * Assign the object, which no replica is processing.
      *
-     * @param epoch higher than that of everybody who has had it
+     * @param epoch higher than that of any earlier owner
      */
     record Give(String to, long epoch) implements Labelling {}
 
-    /** How a replica stands that an object names. */
+    /** The state of the replica that an object's label names. */
     enum Standing {
-        /** It may be at work on the object. */
+        /** The replica may be processing the object. */
         ACTING,
-        /** It is not, and will not be before it has joined anew. */
+        /** The replica has stopped, and must rejoin before it processes anything. */
         ENDED,
-        /** Nobody knows. */
+        /** The replica has no known Lease. */
         UNKNOWN
     }
 
-    /** Tells how replicas stand. */
+    /** Looks up a replica's state. */
     interface Replicas {
         Standing of(String replica);
     }
 
     /**
-     * Decides for one object.
+     * Decides the next change for one object.
      *
-     * @param wanted who is to have it; nothing if there is nobody
+     * @param wanted the desired owner; empty if there are no replicas
      */
     static Labelling next(ObjectMeta object, LabelNames names, Optional<String> wanted, Replicas replicas) {
         Map<String, String> labels = Objects.requireNonNullElse(object.getLabels(), Map.of());
@@ -50,7 +50,7 @@ sealed interface Labelling {
         if (owner.isEmpty() || replicas.of(owner) == Standing.ENDED) {
             return new Give(wanted.get(), epoch(object, names) + 1);
         }
-        // Also if it is to keep the object after all: it may have let go a moment ago, and only it can say so.
+        // A drain is never cancelled, even if the owner is to keep the object: it may have just released it.
         return drained || replicas.of(owner) == Standing.UNKNOWN ? new Fine(true) : new Drain(owner);
     }
 

@@ -9,27 +9,27 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Who is there, by the Leases that replicas keep. A Lease whose version has not changed for its whole duration, counted from when this was first seen, has lapsed:
- * the replica counts from when it sent its last renewal, which was before, and has stopped by itself. Pure; times are a monotonic clock's.
+ * Tracks replicas' liveness through their Leases. A Lease has expired when its resourceVersion has been observed
+ * unchanged for its whole duration. The replica counts from sending its last renewal, which is earlier, so it has
+ * already stopped. Does no I/O; times are monotonic.
  */
 final class Presence {
-    /** By how much the speeds of two clocks may differ, as a part of the duration. */
+    /** The tolerated clock drift, as a fraction of the lease duration. */
     private static final double DRIFT = 0.01;
     private static final int USUAL_SECONDS = 15;
 
     private final Map<String, Observation<String>> seen = new HashMap<>();
 
-    /** How a Lease stands. */
     enum State {
-        /** Its replica may act. */
+        /** The replica may be working. */
         HELD,
-        /** It does not, but could come back: its Lease must be taken from it. */
+        /** The replica has stopped but could still renew, so the Lease must be revoked. */
         LAPSED,
-        /** It does not, and cannot renew this Lease. */
+        /** The replica has stopped and cannot renew this Lease. */
         ENDED
     }
 
-    /** Judges one. */
+    /** Records an observation of a Lease and returns its state. */
     State of(Lease lease, long now) {
         String holder = lease.getSpec() == null ? null : lease.getSpec().getHolderIdentity();
         if (holder == null || holder.isEmpty()) {
@@ -47,7 +47,7 @@ final class Presence {
                 Objects.requireNonNullElse(lease.getSpec().getLeaseDurationSeconds(), USUAL_SECONDS));
     }
 
-    /** Forgets all but these. */
+    /** Forgets all other Leases. */
     void keep(Iterable<Lease> leases) {
         Map<String, Observation<String>> present = new HashMap<>();
         for (Lease lease : leases) {
@@ -60,7 +60,7 @@ final class Presence {
         seen.putAll(present);
     }
 
-    /** Whether a replica is to give everything away, and stay. */
+    /** Whether the Lease has the drain label: the replica keeps running, but gives up all its objects. */
     static boolean isDrained(Lease lease) {
         return "true".equals(Objects.requireNonNullElse(lease.getMetadata().getLabels(), Map.<String, String>of())
                 .get(ShardNames.DRAIN));

@@ -1,8 +1,9 @@
 /**
- * Operators in any language: objects carry the name of the replica that is to look after them as a label, and each replica watches only its own.
+ * Label-based sharding for operators in any language: each object is labelled with its owning replica, and each replica
+ * watches only its own label.
  *
- * <p>{@link dev.highlander.sharding.labels.LabelSharder} sees to the labels, by what {@link dev.highlander.sharding.labels.Labelling} decides for an object and
- * {@link dev.highlander.sharding.labels.Presence} for a replica. What replicas do for their part stands in {@code docs/shards/operators.md}.
+ * <p>{@link dev.highlander.sharding.labels.LabelSharder} maintains the labels. {@code docs/shards/operators.md}
+ * describes what replicas must do.
  */
 @NullMarked
 package dev.highlander.sharding.labels;

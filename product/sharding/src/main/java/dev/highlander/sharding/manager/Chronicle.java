@@ -16,15 +16,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What one manager has seen of one config since its term began, by its own monotonic clock: all that the objects themselves cannot say. It starts
- * empty with each term, and every doubt costs waiting, never safety. Not for several threads.
+ * The timing state of one manager's term, which the API objects cannot provide: heartbeats, the age of moves, and when
+ * unassigned slots are safe to assign. It uses the local monotonic clock and starts empty in each term. Missing
+ * information only causes waiting and never affects safety. Not thread-safe.
  */
 final class Chronicle {
     private final ManagerListener listener;
     private final Heartbeats heartbeats = new Heartbeats();
-    /** Since when something has been under way, by the shard's name and its epoch. */
+    /** When each move in progress was first observed. */
     private final Map<Departure, Long> departures = new HashMap<>();
-    /** Since when slots that stand in no spec may be somebody's still, and for how long. */
+    /** The start and length of the period in which an unknown worker may still own unassigned slots. */
     private long doubtSince;
     private Duration doubt;
     private long firstReady;
@@ -33,10 +34,10 @@ final class Chronicle {
     private record Departure(String shard, long epoch, ManagerListener.Step step) {}
 
     /**
-     * The beginning of a term.
+     * Starts tracking a term.
      *
-     * @param listener told how long hand-overs took
-     * @param first whether no manager came before: then nobody can own what stands nowhere
+     * @param listener receives the durations of handovers
+     * @param first whether this is the config's first term, in which unassigned slots cannot have an owner
      */
     Chronicle(boolean first, Duration lease, ManagerListener listener, long now) {
         this.listener = listener;
@@ -44,7 +45,7 @@ final class Chronicle {
         this.doubt = first ? Duration.ZERO : lease;
     }
 
-    /** Shards were removed by somebody else. Their workers may act until their leases end. */
+    /** Records ShardInstances that were deleted externally. Their workers may continue until their leases expire. */
     void gone(List<ShardInstance> shards, Duration lease, long now) {
         for (ShardInstance shard : shards) {
             if (!shard.getSpec().holder().isEmpty()) {
@@ -56,7 +57,7 @@ final class Chronicle {
         }
     }
 
-    /** The shards as they are to be judged now. */
+    /** Combines each ShardInstance with its health and its overdue moves. */
     List<Shard> judge(List<ShardInstance> shards, ShardConfigSpec config, Predicate<String> surplus, long now) {
         Duration timeout = config.migration().orElse(Migration.DEFAULT).timeout();
         Set<String> names = new HashSet<>();
@@ -95,9 +96,10 @@ final class Chronicle {
     }
 
     /**
-     * Whether slots that stand in no spec can be given away.
+     * Whether slots that appear in no spec may be assigned.
      *
-     * @param expected how many workers there are to be: the first ones wait a while for the others, so that not all keys move twice
+     * @param expected the desired number of workers; the initial assignment waits up to {@code gathering} for them, so
+     *     that keys do not move twice
      */
     boolean unownedAreFree(List<Shard> shards, int expected, Duration gathering, long now) {
         if (now - doubtSince < doubt.toNanos()) {
@@ -112,7 +114,7 @@ final class Chronicle {
         return begun || ready >= expected || (anyReady && now - firstReady >= gathering.toNanos());
     }
 
-    /** When to look again if nothing happens. */
+    /** Returns the requeue delay. */
     Duration next(Duration longest, long now) {
         return heartbeats.untilNextLapse(longest, now);
     }

@@ -12,17 +12,17 @@ final class Conditions {
 
     private Conditions() {}
 
-    /** Named as the condition that is true. */
+    /** The type of the condition that is true. */
     enum Type {
-        /** Every wanted worker owns its keys, and none move. */
+        /** All desired workers own their keys, and no keys are moving. */
         Ready,
-        /** The manager is working towards that. */
+        /** The manager is making progress towards Ready. */
         Reconciling,
-        /** It cannot get there until somebody changes something. */
+        /** The config cannot become Ready without intervention. */
         Stalled
     }
 
-    /** Where a config stands, and why. */
+    /** A config's state, with its reason and message. */
     record State(Type type, String reason, String message) {
         static final State READY = new State(Type.Ready, "Balanced", "");
         static final State READY_WITHOUT_KEYS = new State(Type.Ready, "Balanced",
@@ -37,7 +37,7 @@ final class Conditions {
         }
     }
 
-    /** Each condition keeps its time as long as its status stays. */
+    /** Builds the conditions. Each keeps its lastTransitionTime while its status is unchanged. */
     static List<Condition> of(State state, List<Condition> old, String now, long generation) {
         boolean accepted = !NOT_ACCEPTED.contains(state.reason());
         return List.of(

@@ -14,7 +14,10 @@ final class ConfigProgress {
 
     private ConfigProgress() {}
 
-    /** The most urgent thing to say. Dead letters leave a config ready, or one bad object would fail the rollout of its own fix. */
+    /**
+     * Returns the most urgent state. Dead letters leave a config Ready; otherwise one bad object would fail the rollout
+     * of its own fix.
+     */
     static State of(ShardConfigSpec spec, List<Shard> shards, int desired, boolean metricFails) {
         Optional<Shard> unable = shards.stream().filter(Shard::cannotRead).findFirst();
         if (unable.isPresent()) {

@@ -30,25 +30,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a manager does for one config besides its {@link Term}: workers, their number, the config's status and its end. Not for several threads. */
+/**
+ * Reconciles one ShardConfig: its workers, scaling, status and finalizer. Slot assignment is delegated to {@link Term}.
+ * Not thread-safe.
+ */
 final class ConfigWork {
     private static final Logger log = LoggerFactory.getLogger(ConfigWork.class);
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
-    /** While keys rest, nothing is done for so long but what they wait for: their worker answers in that time, unless it is busy with one of them. */
+    /**
+     * How long other work is deferred while a handover pauses keys. A worker responds within this time, unless it is
+     * processing one of them.
+     */
     private static final Duration HANDING_OVER = Duration.ofMillis(50);
-    /** Enough to keep an API server busy, and few enough to leave it something for others. */
+    /** The number of concurrent writes: enough to keep an API server busy without starving other clients. */
     private static final int AT_ONCE = 32;
     /** A load that changes by less is not worth a write. */
     private static final double LOAD_STEP = 0.05;
 
-    /** What a manager works with. */
+    /** The dependencies that all configs share. */
     record Tools(KubernetesClient client, ManagerSettings settings, ManagerListener listener, Events events,
             AuthorPolicy policy, TimeSource time, InstantSource clock) {}
 
     /**
-     * What the informers have of a config.
+     * A config's state in the informer caches.
      *
-     * @param shards its shards, at a revision not before {@code revision}
+     * @param shards its ShardInstances, at least as new as {@code revision}
      * @param workers its StatefulSet; null if there is none
      */
     record Seen(ShardConfig config, ShardConfigSpec spec, Collection<ShardInstance> shards, long revision,
@@ -65,11 +71,11 @@ final class ConfigWork {
     private final WorkerBudget budget;
     private final WorkerAvailability availability = new WorkerAvailability();
     private int desired;
-    /** The generation of the config for which the workers have their rights. */
+    /** The config generation for which the workers' RBAC objects were applied. */
     private long authorized = -1;
     /** When something was last written to the shards. */
     private long decided;
-    /** Whether it was said that the term is over. */
+    /** Whether the end of the term has been logged. */
     private boolean told;
 
     private ConfigWork(Tools tools, ShardConfig config, ShardConfigSpec spec) {
@@ -90,9 +96,10 @@ final class ConfigWork {
     }
 
     /**
-     * Takes a config over: raises its term first, and then reads what there is.
+     * Takes over a config: increments its term, and only then lists its shards.
      *
-     * @throws io.fabric8.kubernetes.client.KubernetesClientException 409 if somebody else has written to it meanwhile
+     * @throws io.fabric8.kubernetes.client.KubernetesClientException with code 409 if the config was modified
+     *     concurrently
      */
     static ConfigWork begin(Tools tools, ShardConfig seen, ShardConfigSpec spec) {
         ShardConfig config = Objects.requireNonNullElse(tools.client().resource(seen).get(), seen);
@@ -126,7 +133,7 @@ final class ConfigWork {
         return shard.getMetadata().getOwnerReferences().isEmpty();
     }
 
-    /** Whether this is about that config, and not about one that had its name. */
+    /** Compares UIDs, to detect a recreated config. */
     boolean isOf(ShardConfig config) {
         return config.getMetadata().getUid().equals(uid);
     }
@@ -135,7 +142,7 @@ final class ConfigWork {
         return shard.getMetadata().getOwnerReferences().stream().anyMatch(owner -> uid.equals(owner.getUid()));
     }
 
-    /** One turn. */
+    /** Reconciles the config once. */
     Outcome turn(Seen seen) throws InterruptedException {
         ShardConfigSpec spec = seen.spec();
         term.see(seen.shards().stream().filter(this::isOurs).toList(), seen.revision(), spec.healthCheckInterval());
@@ -185,7 +192,10 @@ final class ConfigWork {
         return Outcome.again(term.next(LOOK_AGAIN));
     }
 
-    /** When nobody acts for a config that is being deleted, another of its name may come. */
+    /**
+     * Finalizes a deleted config. The finalizer stays until all workers have stopped, so that a recreated config cannot
+     * overlap with them.
+     */
     private Outcome end(ShardConfig config, List<Shard> shards) {
         KubernetesClient client = tools.client();
         // With --cascade=orphan, the garbage collector first removes the owner references and then this finalizer.
@@ -258,7 +268,10 @@ final class ConfigWork {
         return ready.stream().mapToDouble(shard -> shard.status().load()).average().orElse(0);
     }
 
-    /** Gives the workers their rights, once for each version of the config. Returns the object whose name they would need, if it is somebody else's. */
+    /**
+     * Applies the workers' RBAC objects, once per config generation. Returns a foreign object whose name clashes, if
+     * any.
+     */
     private Optional<HasMetadata> authorize(Seen seen) {
         long generation = Objects.requireNonNullElse(seen.config().getMetadata().getGeneration(), 0L);
         Optional<HasMetadata> clash = Optional.<HasMetadata>ofNullable(seen.workers()).or(this::readWorkers)
@@ -270,12 +283,15 @@ final class ConfigWork {
         return clash;
     }
 
-    /** The informer has only StatefulSets with our label. */
+    /** Reads from the API server, because the informer has only StatefulSets with our label. */
     private Optional<StatefulSet> readWorkers() {
         return Optional.ofNullable(tools.client().apps().statefulSets().inNamespace(namespace).withName(name).get());
     }
 
-    /** Keeps as many workers as are wanted, and those that have something left to give away. Returns what stands in the way. */
+    /**
+     * Sizes the StatefulSet for the desired workers and any that still have slots to hand over. Returns what blocks it,
+     * if anything.
+     */
     private Optional<State> deploy(Seen seen, List<Shard> shards) {
         if (seen.spec().workers().flatMap(Workers::template).isPresent() && !tools.policy().coversTemplates()) {
             return Optional.of(State.stalled("PolicyOutdated", "spec.workers.template: the admission policy "

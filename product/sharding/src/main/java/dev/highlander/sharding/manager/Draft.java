@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The next spec of one shard, in the making. What the shard's spec says now is not touched, so decisions can go on resting on that. */
+/** A mutable draft of one shard's next spec. The stored spec stays available, so that decisions can be based on it. */
 final class Draft {
-    /** Slots under way, and since which epoch; 0 for those that set out in this turn. */
+    /** Slots in transit, with the epoch at which the move began; 0 if it begins in this reconciliation. */
     record Moving(String other, long epoch, String since, SlotSet slots) {
         Moving without(SlotSet some) {
             return new Moving(other, epoch, since, slots.minus(some));
@@ -62,7 +62,7 @@ final class Draft {
         return holder.isEmpty();
     }
 
-    /** Only a new epoch. */
+    /** Forces a write with a new epoch and no other change. */
     void touch(String why) {
         reasons.add(why);
     }

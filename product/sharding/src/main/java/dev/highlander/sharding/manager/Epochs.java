@@ -1,32 +1,33 @@
 package dev.highlander.sharding.manager;
 
-/** The epochs of one term of a manager, each higher than all before it, in this term and in earlier ones. */
+/**
+ * Allocates the epochs of one manager's term. Each is higher than all earlier ones, including those of earlier terms.
+ */
 final class Epochs {
-    /** How many there are in a term. */
     static final long PER_TERM = 1_000_000;
 
     private final long term;
     private long last;
 
     /**
-     * Goes on where the term stands.
+     * Resumes allocation within a term.
      *
-     * @param last the last one given; 0 if none
+     * @param last the last allocated epoch; 0 if none
      */
     Epochs(long term, long last) {
         this.term = term;
         this.last = Math.max(last, term * PER_TERM);
     }
 
-    /** The term in which an epoch was given; 0 for that of a shard that has just joined. */
+    /** Returns the term that allocated an epoch; 0 for a shard that has just joined. */
     static long term(long epoch) {
         return epoch / PER_TERM;
     }
 
     /**
-     * The next one.
+     * Allocates the next epoch.
      *
-     * @throws IllegalStateException the term has no more; another has to begin
+     * @throws IllegalStateException if the term's epochs are exhausted, so that a new term must begin
      */
     long next() {
         if (term(last + 1) != term) {

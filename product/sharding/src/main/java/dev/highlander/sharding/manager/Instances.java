@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the specs of a config's shards, each by compare-and-swap, and keeps their {@link Picture}. */
+/** Writes the specs of a config's shards by compare-and-swap, and records the responses in the {@link Picture}. */
 final class Instances {
     private static final Logger log = LoggerFactory.getLogger(Instances.class);
 
@@ -29,10 +29,10 @@ final class Instances {
     private final InstantSource clock;
 
     /**
-     * The shards of a store.
+     * Creates a writer.
      *
-     * @param atOnce how many are written at the same time; with 1 the calling thread does it all
-     * @param listener told what was written
+     * @param atOnce the number of concurrent writes; with 1, the calling thread writes
+     * @param listener notified of each successful write
      */
     Instances(ShardStore store, Picture picture, int atOnce, ManagerListener listener, InstantSource clock) {
         this.clock = clock;
@@ -43,9 +43,10 @@ final class Instances {
     }
 
     /**
-     * Carries out a turn. A write that meets another version is left out, for the next turn to decide anew.
+     * Applies a turn's writes. A conflicting write is skipped, and the next turn decides again.
      *
-     * @throws KubernetesClientException a write failed, or it is not known whether it did; the others were tried, too
+     * @throws KubernetesClientException if a write failed or its outcome is unknown; concurrent writes are still
+     *     attempted
      */
     void write(Turn turn) throws InterruptedException {
         if (atOnce == 1 || turn.writes().size() == 1) {
@@ -109,10 +110,13 @@ final class Instances {
         if (present != null) {
             picture.put(present);
         }
-        // One that is gone the informer will miss; whatever it owned rests until then.
+        // The informer reports a deleted shard. Its slots are paused until then.
     }
 
-    /** Says of a shard whose worker was silent that it has none. Only for people and candidates: safety does not depend on it. */
+    /**
+     * Marks a shard as Failed after its lease expired. This only informs users and candidates; safety does not depend
+     * on it.
+     */
     private void fail(String name) {
         ShardInstance at = picture.get(name).orElseThrow();
         ShardInstanceStatus old = at.statusOrSilent();
@@ -130,10 +134,10 @@ final class Instances {
     }
 
     /**
-     * Makes sure that no write whose answer was lost can still take effect: another one to the same object is put before it.
+     * Fences writes whose outcome is unknown, by updating the same objects so that a delayed write would conflict.
      *
-     * @param epochs of the manager's term
-     * @return whether there was anything to settle
+     * @param epochs the current term's allocator
+     * @return whether there were any such writes
      */
     boolean settle(Epochs epochs) {
         List<String> names = picture.unsettled();
@@ -148,7 +152,7 @@ final class Instances {
         return !names.isEmpty();
     }
 
-    /** Removes a shard that has nothing and nobody. */
+    /** Deletes a shard that has no slots and no worker. */
     void remove(ShardInstance shard) {
         try {
             store.delete(shard);

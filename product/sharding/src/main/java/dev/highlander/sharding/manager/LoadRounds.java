@@ -8,20 +8,22 @@ import dev.highlander.sharding.ring.Strategy;
 import java.util.List;
 
 /**
- * Has a strategy that goes by load do so in rounds. A load tells of the slots that a shard had while it was measured: who heeds it again in every
- * turn moves far too much, and then back, for ever. So loads are heeded once, the course that they gave is held until it is reached, and the next
- * round begins when everybody has measured again. Not for several threads.
+ * Runs a load-based strategy in rounds. A load reflects the slots that a shard had when it was measured, so reacting to
+ * it in every reconciliation would overshoot and oscillate. Instead the loads are used once, the resulting target is
+ * held until it is reached, and the next round waits for fresh measurements. Not thread-safe.
  */
 final class LoadRounds {
     private Ring course = Ring.EMPTY;
     private long lastMove;
 
-    /** What moved before this instant is not known. All instants are nanoseconds of a monotonic clock. */
+    /** Assumes that slots have just moved, because earlier moves are unknown. All times are monotonic nanoseconds. */
     LoadRounds(long now) {
         this.lastMove = now;
     }
 
-    /** Looks whether a round may begin: nothing has moved for a lease, in which each worker reports a whole measurement. */
+    /**
+     * Whether a round may begin: nothing has moved for a lease, so every worker has reported a complete measurement.
+     */
     boolean isDue(ShardConfigSpec config, List<Shard> shards, long now) {
         if (Shard.areRebalancing(shards)) {
             lastMove = now;
@@ -29,7 +31,10 @@ final class LoadRounds {
         return goesByLoad(config) && now - lastMove >= config.healthCheckInterval().toNanos();
     }
 
-    /** The config's strategy for a turn in which a round is {@linkplain #isDue due}, or is not. */
+    /**
+     * Returns the config's strategy. Unless a round is {@linkplain #isDue due}, it ignores loads and holds the last
+     * target.
+     */
     Strategy strategy(ShardConfigSpec config, boolean due) {
         Strategy rule = Strategy.of(config);
         if (due || !goesByLoad(config)) {
@@ -40,7 +45,7 @@ final class LoadRounds {
                 members.stream().map(Member::withoutLoad).toList());
     }
 
-    /** Takes note of what was decided. */
+    /** Records a turn's target. */
     void follow(Turn turn, long now) {
         course = turn.target();
         if (!turn.writes().isEmpty()) {

@@ -3,32 +3,32 @@ package dev.highlander.sharding.manager;
 import java.time.Duration;
 import java.util.List;
 
-/** Told of what a manager does and sees; for metrics and histories. Must not block. */
+/** Observes a shard manager, for metrics and audit logs. Implementations must not block. */
 public interface ManagerListener {
-    /** Hears nothing. */
+    /** A no-op listener. */
     ManagerListener NONE = new ManagerListener() {};
 
-    /** How the shards of a config stand; none if the manager looks after it no more. */
+    /** Called with the current state of a config's shards; empty once the config is no longer managed. */
     default void seen(String namespace, String config, List<Shard> shards) {}
 
-    /** Another number of workers is wanted. */
+    /** Called when the desired number of workers changes. */
     default void scaled(String namespace, String config, int before, int now, String reason) {}
 
-    /** Some keys have been through a step of a hand-over. */
+    /** Called when a step of a handover has ended. */
     default void moved(Step step, Duration length) {}
 
-    /** Something was decided, and is written: for audit logs. Called by several threads. */
+    /** Called after a shard's spec was written, possibly from several threads. */
     default void decided(Decision decision) {}
 
     /**
-     * A decision about one shard.
+     * A change to one shard's spec.
      *
-     * @param epoch which it bears, alone of all; a worker's log names it, too, so that a hand-over can be followed from one process to the next
-     * @param what was decided, and why
+     * @param epoch the change's unique epoch; workers log it too, so a handover can be traced across processes
+     * @param what the change and its reason
      */
     record Decision(String namespace, String config, String shard, long epoch, String what) {}
 
-    /** Tells several. */
+    /** Returns a listener that forwards to all the given ones. */
     static ManagerListener all(ManagerListener... listeners) {
         List<ManagerListener> all = List.of(listeners);
         return new ManagerListener() {
@@ -56,9 +56,9 @@ public interface ManagerListener {
 
     /** The steps of a hand-over that take time. */
     enum Step {
-        /** The new owner is told what comes. */
+        /** The new owner prepares for the arriving slots. */
         PREPARATION,
-        /** The old owner lets go, and the new one gets them: the keys rest. */
+        /** The old owner releases the slots and the new one acquires them. Their keys are paused meanwhile. */
         TRANSFER
     }
 }

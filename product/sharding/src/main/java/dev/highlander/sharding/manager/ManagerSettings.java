@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What holds for all configs of a manager.
+ * Settings that apply to all of a manager's configs.
  *
- * @param image of workers whose config names none
- * @param command of workers whose config names none; {@code --config NAME} is added
- * @param gathering how long the first workers of a config wait for the others before the ring is dealt out
+ * @param image the default worker image
+ * @param command the default worker command; {@code --config NAME} is appended
+ * @param gathering how long the initial assignment waits for all workers to join
  */
 public record ManagerSettings(String image, List<String> command, Duration gathering) {
-    /** Workers of the same build in a container. */
+    /** Runs workers from Highlander's own image. */
     public static final ManagerSettings DEFAULT = new ManagerSettings("highlander",
             List.of("highlander", "shards", "worker"), Duration.ofSeconds(10));
 

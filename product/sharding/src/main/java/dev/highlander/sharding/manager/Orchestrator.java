@@ -17,22 +17,23 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides what the specs of a config's shards are to say next, from what they say now; the protocol of {@code docs/internals/shard-protocol.md}.
+ * Computes the next specs of a config's shards from their current state: the manager's side of
+ * {@code docs/internals/shard-protocol.md}.
  *
- * <p>Pure. What it concludes rests on what is written already, never on what this very turn writes, so the writes of a turn need no order and each
- * may fail. Three rules make it safe, and are all that safety rests on:
+ * <p>Pure. Decisions rest only on stored state, never on writes of the same turn, so those writes may happen in any
+ * order and may fail independently. Safety depends on just three rules:
  * <ol>
- * <li>A slot is added to what a shard owns only if it is {@linkplain #freeSlots free}.
- * <li>It is struck from {@code leaving} only when it stands in what a shard owns, or leaves another that owned it since.
- * <li>A process is replaced only when it {@linkplain Shard#isOver acts no more}.
+ * <li>A shard gains a slot only if the slot is {@linkplain #freeSlots free}.
+ * <li>A slot is removed from {@code leaving} only when a shard owns it, or it is leaving a later owner.
+ * <li>A holder is replaced only when it {@linkplain Shard#isOver has certainly stopped}.
  * </ol>
  */
 public final class Orchestrator {
     private final Situation situation;
     private final Map<String, Draft> drafts;
-    /** What stands in the specs: who owns what. */
+    /** The assignment in the stored specs. */
     private final Ring owned;
-    /** For each slot the epoch at which it last began to leave somebody; 0 for none. Who let go of it before has nothing to say about it any more. */
+    /** For each slot, the epoch of its latest move; 0 if none. Older {@code leaving} entries for it are stale. */
     private final long[] lastLeft = new long[SlotSet.SLOTS];
 
     private Orchestrator(Situation situation) {
@@ -45,7 +46,9 @@ public final class Orchestrator {
                 .forEach(slot -> lastLeft[slot] = Math.max(lastLeft[slot], moving.epoch())));
     }
 
-    /** The next turn; without writes if all is as it is to be, or nothing can be done before a worker reports. */
+    /**
+     * Plans the next writes. There are none if the desired state is reached, or progress depends on a worker's report.
+     */
     public static Turn next(Situation situation) {
         Orchestrator orchestrator = new Orchestrator(situation);
         if (orchestrator.claim()) {
@@ -75,11 +78,11 @@ public final class Orchestrator {
         return claimed;
     }
 
-    /** Rules 4 and 6: who is over is replaced by who waits, or by nobody. */
+    /** Rules 4 and 6: replaces a stopped holder with the candidate, or leaves the shard vacant. */
     private void appoint() {
         long silent = drafts.values().stream().filter(draft -> !draft.isVacant() && draft.shard.isSilent()).count();
         long present = drafts.values().stream().filter(draft -> !draft.isVacant()).count();
-        // So many do not die at once; more likely nobody is heard here.
+        // If so many leases expire at once, it is more likely that this manager is not seeing the heartbeats.
         boolean mass = silent > 1 && silent * 3 > present;
         for (Draft draft : drafts.values()) {
             Shard shard = draft.shard;
@@ -94,7 +97,7 @@ public final class Orchestrator {
         }
     }
 
-    /** Returns where all is to be in the end. */
+    /** Advances all moves, and returns the target assignment. */
     private Ring move() {
         List<Member> members = members(false);
         if (members.isEmpty()) {
@@ -104,7 +107,7 @@ public final class Orchestrator {
         Ring planned = planned();
         Ring target = strategy.assign(planned, members);
         List<Member> ready = members(true);
-        // What is free now goes to who can take it now.
+        // Free slots go to the members that are ready now.
         Ring now = ready.size() == members.size() ? target : strategy.assign(planned, ready);
         strikeWhatHasLeft();
         giveWhatIsFree(now);
@@ -113,7 +116,7 @@ public final class Orchestrator {
         return target;
     }
 
-    /** Who is to have something; or, of these, who can get more now. */
+    /** Returns the shards that may own slots or, if {@code ready}, only those that can accept more now. */
     private List<Member> members(boolean ready) {
         double usual = situation.shards().stream().mapToInt(shard -> shard.status().capacity()).filter(told -> told > 0)
                 .average().orElse(1);
@@ -122,7 +125,7 @@ public final class Orchestrator {
                 .map(draft -> draft.shard.member(usual)).toList();
     }
 
-    /** Who owns what when all that is under way has arrived. */
+    /** Returns the assignment after all moves in progress have completed. */
     private Ring planned() {
         Map<String, SlotSet> slots = new TreeMap<>();
         drafts.forEach((name, draft) -> slots.put(name, draft.held()));
@@ -140,13 +143,13 @@ public final class Orchestrator {
         return Ring.of(slots);
     }
 
-    /** What of this is not under way any more: it has an owner, or had one and leaves that by now. */
+    /** Returns the completed part of a move: slots that have an owner, or are already in a later move. */
     private SlotSet arrived(Draft.Moving moving) {
         return SlotSet.of(moving.slots().stream()
                 .filter(slot -> owned.shardOf(slot).isPresent() || lastLeft[slot] != moving.epoch()));
     }
 
-    /** Rule 5, its end. */
+    /** The last step of rule 5: removes completed moves from {@code leaving}. */
     private void strikeWhatHasLeft() {
         for (Draft draft : drafts.values()) {
             for (Draft.Moving moving : draft.leaving()) {
@@ -158,7 +161,10 @@ public final class Orchestrator {
         }
     }
 
-    /** Rules 3 and 5: what nobody acts on goes to its new owner; a busy slot follows when its task ends; a move without a timely response is cancelled. */
+    /**
+     * Rules 3 and 5: assigns released slots to their new owners. A busy slot follows when its task ends. A move that is
+     * not acknowledged in time is cancelled.
+     */
     private void giveWhatIsFree(Ring now) {
         for (Draft draft : drafts.values()) {
             for (Draft.Moving moving : draft.leaving()) {
@@ -176,7 +182,7 @@ public final class Orchestrator {
         }
     }
 
-    /** What stands nowhere. */
+    /** Returns the slots that no shard owns or is releasing. */
     private SlotSet freeSlots() {
         SlotSet free = owned.free();
         for (Draft draft : drafts.values()) {
@@ -198,7 +204,10 @@ public final class Orchestrator {
         });
     }
 
-    /** From preparation to transfer: who has been told and has said so is sent its slots. */
+    /**
+     * Starts the transfer of each move whose receiver has acknowledged the preparation, and cancels obsolete or overdue
+     * preparations.
+     */
     private void prepareAndTransfer(Ring target) {
         for (Draft draft : drafts.values()) {
             for (Draft.Moving moving : draft.arriving()) {
@@ -227,7 +236,10 @@ public final class Orchestrator {
         return source.leaving().stream().map(Draft.Moving::slots).reduce(SlotSet.NONE, SlotSet::plus);
     }
 
-    /** What is not where it is to be sets out: at once if nobody acts on it, else with its new owner's preparation. */
+    /**
+     * Starts moves towards the target. Slots of a vacant shard leave at once; others begin with the receiver's
+     * preparation.
+     */
     private void setOut(Ring target) {
         int most = situation.config().migration().orElse(Migration.DEFAULT).maxConcurrent();
         Set<String> giving = giving();

@@ -12,17 +12,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The shards of one config in the newest versions known: what informers bring, and what the manager's own writes were answered with, which is often
- * earlier. So a decision never rests on less than the manager has written itself. Thread-safe.
+ * The latest known versions of a config's ShardInstances, merged from the informer and from write responses, which
+ * often arrive first. This gives the manager read-your-writes consistency. Thread-safe.
  */
 final class Picture {
     private final TreeMap<String, ShardInstance> shards = new TreeMap<>();
-    /** Shards to which a write may still come that nobody has heard an answer to. */
+    /** Shards with a write whose outcome is unknown, and which may still take effect. */
     private final Set<String> unsettled = new TreeSet<>();
-    /** The last versions of shards that were removed: an informer may show them, and older ones, for a while. */
+    /** Tombstones: the last resourceVersions of deleted shards, which a stale informer may still return. */
     private final Map<String, Long> removed = new HashMap<>();
 
-    /** Another version; ignored if it is not newer. */
+    /** Stores a version if it is newer than the known one. */
     synchronized void put(ShardInstance shard) {
         if (ShardStore.version(shard) <= removed.getOrDefault(shard.getMetadata().getName(), -1L)) {
             return;
@@ -32,15 +32,15 @@ final class Picture {
     }
 
     /**
-     * What an informer has: versions to take note of, and shards that are gone.
+     * Merges the informer's contents at resourceVersion {@code seen}.
      *
-     * @return shards that were there and are gone
+     * @return the shards that were deleted
      */
     synchronized List<ShardInstance> show(Collection<ShardInstance> present, long seen) {
         present.forEach(this::put);
         Set<String> names = new TreeSet<>();
         present.forEach(shard -> names.add(shard.getMetadata().getName()));
-        // What the informer has not come to yet is not gone.
+        // A shard that is newer than the informer's cache is not deleted.
         List<ShardInstance> gone = shards.values().stream()
                 .filter(shard -> !names.contains(shard.getMetadata().getName()) && ShardStore.version(shard) <= seen)
                 .toList();
@@ -57,7 +57,7 @@ final class Picture {
         return Optional.ofNullable(shards.get(name));
     }
 
-    /** A shard is no more; this is what it was last. */
+    /** Removes a deleted shard, given its final state. */
     synchronized void remove(ShardInstance last) {
         String name = last.getMetadata().getName();
         shards.remove(name);

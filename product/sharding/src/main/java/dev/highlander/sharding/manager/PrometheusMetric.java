@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A user's own figure, asked for in the background now and then. {@link #read} never waits. What is older than a minute counts as unknown, and an unknown
- * figure prevents scaling down.
+ * Polls the Prometheus query of {@code spec.metric} in the background. {@link #read} never blocks. A value older than a
+ * minute counts as unknown, which prevents scaling down.
  */
 final class PrometheusMetric {
     private static final Logger log = LoggerFactory.getLogger(PrometheusMetric.class);
@@ -30,7 +30,7 @@ final class PrometheusMetric {
 
     private final TimeSource time;
     private final ObjectMapper json = new ObjectMapper();
-    // All below is guarded by this.
+    // The fields below are guarded by this.
     private @Nullable HttpClient client;
     private @Nullable Metric asked;
     private long askedAt;
@@ -42,7 +42,7 @@ final class PrometheusMetric {
         this.time = time;
     }
 
-    /** The latest figure; nothing if there is none, or none that is new enough. */
+    /** Returns the latest value, or empty if it is missing or stale. */
     synchronized OptionalDouble read(Optional<Metric> wanted) {
         if (wanted.isEmpty()) {
             return OptionalDouble.empty();
@@ -88,7 +88,7 @@ final class PrometheusMetric {
         }
     }
 
-    /** The one number of an answer: a scalar, or a vector with one element. */
+    /** Parses a query response, which must be a scalar or a vector with one element. */
     private double value(String body) {
         try {
             JsonNode data = json.readTree(body).path("data");

@@ -18,44 +18,43 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One shard as its manager sees it.
+ * The manager's view of one shard.
  *
- * @param spec what the manager last wrote, or a worker that has just joined
- * @param status what the worker last said
- * @param health what its heartbeats tell
- * @param unwanted whether it is to own nothing: a user wants it drained, or there are too many
- * @param overdue epochs of what should have left or arrived by now
+ * @param spec the spec that the manager last wrote, or that a joining worker created
+ * @param status the worker's last report
+ * @param health the worker's health, from its heartbeats
+ * @param unwanted whether the shard should own nothing, because it is drained or scaled away
+ * @param overdue the epochs of moves that have exceeded the migration timeout
  */
 public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health health, boolean unwanted,
         Set<Long> overdue) {
 
-    /** Its name. */
     public String name() {
         return spec.shardId();
     }
 
-    /** The process that may act, once it has reported as such. */
+    /** The holder's process, once it has sent a heartbeat. */
     Optional<WorkerProcess> worker() {
         return Optional.ofNullable(status.holder())
                 .filter(process -> !spec.holder().isEmpty() && process.token().equals(spec.holder()));
     }
 
-    /** Whether nobody may act for it. */
+    /** Whether the shard has no holder. */
     public boolean isVacant() {
         return spec.holder().isEmpty();
     }
 
-    /** Whether it owns nothing, and nothing of it is on its way out. */
+    /** Whether the shard has neither owned nor leaving slots. */
     public boolean isEmpty() {
         return spec.hashRanges().isEmpty() && spec.leaving().isEmpty();
     }
 
-    /** Whether keys of it rest until its worker has let go of them, or somebody else has them. */
+    /** Whether slots are leaving. Their keys are paused until the new owner has them. */
     boolean isLeaving() {
         return !spec.leaving().isEmpty();
     }
 
-    /** Whether something is on its way out or in. */
+    /** Whether slots are leaving or arriving. */
     public boolean isMoving() {
         return !spec.leaving().isEmpty() || !spec.arriving().isEmpty();
     }
@@ -95,17 +94,17 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
         return !status.readError().isEmpty() && worker().isPresent();
     }
 
-    /** Its dead letters. The last report of a shard without slots is obsolete. */
+    /** Returns the number of dead letters; 0 for a shard without slots, whose last report is obsolete. */
     public int deadLetterCount() {
         return isEmpty() ? 0 : status.deadLetterCount();
     }
 
-    /** Its object that has waited longest. */
+    /** Returns the shard's longest-waiting object. */
     public Optional<WaitingObject> oldestWaiting() {
         return isEmpty() ? Optional.empty() : Optional.ofNullable(status.oldestWaiting());
     }
 
-    /** Whether its process has not been heard of for a whole lease. */
+    /** Whether the worker has sent no heartbeat for a whole lease. */
     boolean isSilent() {
         return health == Health.LAPSED || health == Health.GONE;
     }
@@ -115,7 +114,7 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
         return status.equals(ShardInstanceStatus.SILENT) && !isSilent();
     }
 
-    /** Whether the process that may act does so no more, for certain. */
+    /** Whether the holder has certainly stopped working. */
     boolean isOver() {
         Optional<WorkerProcess> worker = worker();
         Optional<WorkerProcess> other = Optional.ofNullable(status.candidate())
@@ -123,40 +122,44 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
         if (isSilent()) {
             return true;
         }
-        // Before its first report it has no lease, and can't get one against a write to this version.
+        // A holder has no lease before its first heartbeat, and that heartbeat would conflict with the write that
+        // replaces it.
         return worker.map(process -> process.state() == State.Ended || other.filter(process::isOfSamePod).isPresent())
                 .orElse(other.isPresent());
     }
 
-    /** Whether it may own something: also while its new process has not yet reported, or its old one is silent and not given up. */
+    /**
+     * Whether the shard may own slots. That includes a holder that has not reported yet, or is silent but not yet
+     * replaced.
+     */
     boolean isMember() {
         return !unwanted && !isVacant() && !cannotRead()
                 && worker().map(process -> process.state() == State.Acting).orElse(true);
     }
 
-    /** Whether it may get more than it has. */
+    /** Whether the shard may receive more slots. */
     public boolean isReady() {
         return isMember() && health == Health.ALIVE && worker().isPresent();
     }
 
-    /** All of it that a manager decides by; most reports of a worker change nothing of that. */
+    /** The fields that affect the manager's decisions. Most heartbeats change none of them. */
     record Essence(ShardInstanceSpec spec, Health health, boolean unwanted, Set<Long> overdue,
             Optional<WorkerProcess> holder, Optional<WorkerProcess> candidate, long epoch,
             Optional<PartialRelease> release, boolean cannotRead, List<HashRange> recovered, Member member) {}
 
     /**
-     * What a manager decides by.
+     * Extracts the fields that affect decisions.
      *
-     * @param byLoad whether the load is a part of it
+     * @param byLoad whether to include the load
      */
     Essence essence(boolean byLoad) {
-        Member member = member(1); // what is usual follows from the essences of the others
+        Member member = member(1); // The real default capacity derives from the other shards' inputs.
         return new Essence(spec, health, unwanted, overdue, Optional.ofNullable(status.holder()),
                 Optional.ofNullable(status.candidate()), status.epoch(), release(), cannotRead(), status.recovered(),
                 byLoad ? member : member.withoutLoad());
     }
 
-    /** As strategies see it; until its worker has said what it can do, it is taken to do what is usual. */
+    /** Returns the shard as input to a strategy, with a default capacity until its worker reports one. */
     Member member(double usualCapacity) {
         return new Member(name(), status.capacity() > 0 ? status.capacity() : usualCapacity, status.load(),
                 worker().map(WorkerProcess::zone).orElse(""));

@@ -32,17 +32,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after all ShardConfigs of a cluster: employs their workers, gives them their keys and takes them away.
+ * The controller for all ShardConfigs in a cluster: deploys their workers and assigns slots to them.
  *
- * <p>Start one at a time, as an elected part does: a second one is harmless, but each takes over from the other. It acts from its start until it
- * is closed, or until it finds for a config that a newer one has taken over.
+ * <p>Run one instance, under leader election. A second instance is safe, but the two take configs over from each other.
+ * A manager stops acting on a config once it sees a newer term there.
  */
 public final class ShardManager implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ShardManager.class);
     private static final String CONFIG = "config";
     private static final int AT_ONCE = 4;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-    /** Longer than all requests of a turn take to time out. */
+    /** The liveness threshold. It exceeds the request timeouts of one reconciliation. */
     private static final Duration LONGEST_TURN = Duration.ofMinutes(10);
     private static final Set<Integer> REJECTED = Set.of(400, 403, 422);
 
@@ -54,7 +54,7 @@ public final class ShardManager implements AutoCloseable {
     private final Informer<StatefulSet> workers;
     private final Controller<NamespacedName> controller;
     private final Map<NamespacedName, ConfigWork> works = new ConcurrentHashMap<>();
-    /** When each turn in flight began. */
+    /** The start time of each running reconciliation. */
     private final Map<NamespacedName, Long> turns = new ConcurrentHashMap<>();
     private final Thread starter;
     private volatile boolean closed;
@@ -75,9 +75,9 @@ public final class ShardManager implements AutoCloseable {
     }
 
     /**
-     * Starts a manager. Returns at once; it acts when it knows what there is.
+     * Starts a manager in the background. It begins reconciling once its caches have synced.
      *
-     * @param client reaches the API server; stays the caller's
+     * @param client the caller closes it
      */
     public static ShardManager start(KubernetesClient client, ManagerSettings settings, ManagerListener listener,
             TimeSource time, InstantSource clock) {
@@ -100,7 +100,7 @@ public final class ShardManager implements AutoCloseable {
             }
             controller.start();
         } catch (InterruptedException | IllegalStateException ignored) {
-            Thread.currentThread().interrupt(); // closed before it began
+            Thread.currentThread().interrupt(); // closed during startup
         }
     }
 
@@ -120,7 +120,7 @@ public final class ShardManager implements AutoCloseable {
         }
     }
 
-    /** Whether no turn hangs; if one does, only a restart helps. */
+    /** The liveness check: false if a reconciliation hangs, which requires a restart. */
     public boolean isLive() {
         return turns.values().stream().allMatch(began -> tools.time().since(began).compareTo(LONGEST_TURN) < 0);
     }
@@ -147,7 +147,7 @@ public final class ShardManager implements AutoCloseable {
         Problems problems = new Problems();
         Optional<ShardConfigSpec> spec = config.read(problems);
         if (spec.isEmpty()) {
-            // What runs is left as it is.
+            // Leave running workers untouched.
             report(config, State.stalled(Conditions.INVALID,
                     problems.list().stream().map(Problem::toString).collect(Collectors.joining("; "))));
             return Outcome.done();
@@ -169,7 +169,7 @@ public final class ShardManager implements AutoCloseable {
             // The informer has not seen the new term yet.
             return Outcome.again(Duration.ofMillis(1));
         }
-        // First the revision, then the objects: what is missing in them then is missing for certain.
+        // Read the resourceVersion first, so that an older shard that is missing from the cache was certainly deleted.
         String seen = instances.revision();
         List<ShardInstance> shards = instances.byIndex(CONFIG, key.toString());
         return work.turn(new ConfigWork.Seen(config, spec, shards, seen == null ? 0 : Long.parseLong(seen),
@@ -206,7 +206,7 @@ public final class ShardManager implements AutoCloseable {
         }
     }
 
-    /** Stops acting. The workers go on with what they own. */
+    /** Stops the manager. The workers keep processing their slots. */
     @Override
     public void close() {
         closed = true;

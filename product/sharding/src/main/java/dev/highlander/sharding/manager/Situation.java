@@ -6,15 +6,15 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * All that a manager decides by.
+ * The input of the {@link Orchestrator}.
  *
- * @param config what is wanted
- * @param strategy says who is to own what
- * @param term the manager's own term
- * @param lastEpoch the highest epoch that it has given in that term; 0 if none
- * @param shards the config's shards, each in a version not older than the manager's last write to it
- * @param unownedAreFree whether slots that stand in no shard's spec can be given away: whoever had them acts no more
- * @param now for people to read
+ * @param config the ShardConfig's spec
+ * @param strategy computes the target assignment
+ * @param term the manager's term
+ * @param lastEpoch the highest epoch allocated in that term; 0 if none
+ * @param shards the config's shards, each at least as new as the manager's last write to it
+ * @param unownedAreFree whether slots that appear in no spec may be assigned, because any former owner has stopped
+ * @param now the wall clock time, for display only
  */
 public record Situation(ShardConfigSpec config, Strategy strategy, long term, long lastEpoch, List<Shard> shards,
         boolean unownedAreFree, Instant now) {}

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * One manager's term for one config: from taking it over to being replaced by another. Gives the shards what they own, and nothing else. Not for several
- * threads.
+ * One manager's term for one ShardConfig, from its takeover until another manager supersedes it. Responsible only for
+ * assigning slots to shards. Not thread-safe.
  */
 public final class Term {
     private final ShardStore store;
@@ -27,18 +27,18 @@ public final class Term {
     private final LoadRounds rounds;
     private long lastEpoch;
     private boolean superseded;
-    /** On what nothing was decided last; on the same nothing would be again. */
+    /** The last input that produced no writes. Planning is skipped while the input stays the same. */
     private Optional<Basis> quiet = Optional.empty();
-    /** Whether the config must be asked whose it is before anything more is decided. */
+    /** Whether the config's term must be reread before any further decision. */
     private boolean doubtful;
 
     /**
-     * Begins with what there is. The config bears the term's number already.
+     * Starts a term whose number is already stored in the config's status.
      *
-     * @param atOnce how many shards are written at the same time; with 1 the calling thread does it all
-     * @param number of the term, from 1
-     * @param lease for how long a worker may act that nobody knows of
-     * @param listener told what was decided, and how long hand-overs took
+     * @param atOnce the number of concurrent writes; with 1, the calling thread writes
+     * @param number the term's number, starting at 1
+     * @param lease how long an unknown worker may still be working
+     * @param listener receives decisions and the durations of handovers
      * @param time a monotonic clock, in nanoseconds
      */
     public Term(ShardStore store, int atOnce, long number, Duration lease, ManagerListener listener, LongSupplier time,
@@ -52,17 +52,16 @@ public final class Term {
         this.rounds = new LoadRounds(time.getAsLong());
     }
 
-    /** Its number. */
     public long number() {
         return number;
     }
 
-    /** Takes note of what is there, as the API server says itself. */
+    /** Loads the initial shards, which must come from the API server and not from a cache. */
     public void begin(Collection<ShardInstance> present) {
         present.forEach(picture::put);
     }
 
-    /** Takes note of what an informer has, at a revision that it has come to. */
+    /** Merges an informer's contents, given its last synced resourceVersion. */
     public void see(Collection<ShardInstance> present, long revision, Duration lease) {
         chronicle.gone(picture.show(present, revision), lease, time.getAsLong());
     }
@@ -70,21 +69,21 @@ public final class Term {
     private record Basis(ShardConfigSpec config, boolean free, List<Shard.Essence> shards) {}
 
     /**
-     * What is wanted in a turn.
+     * The desired state for one reconciliation.
      *
-     * @param surplus which shards are to own nothing
-     * @param expected how many workers there are to be
-     * @param gathering how long the first workers wait for the others
-     * @param ending whether nothing is to be given to anybody any more
+     * @param surplus matches the names of shards that should own nothing
+     * @param expected the desired number of workers
+     * @param gathering how long the initial assignment waits for all workers to join
+     * @param ending whether the config is being deleted, so that no slots are assigned
      */
     public record Wanted(ShardConfigSpec config, Predicate<String> surplus, int expected, Duration gathering,
             boolean ending) {}
 
     /**
-     * What a turn came to.
+     * The result of one reconciliation.
      *
-     * @param shards as they were before it
-     * @param wrote whether something was written, so that there may be more to do at once
+     * @param shards the shards before its writes
+     * @param wrote whether it wrote anything, in which case more may be possible at once
      */
     public record Done(List<Shard> shards, boolean wrote) {}
 
@@ -94,10 +93,12 @@ public final class Term {
             return new Done(List.of(), false);
         }
         Epochs epochs = new Epochs(number, lastEpoch);
-        // A newer manager may not know of one who has just joined; it alone may then give it something.
+        // A newer manager may not have stamped a shard that just joined, so recheck the term: only the newest manager
+        // may assign slots to it.
         doubtful |= instances.settle(epochs);
         lastEpoch = epochs.last();
-        // What was read to settle may be a newer manager's: beside older versions of other shards it would make no sense.
+        // Settling may have read a newer manager's write, which is inconsistent with the older versions of other
+        // shards.
         if (isOver()) {
             return new Done(List.of(), false);
         }
@@ -135,18 +136,19 @@ public final class Term {
         return superseded;
     }
 
-    /** Ends the term, for the config says that another has begun. */
+    /** Ends the term, because the config shows a newer one. */
     public void end() {
         superseded = true;
     }
 
-    /** Removes a shard that has nothing and nobody. */
+    /** Deletes a shard that has no slots and no worker. */
     public void remove(String shard) {
         picture.get(shard).ifPresent(instances::remove);
     }
 
     /**
-     * Deletes a shard that no config owns, as after a restore; its worker then creates a new one. What it named may be in use for one more lease.
+     * Deletes an orphaned shard, as after a restore; its worker then creates a new one. Its slots may be in use for one
+     * more lease.
      */
     void discard(ShardInstance orphan, Duration lease) {
         chronicle.gone(List.of(orphan), lease, time.getAsLong());
@@ -159,7 +161,7 @@ public final class Term {
         }
     }
 
-    /** When to look again if nothing happens. */
+    /** Returns the requeue delay: the time until the next lease expiry, capped at {@code longest}. */
     public Duration next(Duration longest) {
         return chronicle.next(longest, time.getAsLong());
     }

@@ -5,22 +5,23 @@ import dev.highlander.sharding.ring.Ring;
 import java.util.List;
 
 /**
- * What is to be written next. The writes may be done in any order, at once, and each may fail: the next turn goes on from what is there.
+ * The plan of one reconciliation. Its writes may run in any order or concurrently, and any may fail: the next turn
+ * starts from the stored state.
  *
- * @param writes new specs, at most one for each shard
- * @param lastEpoch the highest epoch given up to now
- * @param target who is to own what in the end; empty if that was not asked, or nobody is there
+ * @param writes the new specs, at most one per shard
+ * @param lastEpoch the highest epoch allocated so far
+ * @param target the target assignment; empty if it was not computed or there are no members
  */
 public record Turn(List<Write> writes, long lastEpoch, Ring target) {
     /**
      * A new spec for a shard.
      *
-     * @param spec the whole of it
-     * @param failed whether its worker was silent for too long, which its status is to say
-     * @param why for the log
+     * @param spec the complete spec
+     * @param failed whether the worker's lease expired, so that the status should become Failed
+     * @param why the reason, for the log
      */
     public record Write(ShardInstanceSpec spec, boolean failed, String why) {
-        /** Whose. */
+        /** Returns the shard's name. */
         public String shard() {
             return spec.shardId();
         }

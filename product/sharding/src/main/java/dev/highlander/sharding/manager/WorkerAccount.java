@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes and removes the {@link WorkerRights} of a config, and never touches an object of the same name that is somebody else's. */
+/** Applies and deletes a config's {@link WorkerRights}. Never modifies a foreign object with the same name. */
 final class WorkerAccount {
     private WorkerAccount() {}
 
     /**
-     * Makes the rights what the config needs now.
+     * Creates or updates the workers' ServiceAccount and RBAC objects.
      *
-     * @return the object that is in the way, if there is one; then nothing was granted
+     * @return a foreign object whose name clashes, if any; nothing is granted then
      */
     static Optional<HasMetadata> provide(KubernetesClient client, ShardConfig config, ShardConfigSpec spec) {
         Optional<String> named = spec.workers().flatMap(Workers::serviceAccountName);
@@ -48,7 +48,10 @@ final class WorkerAccount {
         return Optional.empty();
     }
 
-    /** Removes the rights that no owner reference can. Their name has the prefix of our API group, so they are nobody else's. */
+    /**
+     * Deletes the ClusterRole and its binding, which cannot have a namespaced owner. Their name starts with our API
+     * group, so they are not foreign.
+     */
     static void removeClusterWide(KubernetesClient client, ShardConfig config) {
         String name = WorkerRights.clusterWide(config.getMetadata().getNamespace(), config.getMetadata().getName());
         client.rbac().clusterRoleBindings().withName(name).delete();

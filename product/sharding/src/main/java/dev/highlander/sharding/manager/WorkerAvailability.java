@@ -24,10 +24,10 @@ final class WorkerAvailability {
     record Snapshot(Set<Integer> unusable, boolean settled) {}
 
     /**
-     * Classifies the ordinals below {@code desired}. Of the missing workers above the last ready one, only the first is made up for: if its
-     * substitute does not come either, as under a quota, more would not help.
+     * Classifies the ordinals below {@code desired}. Of the missing workers above the last ready one, only the first
+     * gets a substitute: if that does not start either, as under a quota, more would not help.
      *
-     * @param grace how long a missing worker is waited for
+     * @param grace how long to wait for a missing worker
      */
     Snapshot observe(int desired, Set<Integer> ready, Set<Integer> drained, Duration grace, long now) {
         List<Integer> missing = IntStream.range(0, desired).boxed()

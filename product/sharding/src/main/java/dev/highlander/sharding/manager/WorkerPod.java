@@ -40,7 +40,7 @@ final class WorkerPod {
     /** Longer than a worker waits for successors. A task that starts at the end of that wait needs its timeout on top. */
     private static final long GRACE_SECONDS = 60;
     private static final String ZONE = "topology.kubernetes.io/zone";
-    /** That of Highlander's image. */
+    /** The UID that Highlander's image runs as. */
     private static final long USER = 65532;
 
     private WorkerPod() {}

@@ -41,7 +41,10 @@ final class WorkerProbes {
         });
     }
 
-    /** Another command of the manager's may run workers as processes of one machine, which cannot share a port; nor can pods of the host's network. */
+    /**
+     * Whether the default probe port is usable. A custom manager command may run workers as processes on one machine,
+     * which cannot share a port; neither can hostNetwork pods.
+     */
     private static boolean isKnownToServe(PodSpec pod, ShardConfigSpec spec, ManagerSettings settings) {
         return WorkerPod.hasDefaultImage(spec) && !OLD_RELEASE.matcher(settings.image()).matches()
                 && settings.command().equals(ManagerSettings.DEFAULT.command())

@@ -26,9 +26,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What a config's workers may do: speak of their shards, and read what they work on; nothing else. Pure.
+ * Builds the minimal RBAC objects for a config's workers: they may report on their shards and read the objects that
+ * they process. Pure.
  *
- * <p>What a processor writes by itself it needs rights for that only its author knows: then {@code workers.serviceAccountName} names an account that has them.
+ * <p>If a processor needs further permissions, its author must name an account that has them in
+ * {@code workers.serviceAccountName}.
  */
 final class WorkerRights {
     private static final String ROLES = "rbac.authorization.k8s.io";
@@ -58,15 +60,15 @@ final class WorkerRights {
                 .flatMap(kind -> Stream.of(endings).map(ending -> kind.plural() + ending)).toList();
     }
 
-    /** The name of what cannot live in the config's namespace. */
+    /** Returns the name of the ClusterRole and ClusterRoleBinding. */
     static String clusterWide(String namespace, String config) {
         return ShardNames.GROUP + ":" + namespace + ":" + config;
     }
 
     /**
-     * A service account, its roles and their bindings.
+     * Returns a ServiceAccount, its roles and their bindings.
      *
-     * @param plural the resource of a kind, as the API server has it; nothing if it has none
+     * @param plural looks up a kind's resource name; empty if the API server does not serve it
      */
     static List<HasMetadata> of(ShardConfig config, ShardConfigSpec spec,
             Function<Selection, Optional<String>> plural) {
@@ -76,7 +78,7 @@ final class WorkerRights {
                 rule(ShardNames.GROUP, "shardinstances", "get", "list", "watch", "create"),
                 rule(ShardNames.GROUP, "shardinstances/status", "update")));
         if (!spec.sharded().isEmpty()) {
-            // What is known of keys that change hands.
+            // For transferring state when slots move.
             own.add(rule("", "configmaps", "list", "create", "update", "delete"));
         }
         List<PolicyRule> everywhere = new ArrayList<>();

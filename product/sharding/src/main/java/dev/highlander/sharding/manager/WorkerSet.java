@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The StatefulSet of a config's workers. Shard and pod have one name, so a restarted worker goes on where it was, and a rolling update replaces one
- * after the other. Not thread-safe.
+ * Manages the StatefulSet of a config's workers. A shard has its pod's name, so a restarted worker resumes its shard,
+ * and a rolling update replaces one worker at a time. Not thread-safe.
  */
 final class WorkerSet {
     private static final Logger log = LoggerFactory.getLogger(WorkerSet.class);
@@ -56,18 +56,18 @@ final class WorkerSet {
         this.nextDiagnosis = time.nanos();
     }
 
-    /** The place of a worker in its StatefulSet; -1 for one that is not of it. */
+    /** Returns a worker's StatefulSet ordinal, or -1 if it is not part of the set. */
     static int ordinal(String config, String shard) {
         String number = shard.startsWith(config + "-") ? shard.substring(config.length() + 1) : "";
         return number.matches("[0-9]{1,4}") ? Integer.parseInt(number) : -1;
     }
 
     /**
-     * Creates or updates the set.
+     * Creates or updates the StatefulSet.
      *
-     * @param present as the informer has it; null if there is none
+     * @param present the cached StatefulSet; null if there is none
      * @param allJoined whether enough workers are ready
-     * @return why the workers are not as the config wants them, if the set or its pods tell
+     * @return the rollout or problem that the StatefulSet or its pods show, if any
      */
     Optional<State> reconcile(ShardConfig config, ShardConfigSpec spec, @Nullable StatefulSet present, int replicas,
             boolean allJoined) {
@@ -168,7 +168,7 @@ final class WorkerSet {
                 warnOfRights(e);
                 return Optional.empty();
             }
-            // The name is taken only after admission has passed.
+            // A name conflict is reported only after admission has passed.
             return e.getCode() == HttpURLConnection.HTTP_CONFLICT ? Optional.empty() : Optional.of(message);
         }
     }

@@ -1,8 +1,9 @@
 /**
- * Who owns what.
+ * The shard manager, which assigns slots to workers and scales their StatefulSet.
  *
- * <p>In: ShardConfigs, ShardInstances and what their workers say. Out: the next spec of each instance, and as many workers as are needed.
- * {@link dev.highlander.sharding.manager.Orchestrator} decides and is pure; {@link dev.highlander.sharding.manager.ShardManager} carries it out.
+ * <p>{@link dev.highlander.sharding.manager.Orchestrator} computes each ShardInstance's next spec from the ShardConfig
+ * and the workers' reports, without I/O. {@link dev.highlander.sharding.manager.ShardManager} is the controller that
+ * applies the result.
  */
 @NullMarked
 package dev.highlander.sharding.manager;

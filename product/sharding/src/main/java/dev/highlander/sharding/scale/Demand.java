@@ -4,14 +4,14 @@ import java.util.OptionalDouble;
 import java.util.Set;
 
 /**
- * What is asked of the workers at one moment.
+ * A snapshot of the autoscaler's inputs.
  *
- * @param shards how many there are
- * @param load the mean load of the ready ones, 0 to 1
- * @param queued keys that wait, of all together
- * @param metric the user's own figure; empty if there is none, or it cannot be had now
- * @param ready how many of them take keys
- * @param unusable the ordinals of workers that others must make up for, such as drained ones
+ * @param shards the current number of workers
+ * @param load the mean load of the ready workers, 0 to 1
+ * @param queued the total number of queued keys
+ * @param metric the value of the custom metric; empty if not configured or unavailable
+ * @param ready the number of workers that accept keys
+ * @param unusable the ordinals of workers that need a substitute, such as drained ones
  */
 public record Demand(int shards, double load, long queued, OptionalDouble metric, int ready, Set<Integer> unusable) {
     public Demand {
@@ -23,7 +23,7 @@ public record Demand(int shards, double load, long queued, OptionalDouble metric
         this(shards, load, queued, metric, shards, Set.of());
     }
 
-    /** The size of the smallest StatefulSet with so many usable workers. */
+    /** Returns the smallest replica count that yields this many usable workers. */
     int replicasFor(int workers) {
         int replicas = 0;
         for (int usable = 0; usable < workers; replicas++) {

@@ -1,19 +1,20 @@
 package dev.highlander.sharding.scale;
 
-/** What becomes of the number of workers. */
+/** The autoscaler's decision. */
 public sealed interface ScalingDecision {
     /**
-     * It stays.
+     * Keep the number of workers.
      *
-     * @param reason why, for people
+     * @param reason a human-readable reason
      */
     record Hold(String reason) implements ScalingDecision {}
 
     /**
-     * It changes.
+     * Change the number of workers.
      *
-     * @param shards to how many
-     * @param reason why, in one word for programs: {@code Load}, {@code Cost}, {@code QueueDepth}, {@code Metric} or {@code Bounds}
+     * @param shards the new number
+     * @param reason a machine-readable reason: {@code Load}, {@code Cost}, {@code QueueDepth}, {@code Metric} or
+     *     {@code Bounds}
      */
     record ScaleTo(int shards, String reason) implements ScalingDecision {}
 }

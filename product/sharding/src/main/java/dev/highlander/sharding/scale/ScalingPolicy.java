@@ -7,27 +7,27 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Says how many workers there are to be, so that it does not waver.
+ * Computes the desired number of workers, with stabilization windows as in Kubernetes' HorizontalPodAutoscaler.
  *
- * <p>Each moment gives a wish. Workers are added when all wishes of the last {@code scaleUpStabilization} are for more, by the smallest of them; some are
- * removed when all of the last {@code scaleDownStabilization} are for fewer, down to the greatest. That is how Kubernetes' HorizontalPodAutoscaler
- * stabilizes. A wish aims at the middle between the thresholds, so that a load that stays the same never asks for the way back. A cost
- * policy aims at its own target, and also removes workers while the load is between the thresholds.
+ * <p>Each sample yields a recommendation. If all recommendations within {@code scaleUpStabilization} are above the
+ * current number, it scales up to the lowest. If all within {@code scaleDownStabilization} are below, it scales down to
+ * the highest. A recommendation targets the midpoint of the thresholds, so that constant load does not cause flapping.
+ * A cost policy has its own target, and also removes workers while the load is between the thresholds.
  *
- * <p>Not for several threads. Bounded: wishes that say the same as the one before are not kept.
+ * <p>Not thread-safe. Consecutive equal recommendations are stored once, to bound memory.
  */
 public final class ScalingPolicy {
     private final Deque<Wish> wishes = new ArrayDeque<>();
     private Optional<Long> begin = Optional.empty();
 
-    /** Wanted from then on until the next one, or the present. */
+    /** A recommended number of workers, valid from {@code since} until the next recommendation. */
     private record Wish(long since, int shards, String reason) {}
 
     /**
-     * Notes what is asked for now, and decides.
+     * Records a sample and decides.
      *
      * @param now the monotonic clock, in nanoseconds
-     * @param calm whether no keys are changing hands: their loads say nothing yet
+     * @param calm false while keys are moving, when loads are not meaningful
      */
     public ScalingDecision decide(ShardConfigSpec config, Demand demand, boolean calm, long now) {
         int least = config.minShards();
@@ -59,7 +59,7 @@ public final class ScalingPolicy {
         }
         if (config.queueDepthThreshold() > 0
                 && demand.queued() > (long) config.queueDepthThreshold() * demand.ready()) {
-            // What waits need not be worked off at once: at most twice as many.
+            // A backlog need not be cleared at once, so at most double the workers.
             int byQueue = demand.replicasFor(
                     Math.min(2 * demand.ready(), enough((double) demand.queued(), config.queueDepthThreshold())));
             wish = byQueue > wish.shards() ? new Wish(now, byQueue, "QueueDepth") : wish;
@@ -75,7 +75,7 @@ public final class ScalingPolicy {
         return new Wish(now, Math.clamp(wish.shards(), config.minShards(), config.maxShards()), wish.reason());
     }
 
-    /** How many are enough for so much, if each takes a part; a hair less than a whole one does not count. */
+    /** Returns the workers needed for a total demand, rounded up with a tolerance for floating-point error. */
     private static int enough(double all, double each) {
         return (int) Math.min(ShardConfigSpec.MOST_SHARDS, Math.max(1, Math.ceil(all / each - 1e-6)));
     }
@@ -88,7 +88,7 @@ public final class ScalingPolicy {
             wishes.add(wish);
         }
         long longest = Math.max(config.scaleUpStabilization().toNanos(), config.scaleDownStabilization().toNanos());
-        // The first one that is kept began before the window and reaches into it.
+        // Keep the recommendation that was in effect at the start of the window.
         while (wishes.size() > 1 && now - second().since() >= longest) {
             wishes.removeFirst();
         }
@@ -98,7 +98,10 @@ public final class ScalingPolicy {
         return wishes.stream().skip(1).findFirst().orElseThrow();
     }
 
-    /** The most modest wish of the window, if all of it was watched and all wishes go the same way. */
+    /**
+     * Returns the most conservative recommendation in the window, if the whole window was observed and all point in the
+     * same direction.
+     */
     private Optional<Wish> steady(long now, Duration window, int present, boolean up) {
         if (begin.isEmpty() || now - begin.get() < window.toNanos()) {
             return Optional.empty();

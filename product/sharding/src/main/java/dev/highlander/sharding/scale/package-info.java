@@ -1,8 +1,4 @@
-/**
- * How many workers there are to be.
- *
- * <p>In: load, queues and a figure of the user's own, turn by turn. Out: a number, with the reason. Pure: time is passed in.
- */
+/** Autoscaling of shard workers by load, queue depth and a custom metric. Does no I/O; time is passed in. */
 @NullMarked
 package dev.highlander.sharding.scale;
 

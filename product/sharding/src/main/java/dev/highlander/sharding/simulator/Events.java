@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** What happens when, in true time. */
+/** The simulation's event queue and global virtual clock. */
 final class Events {
     private final PriorityQueue<Event> queue = new PriorityQueue<>(
             Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
@@ -13,7 +13,7 @@ final class Events {
 
     private record Event(long at, long order, Runnable action) {}
 
-    /** True time in nanoseconds since the beginning, which no process can read. */
+    /** The global time in nanoseconds since the start. Simulated processes cannot read it. */
     long now() {
         return now;
     }
@@ -26,7 +26,7 @@ final class Events {
         queue.add(new Event(Math.max(now, time), order++, action));
     }
 
-    /** Lets the next thing happen, if it does before {@code end}; returns whether it did. */
+    /** Runs the next event if it is due by {@code end}, and returns whether there was one. */
     boolean next(long end) {
         Event event = queue.peek();
         if (event == null || event.at > end) {

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a process runs: its clock, which is fast or slow by up to 0.4 %; its pauses; and its way to the API server, which may be cut, forget answers, or bring
- * a write late, when its sender has long given it up.
+ * A simulated machine. Its clock drifts by up to 0.4%, and it can be paused. Its connection to the API server can be
+ * partitioned, lose responses, or deliver a write long after the sender timed out.
  */
 final class Machine implements TimeSource, ShardStore {
     private static final Duration SLOWEST_EVENT = Duration.ofMillis(40);
@@ -31,13 +31,13 @@ final class Machine implements TimeSource, ShardStore {
     private boolean dead;
     private long told;
     private boolean legacy;
-    /** One write in so many goes astray; 0 for none. */
+    /** One write in this many is delayed and loses its response; 0 for none. */
     private int strayOdds;
 
     /**
-     * A machine with a clock and a watch of its own.
+     * Creates a machine with its own clock and watch.
      *
-     * @param heard told of changes, late but in order; not while the way is cut
+     * @param heard receives watch events, delayed but in order; none during a partition
      */
     Machine(Events events, Server server, Random chance, Consumer<Server.Change> heard) {
         this.events = events;
@@ -55,7 +55,7 @@ final class Machine implements TimeSource, ShardStore {
         server.watch(watcher);
     }
 
-    /** Runs something when the machine next can: now, or when its pause is over; never if it has died. */
+    /** Runs an action now, or after the current pause. Does nothing if the machine has died. */
     void run(Runnable action) {
         if (dead) {
             return;
@@ -179,7 +179,7 @@ final class Machine implements TimeSource, ShardStore {
                 try {
                     ShardInstance ignored = request.get();
                 } catch (KubernetesClientException ignored) {
-                    // Nobody hears of it.
+                    // The sender has already timed out.
                 }
             });
             throw new KubernetesClientException("no answer within the time that it was given");

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The API server: objects with versions, and who is told of changes. It is always right; what lies between it and a process is not. */
+/** A simulated API server with resourceVersions and watches. It never fails; {@link Machine} injects the faults. */
 final class Server {
     private final TreeMap<String, ShardInstance> shards = new TreeMap<>();
     private final List<Consumer<Change>> watchers = new ArrayList<>();
@@ -20,9 +20,9 @@ final class Server {
     private long term;
 
     /**
-     * Another version of a shard, or its end.
+     * A watch event.
      *
-     * @param gone whether the shard is no more; then this is what it was last
+     * @param gone whether the shard was deleted; {@code shard} is then its final state
      */
     record Change(ShardInstance shard, long revision, boolean gone) {}
 

@@ -11,14 +11,17 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * One run: workers come, go, die, stand still and are cut off, managers replace each other and do not always hear of it, writes arrive late; then all is calm,
- * and everything must have exactly one owner again, soon, and stay with it. At last one worker joins and one leaves, and no more may move than must.
+ * One seeded simulation of the shard protocol. During the fault phase, workers join, leave, crash, pause and are
+ * partitioned, managers are replaced without always noticing, and writes arrive late. Once the faults stop, every slot
+ * must soon have exactly one stable owner. Then one worker joins and one leaves, with close to the minimal number of
+ * moves.
  *
- * <p>Tasks are slow, fail or kill their worker, and a third of the workers report as 0.5.0 does. A last move checks that a slow task delays only its slot.
+ * <p>Tasks are slow, fail or kill their worker, and a third of the workers report as 0.5.0 does. A last move checks
+ * that a slow task delays only its slot.
  */
 public final class ShardSimulation {
     private static final int MOST_WORKERS = 8;
-    /** How many moves there may be for each that cannot be avoided. */
+    /** The allowed ratio of actual to minimal moves. */
     private static final double MOST_MOVES = 1.1;
 
     private final Events events = new Events();
@@ -33,13 +36,13 @@ public final class ShardSimulation {
     private boolean calm;
 
     /**
-     * What a run came to.
+     * The result of a run.
      *
-     * @param violations of the promises, with the instant of each; must be empty
-     * @param effects how many reached their target
-     * @param refused how many of them came too late and were refused
-     * @param recovered how long after the last fault everything was owned again
-     * @param writes to the shards' objects, of managers and workers together
+     * @param violations the violated invariants, each with its time; must be empty
+     * @param effects the number of side effects that reached the fenced resource
+     * @param refused how many of those were rejected for a stale epoch
+     * @param recovered the time from the last fault until all slots were owned again
+     * @param writes the writes to ShardInstances by managers and workers
      */
     public record Result(long seed, List<String> violations, long effects, long refused, Duration recovered,
             long writes) {}
@@ -50,10 +53,10 @@ public final class ShardSimulation {
     }
 
     /**
-     * Runs one.
+     * Runs a simulation.
      *
-     * @param seed the same gives the same run
-     * @param trouble for how long things go wrong, in virtual time
+     * @param seed determines the run completely
+     * @param trouble the length of the fault phase, in virtual time
      */
     public static Result run(long seed, ShardConfigSpec config, Duration trouble) {
         ShardSimulation simulation = new ShardSimulation(seed, config);
@@ -101,7 +104,7 @@ public final class ShardSimulation {
         return Duration.ofNanos(chance.nextLong(most.toNanos()));
     }
 
-    /** Something goes wrong, and soon something else. */
+    /** Injects a random fault and schedules the next. */
     private void disturb() {
         if (calm) {
             return;
@@ -148,7 +151,7 @@ public final class ShardSimulation {
         });
     }
 
-    /** In its pod, or in another one while the old process may live on unseen. */
+    /** Restarts a worker in the same pod, or in a new pod while the old process keeps running. */
     private void restart(SimulatedWorker worker) {
         boolean inPlace = chance.nextBoolean();
         if (inPlace) {
@@ -157,7 +160,7 @@ public final class ShardSimulation {
         start(worker.name, inPlace ? worker.pod : "pod-" + ++pods);
     }
 
-    /** The old one hears of it at some time, or never. */
+    /** Starts a new manager. The old one notices late or never. */
     private void replaceManager() {
         SimulatedManager old = managers.getLast();
         if (chance.nextBoolean()) {
@@ -168,7 +171,7 @@ public final class ShardSimulation {
         managers.add(next);
     }
 
-    /** Everything goes well from now on: soon all is owned, and then nothing moves any more. */
+    /** Stops the faults, and checks that the assignment converges and stays stable. */
     private Result settle(long seed) {
         calm = true;
         workers.forEach(worker -> worker.machine.stray(0));
@@ -191,7 +194,8 @@ public final class ShardSimulation {
             witness.violate("only " + witness.served() + " are served " + bound + " after all went well; "
                     + managers.getLast().shards());
         }
-        // By load a tenth of the ring moves in a round, which takes a lease of measuring and up to two of preparing.
+        // Load balancing moves a tenth of the ring per round, which takes one lease to measure and up to two to
+        // prepare.
         boolean inRounds = config.loadBalanceStrategy() == LoadBalanceStrategy.LEAST_LOADED;
         pass(config.healthCheckInterval().multipliedBy(inRounds ? 30 : 6), true);
         List<Long> epochs = epochs();
@@ -209,13 +213,13 @@ public final class ShardSimulation {
                 server.revision());
     }
 
-    /** What a newcomer has in the end must move, and what somebody had who leaves; all else, and every detour, is needless. */
+    /** Checks that a join or a leave moves little more than that worker's own slots. */
     private void joinAndLeave() {
         join();
         long moves = movesUntilRest();
         judge("joins", moves, workers.getLast().tenure.owned().size());
 
-        // Not one for whose place another process waits: that would be a leave and a join.
+        // Skip workers whose shard has another candidate: that would be both a leave and a join.
         SimulatedWorker eldest = workers.stream().filter(Witness::acts)
                 .filter(this::isUnrivalled)
                 .findFirst().orElseThrow();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** A manager that was told that it leads, and believes it until it is told otherwise, which may be late. */
+/** A simulated shard manager, which may keep acting for a while after it has lost leadership. */
 final class SimulatedManager {
     private static final Duration AGAIN = Duration.ofMillis(200);
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
@@ -51,19 +51,19 @@ final class SimulatedManager {
         revision = change.revision();
     }
 
-    /** What was missed while the way was cut. */
+    /** Relists after a partition. */
     void catchUp() {
         copy.clear();
         server.list().forEach(shard -> copy.put(shard.getMetadata().getName(), shard));
         revision = server.revision();
     }
 
-    /** Leads no more. */
+    /** Notifies the manager that it has lost leadership. */
     void retire() {
         retired = true;
     }
 
-    /** As it last saw them. */
+    /** Returns the shards as of the last reconciliation. */
     List<Shard> shards() {
         return shards;
     }
@@ -89,7 +89,7 @@ final class SimulatedManager {
                 removeTheEmpty(done.shards());
             }
         } catch (KubernetesClientException ignored) {
-            // Tried again.
+            // Retried below.
         } catch (InterruptedException e) {
             throw new IllegalStateException("nobody interrupts a simulation", e);
         }

@@ -18,7 +18,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** A worker that works on keys by chance, and whose effects may come late. */
+/** A simulated worker that processes random keys. Its side effects may arrive late. */
 final class SimulatedWorker {
     private static final Duration AGAIN = Duration.ofMillis(100);
     private static final int BUSY_SLOTS = 64;
@@ -34,7 +34,7 @@ final class SimulatedWorker {
     final Machine machine;
     final Tenure tenure;
     private final Membership membership;
-    /** What is in work, and under which name it began. */
+    /** The tasks in flight, with the holder token under which each started. */
     final Map<Permit, String> working = new HashMap<>();
     /** The slots that came marked as recovering. */
     SlotSet inheritedRecovering = SlotSet.NONE;
@@ -60,7 +60,7 @@ final class SimulatedWorker {
         work();
     }
 
-    /** Is told to end in good order. */
+    /** Starts a graceful shutdown. */
     void end() {
         ending = true;
         membership.stop();
@@ -91,7 +91,7 @@ final class SimulatedWorker {
 
     private void turn(long due) {
         if (due != turnAt || membership.isFinished()) {
-            return; // An earlier turn has taken its place.
+            return; // Superseded by an earlier turn.
         }
         turnAt = Long.MAX_VALUE;
         try {
@@ -104,7 +104,9 @@ final class SimulatedWorker {
         }
     }
 
-    /** Now and then a key comes along, of one of a few slots all over the ring: so the same ones are met again by others. */
+    /**
+     * Starts tasks at random times, on a few slots spread over the ring, so that successive owners contend for them.
+     */
     private void work() {
         if (machine.isDead()) {
             return;
@@ -166,7 +168,7 @@ final class SimulatedWorker {
 
     private void finish(Permit permit, String token) {
         working.remove(permit);
-        // One in ten is on the wire for long, whatever becomes of its sender.
+        // One effect in ten is delayed in the network, and may outlive its sender.
         Duration way = chance.nextInt(10) == 0 ? some(LATEST_EFFECT) : Duration.ZERO;
         events.after(way, () -> witness.effect(permit.slot(), permit.epoch().value(), token));
         permit.close();
@@ -176,13 +178,13 @@ final class SimulatedWorker {
         return Duration.ofNanos(chance.nextLong(most.toNanos()));
     }
 
-    /** What comes is worked on at once, as it is by real workers: so whoever let go of it too early is found out. */
+    /** Processes gained slots immediately, as real workers do, which exposes a premature handover. */
     private final class Keys implements Membership.Following {
         private SlotSet told = SlotSet.NONE;
         private SlotSet expected = SlotSet.NONE;
         private long preparedAt;
 
-        /** Reading what arrives takes a while, now and then a long one. */
+        /** Simulates prefetching, which is occasionally slow. */
         @Override
         public boolean isPrepared(SlotSet arriving) {
             if (!arriving.equals(expected)) {
@@ -198,7 +200,7 @@ final class SimulatedWorker {
             inheritedRecovering = inheritedRecovering.minus(gained).plus(recovering);
         }
 
-        /** Until it has begun a task in them. */
+        /** A slot is recovering until a task has started in it. */
         @Override
         public SlotSet recovering() {
             return witness.fatalSlots();
@@ -215,7 +217,7 @@ final class SimulatedWorker {
             }
         }
 
-        /** The whole ring is as much as one worker can do. */
+        /** Reports a load of 1 for the whole ring. */
         @Override
         public Membership.Figures figures() {
             return new Membership.Figures((double) told.size() / SlotSet.SLOTS, 16, 0, 0, List.of(), 0, 0, List.of());

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Sees everything in true time, and notes what must not be: two workers that may work on one slot at one instant; a slot that begins to be worked on while
- * another's work on it is not over; and an epoch that two processes have shown for one slot.
+ * Checks the protocol's invariants with a global view of the simulation: no slot has two owners at once, no task starts
+ * while another worker has one in the same slot, and no two processes use the same epoch for a slot.
  */
 final class Witness {
     private static final int ENOUGH = 10;
@@ -18,7 +18,7 @@ final class Witness {
     private final Events events;
     private final Collection<SimulatedWorker> workers;
     private final List<String> violations = new ArrayList<>();
-    /** The target's memory: for each slot the highest epoch, and who showed it. */
+    /** The fenced resource's state: each slot's highest epoch, and the token that presented it. */
     private final long[] highest = new long[SlotSet.SLOTS];
     private final String[] shown = new String[SlotSet.SLOTS];
     private SlotSet fatalSlots = SlotSet.NONE;
@@ -32,7 +32,7 @@ final class Witness {
         Arrays.fill(shown, "");
     }
 
-    /** Looks at who may work on what at this instant. */
+    /** Checks that no slot currently has two owners. */
     void look() {
         SlotSet taken = SlotSet.NONE;
         for (SimulatedWorker worker : workers) {
@@ -46,18 +46,18 @@ final class Witness {
         }
     }
 
-    /** Slots that somebody may work on at this instant. */
+    /** Returns the slots that currently have an owner with a valid lease. */
     SlotSet served() {
         return workers.stream().filter(Witness::acts).map(worker -> worker.tenure.owned())
                 .reduce(SlotSet.NONE, SlotSet::plus);
     }
 
-    /** One that stands still does nothing; when it goes on it looks at its clock first. */
+    /** Whether the worker is alive with a valid lease. A paused worker checks its lease before it resumes work. */
     static boolean acts(SimulatedWorker worker) {
         return !worker.machine.isDead() && worker.tenure.remaining().isPositive();
     }
 
-    /** A key comes into work: nobody else may have one of its slot in work still, but for those whose lease is over. */
+    /** Checks a task's start: no other worker with a valid lease may have a task in the same slot. */
     void begins(SimulatedWorker by, Permit permit) {
         if (fatalSlots.contains(permit.slot())) {
             fatalSlots = fatalSlots.minus(SlotSet.of(IntStream.of(permit.slot())));
@@ -83,7 +83,7 @@ final class Witness {
         return fatalSlots;
     }
 
-    /** An effect reaches the target, which refuses an epoch that is lower than one that it has seen. */
+    /** Delivers a side effect to the fenced resource, which rejects stale epochs. */
     void effect(int slot, long epoch, String token) {
         effects++;
         if (epoch < highest[slot]) {
@@ -96,12 +96,12 @@ final class Witness {
         }
     }
 
-    /** A worker has come to own slots. */
+    /** Counts the slots that a worker has gained. */
     void gains(SlotSet slots) {
         moves += slots.size();
     }
 
-    /** How often a slot has got a new owner. */
+    /** Returns the total number of slot moves. */
     long moves() {
         return moves;
     }

@@ -1,8 +1,8 @@
 /**
- * Shards under virtual time and seeded faults: the manager's {@link dev.highlander.sharding.manager.Term} and the workers'
- * {@link dev.highlander.sharding.worker.Membership} as they run in a cluster, before a store, clocks and a network that misbehave.
+ * Deterministic simulation of the shard protocol. It runs the real {@link dev.highlander.sharding.manager.Term} and
+ * {@link dev.highlander.sharding.worker.Membership} in virtual time, with faulty clocks and networks.
  *
- * <p>In: a seed. Out: what was violated, which must be nothing, and figures. The same seed gives the same run.
+ * <p>A run returns invariant violations and statistics. The same seed gives the same run.
  */
 @NullMarked
 package dev.highlander.sharding.simulator;

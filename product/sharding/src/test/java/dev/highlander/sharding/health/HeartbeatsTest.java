@@ -16,7 +16,7 @@ class HeartbeatsTest {
     private static final Duration LEASE = Duration.ofSeconds(30);
 
     private final Heartbeats heartbeats = new Heartbeats();
-    /** Near the end of its range: only differences may be compared. */
+    /** Close to overflow, so only differences may be compared. */
     private long now = Long.MAX_VALUE - 1;
 
     @Test

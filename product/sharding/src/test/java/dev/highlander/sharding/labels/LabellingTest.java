@@ -39,7 +39,7 @@ class LabellingTest {
         assertThat(next("a", false, Standing.ENDED, b)).isEqualTo(new Labelling.Give("b", 7));
         assertThat(next("b", false, Standing.ACTING, b)).isEqualTo(new Labelling.Fine(false));
         assertThat(next("a", false, Standing.ENDED, Optional.empty())).isEqualTo(new Labelling.Fine(false));
-        // It may have let go already, and only it can say so.
+        // It may have released the object already, but must acknowledge that itself.
         assertThat(next("b", true, Standing.ACTING, b)).isEqualTo(new Labelling.Fine(true));
     }
 

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Replicas that keep a Lease, watch their label and let go when asked, as a script would. Time passes a second at each look, so nobody has to renew a Lease that lasts
- * for hours.
+ * Replicas that hold a Lease, watch their label and release objects on request. Each poll advances the clock by a
+ * second, so the hours-long Leases need no renewal.
  */
 @Timeout(120)
 class LabelsInClusterTest {
@@ -54,7 +54,7 @@ class LabelsInClusterTest {
                     ShardConfig.class).read(new dev.highlander.resources.document.Problems()).orElseThrow(),
             time);
 
-    /** An operator that knows nothing but labels. */
+    /** A third-party operator that uses only the label protocol. */
     private final class Foreigner implements Watcher<ConfigMap>, AutoCloseable {
         final String name;
         final Set<String> mine = ConcurrentHashMap.newKeySet();
@@ -75,7 +75,7 @@ class LabelsInClusterTest {
         public void eventReceived(Action action, ConfigMap object) {
             String key = object.getMetadata().getName();
             if (action == Action.DELETED) {
-                // Gone from the selection: by its own word, or it was taken away.
+                // The object left the selector: it was released or reassigned.
                 if (mine.remove(key) && alive) {
                     wrongs.add(key + " was taken from " + name);
                 }
@@ -91,7 +91,7 @@ class LabelsInClusterTest {
         @Override
         public void onClose(WatcherException cause) {}
 
-        /** Dies. */
+        /** Simulates a crash. */
         @Override
         public void close() {
             alive = false;
@@ -122,7 +122,7 @@ class LabelsInClusterTest {
         return Objects.requireNonNull(replicas.get(name), name);
     }
 
-    /** Every object has one of these, each has some, and each knows its own. */
+    /** Waits until every object is assigned to one of these replicas, and each has seen its non-empty share. */
     private void dividedAmong(String... names) {
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
             time.pass(Duration.ofSeconds(1));
@@ -154,7 +154,7 @@ class LabelsInClusterTest {
         join("a", SHORT);
         dividedAmong("a", "b", "c");
 
-        // Told to give everything away, it does, and stays.
+        // A drained replica releases everything and keeps running.
         client.leases().inNamespace("default").withName("b").patch(PatchContext.of(PatchType.JSON_MERGE),
                 "{\"metadata\":{\"labels\":{\"" + ShardNames.DRAIN + "\":\"true\"}}}");
         dividedAmong("a", "c");

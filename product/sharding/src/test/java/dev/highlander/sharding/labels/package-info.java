@@ -1,4 +1,4 @@
-/** Tests of labels: what is decided, and how replicas live with it. */
+/** Tests of label-based sharding. */
 @NullMarked
 package dev.highlander.sharding.labels;
 

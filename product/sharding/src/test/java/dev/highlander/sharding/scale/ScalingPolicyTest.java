@@ -29,7 +29,7 @@ class ScalingPolicyTest {
     private long now = Long.MAX_VALUE - 1;
     private int shards = 2;
     private int changes;
-    /** How often the direction was changed. */
+    /** The number of changes in scaling direction. */
     private int turns;
     private boolean lastUp;
 
@@ -97,7 +97,7 @@ class ScalingPolicyTest {
             int before = shards;
             run(config, 60, sun * rush * (0.95 + chance.nextDouble() / 10));
             if (shards != before) {
-                // Round after round, as a manager does: a strategy that goes by load moves a little at a time.
+                // Several rounds, as in the manager, because a load-based strategy moves a little at a time.
                 for (int round = 0; round < 10; round++) {
                     Ring next = strategy.assign(ring, members(ring, sun));
                     moved += next.difference(ring);
@@ -160,7 +160,7 @@ class ScalingPolicyTest {
         assertThat(shards).isEqualTo(5);
     }
 
-    /** So many seconds with so much to do, one being as much as one worker can do. */
+    /** Simulates a constant load, measured in fully loaded workers. */
     private void run(ShardConfigSpec config, int seconds, double work) {
         for (int second = 0; second < seconds; second++) {
             double load = Math.min(1, work / shards);
