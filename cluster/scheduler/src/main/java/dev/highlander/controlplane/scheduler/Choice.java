@@ -2,24 +2,24 @@ package dev.highlander.controlplane.scheduler;
 
 import dev.highlander.controlplane.scheduler.model.VolumePlan;
 
-/** What becomes of a pod. */
+/** The result of a scheduling attempt. */
 sealed interface Choice {
     /**
-     * It goes to a node.
+     * A node was selected.
      *
-     * @param node its name
-     * @param volumes what must be done for its volumes before it can be bound
+     * @param node the node's name
+     * @param volumes the volumes to bind or provision before the pod can be bound
      */
     record Node(String node, VolumePlan volumes) implements Choice {}
 
     /**
-     * No node takes it.
+     * The pod is unschedulable.
      *
-     * @param why the reasons
-     * @param room whether taking others off a node helps
+     * @param why the filter failures
+     * @param room the result of preemption
      */
     record Nowhere(Refusals why, Room room) implements Choice {
-        /** The explanation in Kubernetes' words. */
+        /** Returns the message in kube-scheduler's format. */
         String message() {
             return why.message() + switch (room) {
                 case Room.Made _ -> "";
@@ -30,9 +30,9 @@ sealed interface Choice {
     }
 
     /**
-     * It had a node, but its volumes did not come; it is tried again.
+     * A node was selected, but volume binding failed. The pod is retried.
      *
-     * @param message why
+     * @param message the cause
      */
     record GivenUp(String message) implements Choice {}
 }

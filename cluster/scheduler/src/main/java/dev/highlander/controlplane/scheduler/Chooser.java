@@ -19,11 +19,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the filters which nodes may run a pod and the scores which of them is best; among equals, chance decides.
+ * Selects a node for a pod: filters the nodes, scores the feasible ones, and breaks ties at random.
  *
- * <p>The node on which room was made for the pod comes first. In a large cluster the search ends when enough fitting nodes are found, and the
- * next one starts where it ended, so that every node has its turn (as kube-scheduler does: half of 100 nodes falling to 5 % of thousands,
- * never fewer than 100).
+ * <p>The pod's nominated node is tried first. In a large cluster the search stops once enough feasible nodes are found,
+ * and the next search resumes there. The limit is kube-scheduler's default {@code percentageOfNodesToScore}: from 50%
+ * down to 5% as the cluster grows, but at least 100 nodes.
  */
 final class Chooser {
     private static final int ENOUGH = 100;
@@ -41,7 +41,7 @@ final class Chooser {
         this.random = random;
     }
 
-    /** Decides; the cluster is in the end as it was. */
+    /** Selects a node, leaving the cluster unchanged. */
     Choice choose(PodFacts pod, Cluster cluster, Nominations nominations) {
         Set<ClusterEvent> helpful = EnumSet.noneOf(ClusterEvent.class);
         String obstacle = obstacle(pod, cluster, helpful);
@@ -109,7 +109,7 @@ final class Chooser {
         return fitting;
     }
 
-    /** Only for a pod that fits nowhere: asks again and keeps the reasons, so that the good path need not. */
+    /** Reruns the filters for an unschedulable pod to collect the reasons, so that the fast path need not. */
     private static Refusals explain(Trial trial, List<NodeState> nodes, int all) {
         Map<String, Integer> reasons = new TreeMap<>();
         EnumSet<ClusterEvent> helpedBy = EnumSet.of(ClusterEvent.ROOM);
@@ -162,7 +162,7 @@ final class Chooser {
                 best = i;
                 equals = 1;
             } else if (totals[i] == totals[best] && random.nextInt(++equals) == 0) {
-                // Each of n equals ends up chosen with probability 1/n.
+                // Reservoir sampling: each of n tied nodes is chosen with probability 1/n.
                 best = i;
             }
         }

@@ -32,7 +32,10 @@ import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The informers whose news the planner is told. Objects are read into facts on the informers' threads, before the planner is asked for. */
+/**
+ * The scheduler's informers, which pass cluster events to the {@link Planner}. Objects are parsed on the informers'
+ * threads, outside the planner's lock.
+ */
 final class ClusterFeed implements AutoCloseable {
     private final Informers informers;
     private final Consumer<ObjLongConsumer<Planner>> tell;
@@ -41,7 +44,7 @@ final class ClusterFeed implements AutoCloseable {
     /**
      * Starts the informers.
      *
-     * @param tell gives the planner and the time to what it is given, one at a time
+     * @param tell runs updates one at a time, passing each the planner and the current time
      */
     ClusterFeed(KubernetesClient client, Consumer<ObjLongConsumer<Planner>> tell, TimeSource time) {
         this.informers = Informers.withResync(time);
@@ -69,25 +72,25 @@ final class ClusterFeed implements AutoCloseable {
         }, (planner, name, _) -> planner.learn(cluster -> cluster.removeBudget(name)));
         watch(client, Service.class, ClusterFeed::seen,
                 (planner, name, _) -> planner.learn(cluster -> cluster.services().removeService(name)));
-        // The same omissions as those of controllers: in one process they then share each event that is read, and the pod it brings.
+        // Use the controllers' omissions, so that in one process both share each decoded pod.
         this.pods = informers.watch(client, Pod.class).without(Omissions.POD_COMMANDS).handler(handler(pod -> {
             PodFacts facts = PodFacts.of(pod);
             return (planner, now) -> planner.seen(facts, now);
         }, pod -> (planner, now) -> planner.gone(pod.getMetadata().getUid(), now))).start();
     }
 
-    /** What to tell the planner of something that is no more. */
+    /** Notifies the planner of a deleted object. */
     @FunctionalInterface
     private interface Farewell {
         void tell(Planner planner, NamespacedName name, long now);
     }
 
-    /** Waits until the planner has been told of everything that was there at the start; false when the bound is over before. */
+    /** Waits for the informer caches to sync. Returns false on timeout. */
     boolean awaitSync(Duration bound) throws InterruptedException {
         return informers.awaitSync(bound);
     }
 
-    /** The pod as the informer holds it; null when it is gone or another by the same name. */
+    /** Returns the cached pod, or null if it was deleted or recreated. */
     @Nullable
     Pod pod(PodFacts pod) {
         Pod found = pods.get(pod.name().toString());

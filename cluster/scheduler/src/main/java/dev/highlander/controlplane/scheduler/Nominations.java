@@ -8,10 +8,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes on which room is being made for waiting pods: kept free for them from pods that are no more important. Not thread-safe.
+ * Tracks the nominated nodes of preempting pods. The space there is reserved against pods of equal or lower priority.
+ * Not thread-safe.
  */
 final class Nominations {
-    /** The pods as they will stand, by uid. */
+    /** The nominated pods by UID, each with its nominated node as nodeName. */
     private final Map<String, PodFacts> pods = new HashMap<>();
     private final Map<String, Map<String, PodFacts>> nodes = new HashMap<>();
 
@@ -19,7 +20,7 @@ final class Nominations {
         return pods.isEmpty();
     }
 
-    /** The node that a pod waits for, or null. */
+    /** Returns the pod's nominated node, or null. */
     @Nullable
     String of(String uid) {
         PodFacts pod = pods.get(uid);
@@ -33,7 +34,7 @@ final class Nominations {
         nodes.computeIfAbsent(node, _ -> new LinkedHashMap<>()).put(pod.uid(), there);
     }
 
-    /** Gives the room of a pod up; returns the node, or null when there was none. */
+    /** Removes a pod's nomination and returns its node, or null if it had none. */
     @Nullable
     String remove(String uid) {
         PodFacts pod = pods.remove(uid);
@@ -47,13 +48,13 @@ final class Nominations {
         return pod.nodeName();
     }
 
-    /** The others that wait for the node and are at least as important as the pod. */
+    /** Returns the other pods nominated for the node that have equal or higher priority. */
     List<PodFacts> before(PodFacts pod, String node) {
         return nodes.getOrDefault(node, Map.of()).values().stream()
                 .filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid())).toList();
     }
 
-    /** The others that wait for the node and are less important than the pod. */
+    /** Returns the pods nominated for the node that have lower priority. */
     List<PodFacts> after(PodFacts pod, String node) {
         return nodes.getOrDefault(node, Map.of()).values().stream()
                 .filter(other -> other.priority() < pod.priority()).toList();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Everything the scheduler writes of pods: bindings, evictions, the condition of those that fit nowhere, events. Blocking. */
+/** The scheduler's writes to pods: bindings, preemptions, the PodScheduled condition and events. Blocking. */
 final class Outbox implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Outbox.class);
     private static final String SCHEDULED = "PodScheduled";
@@ -45,19 +45,22 @@ final class Outbox implements AutoCloseable {
         schedulerNames.forEach(name -> events.put(name, new Events(client, name, null, clock, time)));
     }
 
-    /** Binds a pod to a node; returns why that failed, or null. The API server binds a pod once, so trying is safe. */
+    /**
+     * Binds a pod to a node. Returns the failure, or null. Retries are safe, because the API server binds a pod only
+     * once.
+     */
     @Nullable
     Exception bind(PodFacts pod, String node) {
         String namespace = pod.name().namespace();
         String name = pod.name().name();
-        // The uid lets the API server refuse a younger pod of the same name.
+        // The UID makes the API server reject the binding if the pod was recreated.
         Map<String, Object> binding = Map.of("apiVersion", "v1", "kind", "Binding",
                 "metadata", Map.of("namespace", namespace, "name", name, "uid", pod.uid()),
                 "target", Map.of("apiVersion", "v1", "kind", "Node", "name", node));
         try {
             api.post("/api/v1/namespaces/" + namespace + "/pods/" + name + "/binding", binding);
         } catch (KubernetesClientException e) {
-            // That a pod is gone, its event tells.
+            // The informer reports a deleted pod.
             return e.getCode() == NOT_FOUND ? null : e;
         }
         tell(pod, pod.schedulerName(), Events.Type.NORMAL, "Scheduled",
@@ -66,11 +69,11 @@ final class Outbox implements AutoCloseable {
     }
 
     /**
-     * Tells why a pod has no node: by an event, and by its status if that does not say so yet.
+     * Records a FailedScheduling event, and updates the PodScheduled condition if it has changed.
      *
-     * @param pod as it is now; null when it is gone
-     * @param reason {@code Unschedulable}, or {@code SchedulerError} for what is nobody's wish
-     * @param nominated the node on which room is being made for it; empty for none, null for what stands there already
+     * @param pod the current pod; null if it was deleted
+     * @param reason {@code Unschedulable} or {@code SchedulerError}
+     * @param nominated the nominatedNodeName; empty to clear it, null to keep it
      */
     void refused(@Nullable Pod pod, String reason, String message, @Nullable String nominated) {
         if (pod == null) {
@@ -92,7 +95,7 @@ final class Outbox implements AutoCloseable {
         patchStatus(PodFacts.of(pod), status);
     }
 
-    /** Has a pod wait for its node no longer. */
+    /** Clears a pod's nominatedNodeName. */
     void displaced(PodFacts pod) {
         Map<String, @Nullable Object> status = new LinkedHashMap<>();
         status.put("nominatedNodeName", null);
@@ -100,10 +103,10 @@ final class Outbox implements AutoCloseable {
     }
 
     /**
-     * Tells a pod to go within its grace, for one that is more important; says so in its status first, where others look for whose fault
-     * its end was. Returns why that failed, or null.
+     * Preempts a pod: sets its DisruptionTarget condition, which tells controllers the cause, then deletes it
+     * gracefully. Returns the failure, or null.
      *
-     * @param shown the victim as it is now; null when it is gone
+     * @param shown the current victim; null if it was deleted
      */
     @Nullable
     Exception evict(PodFacts victim, @Nullable Pod shown, PodFacts preemptor, String node) {
@@ -119,7 +122,7 @@ final class Outbox implements AutoCloseable {
                     "{\"apiVersion\":\"v1\",\"kind\":\"DeleteOptions\",\"preconditions\":{\"uid\":\"" + victim.uid()
                             + "\"}}");
         } catch (KubernetesClientException e) {
-            // Gone, or another by the same name: there is nobody left to evict.
+            // The victim was already deleted or recreated.
             return e.getCode() == NOT_FOUND || e.getCode() == CONFLICT ? null : e;
         }
         tell(victim, scheduler, Events.Type.NORMAL, "Preempted",
@@ -145,13 +148,13 @@ final class Outbox implements AutoCloseable {
         try {
             patchStatusOrFail(pod, status);
         } catch (KubernetesClientException e) {
-            // Gone meanwhile, or the API server is away: the next try of this pod tells again.
+            // The pod was deleted or the API server is unavailable. The next attempt writes the status again.
             log.debug("pod={} status not written: {}", pod.name(), e.toString());
         }
     }
 
     private void patchStatusOrFail(PodFacts pod, Map<String, ? extends @Nullable Object> status) {
-        // The uid makes it a conflict, not a lie, when another pod by this name has come.
+        // The UID causes a conflict if the pod was recreated.
         client.pods().inNamespace(pod.name().namespace()).withName(pod.name().name()).subresource("status").patch(
                 PatchContext.of(PatchType.STRATEGIC_MERGE),
                 Serialization.asJson(Map.of("metadata", Map.of("uid", pod.uid()), "status", status)));

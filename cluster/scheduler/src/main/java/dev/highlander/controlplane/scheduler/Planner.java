@@ -22,8 +22,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduler without its shell: is told what there is, and says which pod goes where next. No threads, no I/O; readings of the
- * monotonic clock are passed in. Not thread-safe.
+ * The scheduler's core: holds the cluster state and the scheduling queue, and decides where the next pod goes. Uses no
+ * threads or I/O; the monotonic time is passed in. Not thread-safe.
  */
 final class Planner {
     private final Set<String> schedulerNames;
@@ -32,21 +32,22 @@ final class Planner {
     private final Chooser chooser;
     private final Nominations nominations = new Nominations();
     private final VolumeWaits volumes = new VolumeWaits();
-    /** Pods that were told to go and are not shown as ending yet, as they were, by uid. */
+    /** The previous state of preemption victims that the informer does not show as terminating yet, by UID. */
     private final Map<String, PodFacts> evicted = new HashMap<>();
 
     /**
-     * A decision.
+     * A scheduling decision.
      *
      * @param attempt the pod
-     * @param choice where it goes; if to a node, it is assumed there until {@link Planner#seen} or {@link Planner#bindingFailed}
+     * @param choice the result; a pod is assumed on its selected node until {@link Planner#seen} or
+     *     {@link Planner#bindingFailed}
      */
     record Verdict(Attempt attempt, Choice choice) {}
 
     /**
-     * An empty plan.
+     * Creates a planner.
      *
-     * @param schedulerNames pods that ask for another scheduler are left to it, but count where they stand
+     * @param schedulerNames the names to serve; other schedulers' pods count only once they are bound
      */
     Planner(Set<String> schedulerNames, RandomGenerator random, long now) {
         this.schedulerNames = Set.copyOf(schedulerNames);
@@ -54,19 +55,19 @@ final class Planner {
         this.chooser = new Chooser(Filters.ALL, Score.ALL, random);
     }
 
-    /** A pod is there, or has changed. */
+    /** Handles an added or updated pod. */
     void seen(PodFacts pod, long now) {
         if (pod.finished()) {
             gone(pod.uid(), now);
         } else if (pod.placed()) {
             stands(pod, now);
         } else if (!cluster.assumes(pod.uid())) {
-            // What still shows an assumed pod without a node is older than its binding.
+            // An event that shows an assumed pod as unbound predates its binding.
             waits(pod, now);
         }
     }
 
-    /** A pod is no more. */
+    /** Handles a deleted pod. */
     void gone(String uid, long now) {
         queue.remove(uid);
         evicted.remove(uid);
@@ -74,7 +75,7 @@ final class Planner {
         leave(uid, now);
     }
 
-    /** A node is there, or has changed. */
+    /** Handles an added or updated node. */
     void seen(NodeFacts node, long now) {
         if (cluster.put(node)) {
             opened(node.name(), now);
@@ -82,14 +83,14 @@ final class Planner {
         }
     }
 
-    /** A node is no more. */
+    /** Handles a deleted node. */
     void nodeGone(String name, long now) {
         cluster.removeNode(name);
-        // Fewer places may be evener places.
+        // Removing a topology domain may reduce the skew.
         queue.happened(ClusterEvent.NODES, _ -> true, now);
     }
 
-    /** A namespace is there, or has changed. */
+    /** Handles an added or updated namespace. */
     void seenNamespace(String name, Map<String, String> labels, long now) {
         if (cluster.putNamespace(name, labels)) {
             queue.happened(ClusterEvent.NAMESPACES, _ -> true, now);
@@ -97,10 +98,10 @@ final class Planner {
     }
 
     /**
-     * Claims, volumes or storage classes have changed.
+     * Handles a change to PVCs, PVs or StorageClasses.
      *
-     * @param change makes the change, and says whether it was one
-     * @param helps which pods with claims it may help
+     * @param change applies the change, and returns whether anything differed
+     * @param helps selects the unschedulable pods to requeue
      */
     void seenStorage(Predicate<Storage> change, Predicate<PodFacts> helps, long now) {
         if (change.test(cluster.storage())) {
@@ -109,7 +110,7 @@ final class Planner {
         }
     }
 
-    /** Something else has changed that bears on decisions to come and frees no pod by itself. */
+    /** Applies a change that affects future decisions but requeues no pod. */
     void learn(Consumer<Cluster> change) {
         change.accept(cluster);
     }
@@ -152,14 +153,14 @@ final class Planner {
     }
 
     /**
-     * A binding was refused or is uncertain: the pod is taken back, and tried again if it still waits.
+     * Forgets an assumed pod whose binding failed or has an unknown outcome, and requeues it if it is still pending.
      *
-     * @param current the pod as it is now; null when it is gone
+     * @param current the current pod; null if it was deleted
      */
     void bindingFailed(Attempt attempt, @Nullable PodFacts current, long now) {
         String uid = attempt.pod().uid();
         if (!cluster.assumes(uid)) {
-            // Shown on its node meanwhile, or gone: the failure is history.
+            // The pod was bound or deleted meanwhile.
             return;
         }
         leave(uid, now);
@@ -173,7 +174,7 @@ final class Planner {
         }
     }
 
-    /** A victim could not be told to go: it stays, and the pod that needs its room looks anew. */
+    /** Restores a victim that could not be deleted, and requeues the preemptor. */
     void evictionFailed(PodFacts preemptor, PodFacts victim, long now) {
         PodFacts before = evicted.remove(victim.uid());
         if (before != null) {
@@ -183,7 +184,7 @@ final class Planner {
         queue.free(preemptor.uid(), now);
     }
 
-    /** When {@link #next} may have something without anything being told before. */
+    /** Returns when {@link #next} will have work even without a new event. */
     OptionalLong nextDue() {
         OptionalLong pods = queue.nextDue();
         OptionalLong claims = volumes.nextDue();
@@ -205,7 +206,7 @@ final class Planner {
         if (shown.terminating()) {
             evicted.remove(uid);
         }
-        // What still shows a victim as staying is older than its eviction.
+        // An event that shows a victim as not terminating predates its preemption.
         PodFacts pod = evicted.containsKey(uid) ? shown.ending() : shown;
         PodFacts before = cluster.find(uid);
         if (pod.equals(before) && !cluster.assumes(uid)) {
@@ -230,7 +231,7 @@ final class Planner {
     private void waits(PodFacts pod, long now) {
         String uid = pod.uid();
         if (cluster.find(uid) != null) {
-            // A relisted older state cannot take a node away from a pod: bindings are for ever.
+            // Bindings are permanent, so ignore stale state from a relist.
             return;
         }
         if (pod.terminating() || !schedulerNames.contains(pod.schedulerName())) {
@@ -241,7 +242,7 @@ final class Planner {
         PodFacts before = queue.find(uid);
         String nominated = before == null ? "" : before.nominatedNode();
         if (!pod.nominatedNode().equals(nominated)) {
-            // Said by a scheduler before us, or by somebody else; what we said ourselves changes nothing.
+            // Adopt a nomination by an earlier scheduler or another client. Our own is already recorded.
             if (pod.nominatedNode().isEmpty()) {
                 withdraw(uid, now);
             } else {
@@ -275,7 +276,7 @@ final class Planner {
                 "running PreBind plugin \"VolumeBinding\": binding volumes: " + over.failure()));
     }
 
-    /** A pod that stood somewhere does so no more. */
+    /** Removes a bound or assumed pod from its node. */
     private void leave(String uid, long now) {
         VolumePlan plan = volumes.remove(uid);
         if (plan != null) {
@@ -288,7 +289,7 @@ final class Planner {
         }
     }
 
-    /** No node is kept free for the pod any more. */
+    /** Removes a pod's nomination. */
     private void withdraw(String uid, long now) {
         String node = nominations.isEmpty() ? null : nominations.remove(uid);
         if (node != null) {
@@ -296,7 +297,7 @@ final class Planner {
         }
     }
 
-    /** A node may take what it refused: frees the stuck pods that fit there now, as far as that depends on the node alone. */
+    /** Requeues the unschedulable pods that now pass this node's local filters. */
     private void opened(String name, long now) {
         NodeState node = cluster.node(name);
         if (node != null) {
@@ -309,7 +310,7 @@ final class Planner {
                 pod -> Filters.ALL.stream().anyMatch(filter -> filter.heeds(pod, other, cluster)), now);
     }
 
-    /** Whether the node takes the pod by itself, or might once less important ones have gone. */
+    /** Whether the pod passes the node's local filters, or might after preemption. */
     private boolean fits(PodFacts pod, NodeState node) {
         for (Filter filter : Filters.LOCAL) {
             Filter.Test test = filter.prepare(pod, cluster);

@@ -18,14 +18,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pods that wait for a node, without a clock: readings of the monotonic one are passed in. Not thread-safe.
+ * The scheduling queue of pending pods. The monotonic time is passed in. Not thread-safe.
  *
- * <p>A pod is in one of four places. <em>Active</em>: to be tried, highest priority first, then longest waiting. <em>Backing off</em>:
- * tried in vain lately, active again 1 s after that, doubling to 10 s with each try. <em>Stuck</em>: fits nowhere; waits for a change
- * that may help, five minutes at most. <em>Gated</em>: its creator holds it back.
+ * <p>A pod is in one of four states:
+ * <ul>
+ * <li><em>Active</em>: ready for an attempt, ordered by priority and then by arrival.
+ * <li><em>Backing off</em>: failed recently. The delay doubles from 1 s to 10 s.
+ * <li><em>Unschedulable</em>: waits for a cluster event that may help, for at most five minutes.
+ * <li><em>Gated</em>: has scheduling gates.
+ * </ul>
  *
- * <p>A change that helps in the middle of a back-off counts once that ends, but for the first: a new node becomes ready in a moment, a pod that goes makes
- * room for the next, and one more try at once costs little.
+ * <p>An event does not shorten a backoff, except after the first attempt. Such failures are often brief, as when a new
+ * node is about to become ready, and one immediate retry is cheap.
  */
 final class PodQueue {
     static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), 2, Duration.ofSeconds(10), 0);
@@ -34,12 +38,12 @@ final class PodQueue {
     private final Map<String, Waiting> pods = new HashMap<>();
     private final TreeSet<Waiting> active = new TreeSet<>(
             Comparator.comparingInt((Waiting w) -> -w.pod.priority()).thenComparingLong(w -> w.order));
-    /** Those backing off and those stuck, by when they become active without any help. */
+    /** Backing-off and unschedulable pods, ordered by when they become active without an event. */
     private final TreeSet<Waiting> timed = new TreeSet<>(
             Comparator.comparingLong((Waiting w) -> w.due).thenComparingLong(w -> w.order));
-    /** Those stuck, in the order in which they became so. */
+    /** Unschedulable pods, in the order in which they failed. */
     private final Set<Waiting> stuck = new LinkedHashSet<>();
-    /** How many stuck pods each change may help: most changes help none, and are many. */
+    /** The number of unschedulable pods waiting for each event type, to skip the many events that help none. */
     private final Map<ClusterEvent, Integer> hopes = new EnumMap<>(ClusterEvent.class);
     private final long origin;
     private long nextOrder;
@@ -48,14 +52,14 @@ final class PodQueue {
         ACTIVE, BACKING_OFF, STUCK, GATED
     }
 
-    /** One pod; its fields are changed only while it is in none of the sets. */
+    /** A queued pod. Its sort keys change only while it is in none of the sets. */
     private static final class Waiting {
         private PodFacts pod;
         private final long order;
         private Place place = Place.GATED;
         private int tries;
         private long backoffEnds;
-        /** Since the origin, for the place it is in. */
+        /** When the current state times out, relative to the origin. */
         private long due;
         private Set<ClusterEvent> helpedBy = Set.of();
 
@@ -66,28 +70,20 @@ final class PodQueue {
     }
 
     /**
-     * A pod that is being tried; it is in the queue no more.
+     * A pod that was taken from the queue for a scheduling attempt.
      *
-     * @param pod the pod
-     * @param tries how often it has been tried, this time included
+     * @param tries the number of attempts, including this one
      */
     record Attempt(PodFacts pod, int tries) {}
 
-    /**
-     * How many pods wait in each place.
-     *
-     * @param active to be tried
-     * @param backingOff tried lately
-     * @param stuck waiting for a change
-     * @param gated held back
-     */
+    /** The number of pods in each state. {@code stuck} counts the unschedulable ones. */
     record Counts(int active, int backingOff, int stuck, int gated) {}
 
     PodQueue(long now) {
         this.origin = now;
     }
 
-    /** Adds a pod, or replaces what is known of it; a change of its wishes is a change that may help. */
+    /** Adds or updates a pod. A change to its scheduling constraints requeues it. */
     void put(PodFacts pod, long now) {
         Waiting known = pods.get(pod.uid());
         if (known == null) {
@@ -112,7 +108,7 @@ final class PodQueue {
         }
     }
 
-    /** Takes the pod whose turn it is, or null when none is active. */
+    /** Takes the next active pod, or returns null. */
     @Nullable
     Attempt take(long now) {
         release(now);
@@ -124,22 +120,23 @@ final class PodQueue {
         return new Attempt(next.pod, next.tries + 1);
     }
 
-    /** Puts a tried pod that fits nowhere back, to wait for one of the changes. */
+    /** Requeues a pod as unschedulable, until one of the given events occurs. */
     void stuck(Attempt attempt, Set<ClusterEvent> helpedBy, long now) {
         Waiting back = back(attempt, now);
         back.helpedBy = helpedBy;
         move(back, Place.STUCK, now);
     }
 
-    /** Puts a tried pod back because something went wrong with it, to be tried again after its back-off. */
+    /** Requeues a pod with backoff after an error. */
     void failed(Attempt attempt, long now) {
         move(back(attempt, now), Place.BACKING_OFF, now);
     }
 
     /**
-     * Frees the stuck pods that the change may help; to their back-off first, if that still runs and they were tried more than once.
+     * Moves the unschedulable pods that an event may help to the active queue. A pod with several attempts finishes its
+     * backoff first.
      *
-     * @param helps whether a pod that waits for such a change is helped by this one; asked of no other
+     * @param helps a queueing hint, called only for pods that wait for this event type
      */
     void happened(ClusterEvent event, Predicate<PodFacts> helps, long now) {
         if (!hopes.containsKey(event)) {
@@ -154,7 +151,7 @@ final class PodQueue {
         freed.forEach(waiting -> move(waiting, waiting.tries == 1 ? Place.ACTIVE : ready(waiting, now), now));
     }
 
-    /** Frees one pod, if it is stuck: something else than a change of the cluster gives it hope. */
+    /** Requeues one unschedulable pod without a cluster event. */
     void free(String uid, long now) {
         Waiting waiting = pods.get(uid);
         if (waiting != null && waiting.place == Place.STUCK) {
@@ -162,14 +159,14 @@ final class PodQueue {
         }
     }
 
-    /** What is known of a pod that waits; null when it does not. */
+    /** Returns the queued pod, or null. */
     @Nullable
     PodFacts find(String uid) {
         Waiting waiting = pods.get(uid);
         return waiting == null ? null : waiting.pod;
     }
 
-    /** When a pod next becomes active by time alone. */
+    /** Returns when the next backoff or unschedulable timeout expires. */
     OptionalLong nextDue() {
         return timed.isEmpty() ? OptionalLong.empty() : OptionalLong.of(timed.first().due + origin);
     }

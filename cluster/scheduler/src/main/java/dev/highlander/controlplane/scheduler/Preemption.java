@@ -23,21 +23,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the node on which a pod can be placed at the least harm to less important ones, as kube-scheduler's default preemption does.
+ * Finds the node where preempting lower-priority pods does the least harm, like kube-scheduler's DefaultPreemption
+ * plugin.
  *
- * <p>On each node that could help: (1) all less important pods go, and the node must then do; (2) they come back one by one, those first
- * whose going their disruption budget does not allow, then the more important ones, as long as the node still does; (3) who cannot come
- * back is a victim. Of the nodes found, that one is taken which breaks the fewest budgets; then that whose most important victim is the
- * least important; then by the sum of priorities, by the number of victims, and by who started last.
+ * <p>On each candidate node it removes all lower-priority pods and checks that the pod then fits. It then adds them
+ * back one by one while the pod still fits: first those protected by a PodDisruptionBudget, then by priority. The rest
+ * are the victims. The best node has the fewest budget violations, then the lowest top victim priority, the lowest sum
+ * of priorities, the fewest victims, and the latest start time.
  *
- * <p>A pod that is ending anyway costs nothing, so it is never a victim, and a node where only such pods stand in the way is the best.
+ * <p>A terminating pod is never a victim, so a node that is blocked only by such pods is best.
  */
 final class Preemption {
-    /** The search ends with so many nodes found, or with a tenth of those that could help, if that is more. */
+    /** The search stops at this many candidates, or a tenth of the eligible nodes if that is more. */
     private static final int ENOUGH = 100;
     private static final int ENOUGH_PART = 10;
 
-    /** The most important first: by priority, then by who has run for longer. */
+    /** Highest priority first, then earliest start time. */
     private static final Comparator<PodFacts> IMPORTANCE = comparingInt(PodFacts::priority).reversed()
             .thenComparing(Preemption::started).thenComparing(PodFacts::uid);
     private static final Comparator<Candidate> LEAST_HARM = comparingInt(Candidate::broken)
@@ -45,21 +46,21 @@ final class Preemption {
             .thenComparingInt(one -> one.victims.size()).thenComparing(Candidate::firstStarted, reverseOrder());
 
     private final List<Filter> filters;
-    /** Where the last search ended, so that not always the same nodes suffer. */
+    /** Where the last search ended, so that preemption does not always hit the same nodes. */
     private int start;
 
     /**
-     * A node that would do.
+     * A node on which preemption would succeed.
      *
-     * @param victims who has to go, the most important first
-     * @param broken for how many of them no budget allows it
+     * @param victims the pods to preempt, most important first
+     * @param broken the number of victims that violate a disruption budget
      */
     private record Candidate(String node, List<PodFacts> victims, int broken) {
         int highest() {
             return victims.isEmpty() ? Integer.MIN_VALUE : victims.getFirst().priority();
         }
 
-        /** Of priorities from zero up: few pods of a low priority are better than many. */
+        /** Sums the priorities, shifted to be non-negative so that fewer victims give a smaller sum. */
         long sum() {
             return victims.stream().mapToLong(pod -> (long) pod.priority() - Integer.MIN_VALUE).sum();
         }
@@ -74,7 +75,7 @@ final class Preemption {
         this.filters = filters;
     }
 
-    /** Looks for room for a pod that no node takes. Leaves the cluster as it was. */
+    /** Finds a node and victims for an unschedulable pod. Leaves the cluster unchanged. */
     Room seek(PodFacts pod, Refusals why, Cluster cluster, Nominations nominations) {
         if (!pod.preempts()) {
             return new Room.None("not eligible due to preemptionPolicy=Never.");
@@ -104,7 +105,7 @@ final class Preemption {
         return new Room.Made(best.node, best.victims, nominations.after(pod, best.node));
     }
 
-    /** Whether the pod's cpu and memory would fit on the node without less important ones: a quick look that spares most pods a search. */
+    /** A cheap precheck: whether the pod's CPU and memory would fit without the node's lower-priority pods. */
     static boolean mayHelp(PodFacts pod, NodeState node) {
         if (!pod.preempts()) {
             return false;
@@ -124,7 +125,7 @@ final class Preemption {
         return any && wanted.milliCpu() <= milliCpu && wanted.memory() <= memory;
     }
 
-    /** Whether somebody is on the way out to make room for this pod already; then nobody else has to go. */
+    /** Whether a lower-priority pod is still terminating on the nominated node, in which case no more are preempted. */
     private static boolean isAwaited(PodFacts pod, Refusals why, Cluster cluster, Nominations nominations) {
         String nominated = nominations.of(pod.uid());
         NodeState node = nominated == null || !why.emptiable().contains(nominated) ? null : cluster.node(nominated);
@@ -168,7 +169,7 @@ final class Preemption {
         }
     }
 
-    /** Who cannot stay, the most important first. Who can is put back, and taken out of {@code away}. */
+    /** Returns the victims, most important first. Reprieved pods are added back and removed from {@code away}. */
     private static List<PodFacts> victims(Deque<PodFacts> lesser, NodeState node, Trial trial,
             Map<String, Standing> away) {
         List<PodFacts> victims = new ArrayList<>();
@@ -189,7 +190,7 @@ final class Preemption {
         return List.copyOf(victims);
     }
 
-    /** Those first whom their budgets do not let go, if all went. */
+    /** Orders the pods so that those whose preemption would violate a budget come first. */
     private static Deque<PodFacts> inOrderOfMercy(List<PodFacts> pods, Collection<BudgetFacts> budgets) {
         List<PodFacts> protectedOnes = broken(pods, budgets);
         Deque<PodFacts> order = new ArrayDeque<>(protectedOnes);
@@ -197,7 +198,7 @@ final class Preemption {
         return order;
     }
 
-    /** Those of the pods for whom a budget allows no more, if they go in that order. */
+    /** Returns the pods that would violate a disruption budget if preempted in the given order. */
     private static List<PodFacts> broken(List<PodFacts> pods, Collection<BudgetFacts> budgets) {
         if (budgets.isEmpty()) {
             return List.of();
@@ -218,7 +219,7 @@ final class Preemption {
         return broken;
     }
 
-    /** Who has not started yet counts as the last. */
+    /** A pod that has not started sorts last. */
     private static String started(PodFacts pod) {
         return pod.started().isEmpty() ? "~" : pod.started();
     }

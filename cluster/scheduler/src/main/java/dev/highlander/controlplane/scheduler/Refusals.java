@@ -7,18 +7,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Why no node takes a pod.
+ * Why a pod is unschedulable, like kube-scheduler's {@code FitError}.
  *
- * @param nodes how many nodes there are
- * @param obstacle what stands in the way on all of them alike; empty when that depends on the node
- * @param reasons how many nodes were refused for each reason
- * @param helpedBy the changes that might let the pod in
- * @param emptiable the nodes that evicting some of their pods could open: where preemption has to look
+ * @param nodes the total number of nodes
+ * @param obstacle a PreFilter failure that applies to all nodes; empty if there is none
+ * @param reasons the number of rejected nodes per reason
+ * @param helpedBy the events that may make the pod schedulable
+ * @param emptiable the nodes on which preemption might help
  */
 record Refusals(int nodes, String obstacle, Map<String, Integer> reasons, Set<ClusterEvent> helpedBy,
         List<String> emptiable) {
 
-    /** The explanation in Kubernetes' words. */
+    /** Returns the message in kube-scheduler's format. */
     String message() {
         if (nodes == 0) {
             return "no nodes available to schedule pods";
@@ -28,7 +28,7 @@ record Refusals(int nodes, String obstacle, Map<String, Integer> reasons, Set<Cl
                 : "0/" + nodes + " nodes are available: " + obstacle + ".";
     }
 
-    /** How many of the nodes do not do for each reason, sorted as text as Kubernetes does, so that the same state always reads the same. */
+    /** Formats the node count per reason. Sorted as strings, as in Kubernetes, so that the message is stable. */
     static String counted(int nodes, Map<String, Integer> reasons) {
         TreeSet<String> counted = new TreeSet<>();
         reasons.forEach((reason, count) -> {

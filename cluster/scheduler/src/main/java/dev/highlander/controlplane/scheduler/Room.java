@@ -3,28 +3,28 @@ package dev.highlander.controlplane.scheduler;
 import dev.highlander.controlplane.scheduler.model.PodFacts;
 import java.util.List;
 
-/** Whether room can be made for a pod by taking less important ones off a node. */
+/** The result of a preemption attempt. */
 sealed interface Room {
     /**
-     * It can.
+     * Preemption makes the pod fit.
      *
-     * @param node where
-     * @param victims who has to go, the most important first; none when all that have to are going already
-     * @param displaced who waited for that node, and must look elsewhere
+     * @param node the nominated node
+     * @param victims the pods to preempt, most important first; empty if all are terminating already
+     * @param displaced lower-priority pods that lose their nomination for that node
      */
     record Made(String node, List<PodFacts> victims, List<PodFacts> displaced) implements Room {}
 
     /**
-     * It is being made already.
+     * The victims of an earlier preemption are still terminating.
      *
-     * @param reason what is waited for, in Kubernetes' words
+     * @param reason kube-scheduler's message
      */
     record Awaited(String reason) implements Room {}
 
     /**
-     * It cannot.
+     * Preemption does not help.
      *
-     * @param reason why, in Kubernetes' words
+     * @param reason kube-scheduler's message
      */
     record None(String reason) implements Room {}
 }

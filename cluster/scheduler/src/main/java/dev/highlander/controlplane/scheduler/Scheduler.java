@@ -24,12 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives every pod without a node one: the scheduler as a running part of a cluster.
+ * Binds pending pods to nodes, like kube-scheduler.
  *
- * <p>One thread decides, pod by pod, on what informers tell; bindings and reports go out beside it on virtual threads, a bounded number
- * at a time. A pod counts on its node from the decision on, and is taken back when its binding fails. Any number of schedulers may run
- * with different names. Two with one name bind no pod twice, as the API server binds a pod once, but may fill a node beyond what it has, so
- * an ownership should keep them apart.
+ * <p>One thread schedules pods in sequence from informer state. Bindings and status updates run on a bounded number of
+ * virtual threads. A pod is assumed on its node from the decision on, and forgotten if its binding fails. Schedulers
+ * with different names may run together. Two with the same name never bind a pod twice, but can overcommit a node, so
+ * use leader election.
  */
 public final class Scheduler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Scheduler.class);
@@ -43,15 +43,18 @@ public final class Scheduler implements AutoCloseable {
     private final VolumeWriter volumes;
     private final Semaphore slots;
     private final Thread thread;
-    /** What the planner has yet to be told, in order. */
+    /** Updates that have yet to be applied to the planner, in order. */
     private final Queue<ObjLongConsumer<Planner>> untold = new ConcurrentLinkedQueue<>();
-    /** While this is set nobody waits to tell: the deciding thread passes on what has come meanwhile. */
+    /**
+     * While set, informers only enqueue updates instead of waiting for the lock. The scheduling thread applies them
+     * afterwards.
+     */
     private volatile boolean deciding;
 
-    /** Fair: an informer's news must not starve behind a thread that decides without pause. */
+    /** Fair, so that a busy scheduling thread cannot starve informer updates. */
     private final ReentrantLock lock = new ReentrantLock(true);
     private final Condition news = lock.newCondition();
-    // All below is guarded by the lock.
+    // The fields below are guarded by the lock.
     private final Planner planner;
     private boolean closed;
     private TimeSource.@Nullable Cancellable timer;
@@ -63,16 +66,15 @@ public final class Scheduler implements AutoCloseable {
     private long decisionNanos;
 
     /**
-     * What may be chosen.
+     * The scheduler's settings.
      *
-     * @param names the names by which pods ask for this scheduler, at least one
-     * @param requests how many bindings and reports may be under way at once, at least 1
+     * @param names the {@code schedulerName} values to serve, at least one
+     * @param requests the maximum number of concurrent bindings and status updates, at least 1
      */
     public record Settings(Set<String> names, int requests) {
         /** {@code default-scheduler} with 32 requests at once. */
         public static final Settings DEFAULT = named("default-scheduler");
 
-        /** Checks and copies. */
         public Settings {
             names = Set.copyOf(names);
             if (names.isEmpty() || requests < 1) {
@@ -88,17 +90,17 @@ public final class Scheduler implements AutoCloseable {
     }
 
     /**
-     * What the scheduler has done since its start, and what waits.
+     * The scheduler's counters and queue sizes.
      *
-     * @param placed decisions for a node
-     * @param refused decisions that no node will do
-     * @param evicted pods that had to go for more important ones
-     * @param failedBindings bindings that failed
-     * @param deciding the time spent on decisions
-     * @param active pods to be tried
-     * @param backingOff pods tried in vain lately
-     * @param stuck pods that fit nowhere and wait for a change
-     * @param gated pods held back by their creators
+     * @param placed successful scheduling attempts
+     * @param refused attempts that found the pod unschedulable
+     * @param evicted preemption victims
+     * @param failedBindings failed bindings
+     * @param deciding the total time spent on scheduling decisions
+     * @param active pods in the active queue
+     * @param backingOff pods in backoff
+     * @param stuck unschedulable pods
+     * @param gated pods with scheduling gates
      */
     public record Metrics(long placed, long refused, long evicted, long failedBindings, Duration deciding, int active,
             int backingOff, int stuck, int gated) {}
@@ -115,11 +117,11 @@ public final class Scheduler implements AutoCloseable {
     }
 
     /**
-     * Starts a scheduler; it places pods as soon as it has seen the whole cluster.
+     * Starts a scheduler. It begins scheduling once its caches have synced.
      *
      * @param client must outlive the scheduler
-     * @param time the clock for back-off
-     * @param clock the time of day for conditions and events
+     * @param time the monotonic clock for backoff
+     * @param clock the wall clock for conditions and events
      */
     public static Scheduler start(KubernetesClient client, Settings settings, TimeSource time, InstantSource clock) {
         Scheduler scheduler = new Scheduler(client, settings, time, clock);
@@ -127,7 +129,7 @@ public final class Scheduler implements AutoCloseable {
         return scheduler;
     }
 
-    /** What was done so far, and what waits. */
+    /** Returns a snapshot of the metrics. */
     public Metrics metrics() {
         lock.lock();
         try {
@@ -139,7 +141,7 @@ public final class Scheduler implements AutoCloseable {
         }
     }
 
-    /** Decides no more, and waits a bounded time for the bindings that are under way. Idempotent. */
+    /** Stops scheduling, and waits a bounded time for bindings in flight. Idempotent. */
     @Override
     public void close() {
         lock.lock();
@@ -170,7 +172,7 @@ public final class Scheduler implements AutoCloseable {
 
     private void run() {
         try {
-            // A decision on half a cluster could overfill a node whose pods are not known yet.
+            // Scheduling from unsynced caches could overcommit a node whose pods are not known yet.
             while (!feed.awaitSync(Duration.ofMinutes(1))) {
                 if (isClosed()) {
                     return;
@@ -188,7 +190,7 @@ public final class Scheduler implements AutoCloseable {
                 Thread.ofVirtual().name("scheduler-request").start(() -> carryOut(verdict));
             }
         } catch (InterruptedException _) {
-            // Only close interrupts, after its patience ran out: the thread ends here.
+            // Only close() interrupts, after the shutdown timeout.
             Thread.currentThread().interrupt();
         }
     }
@@ -226,7 +228,7 @@ public final class Scheduler implements AutoCloseable {
         }
     }
 
-    /** Tells the planner what waits to be told; returns whether there was anything. */
+    /** Applies the pending updates to the planner. Returns whether there were any. */
     private boolean passOn(long now) {
         boolean any = false;
         for (ObjLongConsumer<Planner> change = untold.poll(); change != null; change = untold.poll()) {
@@ -298,7 +300,7 @@ public final class Scheduler implements AutoCloseable {
             case Room.Made made -> {
                 log.info("scheduler={} pod={} priority={} node={} evicts={}", pod.schedulerName(), pod.name(),
                         pod.priority(), made.node(), made.victims().stream().map(PodFacts::name).toList());
-                // Nominated first: who sees a victim go can see what for.
+                // Nominate first, so that the preemptor is visible by the time a victim is deleted.
                 outbox.refused(feed.pod(pod), "Unschedulable", nowhere.message(), made.node());
                 made.displaced().forEach(outbox::displaced);
                 made.victims().forEach(victim -> evict(victim, pod, made.node()));
@@ -346,7 +348,7 @@ public final class Scheduler implements AutoCloseable {
             long now = time.nanos();
             passOn(now);
             OptionalLong next = planner.nextDue();
-            // Also when a pod comes due earlier than the timer was set for: the thread must set it anew.
+            // Also wake the thread if a pod is due before the timer, so that it resets the timer.
             if (planner.hasWork(now) || (next.isPresent() && (timer == null || next.getAsLong() - timerDue < 0))) {
                 news.signal();
             }

@@ -12,17 +12,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The filters' questions about one pod, and what their answers would be if other pods stood elsewhere. What is taken away to try something
- * must be put back before anybody else looks at the cluster.
+ * Runs the filters for one pod, and supports what-if changes to other pods for preemption. Pods removed with
+ * {@link #without} must be restored before the cluster is used elsewhere.
  */
 final class Trial {
     private final PodFacts pod;
     private final Cluster cluster;
     private final Nominations nominations;
     private final List<Filter> filters;
-    /** One for each filter; null where it has nothing to say on this pod. */
+    /** One per filter; null if the filter does not apply to this pod. */
     private final Filter.@Nullable Test[] tests;
-    /** Which filter spoke the last refusal. */
+    /** The index of the filter that rejected the last node. */
     private int refusing;
 
     Trial(PodFacts pod, Cluster cluster, Nominations nominations, List<Filter> filters) {
@@ -37,8 +37,8 @@ final class Trial {
     }
 
     /**
-     * Why the node is refused, or null when it will do: with the pods that wait for it and are as important on it, and without them, as
-     * they may yet go elsewhere.
+     * Returns why the node is rejected, or null if it is feasible. It must pass both with and without its nominated
+     * pods of equal or higher priority, because they may end up elsewhere.
      */
     @Nullable
     Refusal refuse(NodeState node) {
@@ -54,12 +54,12 @@ final class Trial {
         return ask(node);
     }
 
-    /** The changes that may help against the last refusal. */
+    /** Returns the events that may resolve the last rejection. */
     Set<ClusterEvent> helpedBy() {
         return filters.get(refusing).helpedBy();
     }
 
-    /** Takes another pod away. */
+    /** Temporarily removes another pod from its node. */
     Standing without(PodFacts other) {
         Standing standing = cluster.remove(other.uid());
         if (standing == null) {

@@ -16,27 +16,27 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pods that have a node and wait until their claims are bound there, without a clock: readings of the monotonic one are passed in. Not
- * thread-safe.
+ * Tracks assumed pods that are waiting for their PVCs to be bound (the PreBind phase). The monotonic time is passed in.
+ * Not thread-safe.
  */
 final class VolumeWaits {
-    /** As long as kube-scheduler waits. */
+    /** kube-scheduler's default bind timeout. */
     static final Duration AT_MOST = Duration.ofMinutes(10);
 
     private final Map<String, Wait> waits = new LinkedHashMap<>();
     private boolean changed;
 
     /**
-     * One pod.
+     * One waiting pod.
      *
-     * @param told the claims that have been shown with the node that was chosen
+     * @param told the claims on which the selected-node annotation has been observed
      */
     private record Wait(Attempt attempt, String node, VolumePlan plan, long until, Set<String> told) {}
 
     /**
-     * A pod whose wait is over.
+     * A pod whose wait has ended.
      *
-     * @param failure why in vain; empty when its volumes are there
+     * @param failure the error; empty if its volumes are bound
      */
     record Over(Attempt attempt, String node, VolumePlan plan, String failure) {}
 
@@ -46,7 +46,7 @@ final class VolumeWaits {
         changed = true;
     }
 
-    /** Waits no longer for a pod; returns what was planned for it, or null when it did not wait. */
+    /** Stops waiting for a pod. Returns its plan, or null if it was not waiting. */
     @Nullable
     VolumePlan remove(String uid) {
         Wait wait = waits.remove(uid);
@@ -82,11 +82,11 @@ final class VolumeWaits {
     }
 
     OptionalLong nextDue() {
-        // All wait equally long, so the first to come is the first to give up.
+        // All waits have the same timeout, so the oldest expires first.
         return waits.isEmpty() ? OptionalLong.empty() : OptionalLong.of(waits.values().iterator().next().until);
     }
 
-    /** Empty when all is there, why it will not be, or null while that is open. */
+    /** Returns an empty string if all claims are bound, an error message on failure, or null while still waiting. */
     private static @Nullable String outcome(Wait wait, Cluster cluster, long now) {
         Storage storage = cluster.storage();
         boolean complete = true;
@@ -108,7 +108,7 @@ final class VolumeWaits {
             if (claim.selectedNode().equals(wait.node)) {
                 wait.told.add(key);
             } else if (wait.told.contains(key)) {
-                // Whoever makes volumes takes the node back when it can't make one there.
+                // A provisioner removes the selected-node annotation when it cannot provision there.
                 return "provisioning failed for PVC \"" + key + "\"";
             }
         }

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whoever binds volumes what was decided: a volume that is there is kept for its claim, and a claim that needs one made carries the
- * node where. The binding itself is theirs. Blocking.
+ * Writes the scheduler's volume decisions: sets {@code claimRef} on existing PVs, and the selected-node annotation on
+ * PVCs that need provisioning. The volume controller completes the binding. Blocking.
  */
 final class VolumeWriter {
     private final KubernetesClient client;
@@ -47,7 +47,7 @@ final class VolumeWriter {
         PersistentVolume found = client.persistentVolumes().withName(volume).require();
         PersistentVolumeClaim wanted = client.persistentVolumeClaims().inNamespace(namespace(claim))
                 .withName(name(claim)).require();
-        // Replaced at the revision that was read: of two claims for one volume, one gets a conflict.
+        // The update is conditional on the resourceVersion, so only one of two competing claims wins.
         client.persistentVolumes().resource(new PersistentVolumeBuilder(found).editMetadata()
                 .addToAnnotations("pv.kubernetes.io/bound-by-controller", "yes").endMetadata().editSpec()
                 .withClaimRef(new ObjectReferenceBuilder().withApiVersion("v1").withKind("PersistentVolumeClaim")

@@ -1,8 +1,8 @@
 /**
- * Chooses a node for each pod that has none: an ordinary client of the API.
+ * A scheduler that behaves like kube-scheduler, as an ordinary API client.
  *
- * <p>In: pods, nodes and namespaces by informers. Out: bindings, the condition {@code PodScheduled}, and events. The core
- * ({@code Planner}: queue, cluster, rules) reads no clock and does no I/O; {@code Scheduler} is the shell around it.
+ * <p>It watches pods, nodes, namespaces and storage, and writes bindings, the {@code PodScheduled} condition and
+ * events. {@code Planner} makes the decisions without a clock or I/O, and {@code Scheduler} runs it.
  */
 @NullMarked
 package dev.highlander.controlplane.scheduler;

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A decision must not grow with the number of pods. The bounds are many times what a quiet machine needs, so that only a fault of
- * kind (counting every pod anew for each) breaks them.
+ * Scheduling time must not grow with the number of pods. The bounds are generous, so that only a complexity regression,
+ * such as recounting all pods for each decision, exceeds them.
  */
 @Tag("long")
 class DecisionSpeedTest {

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Each reason for which a node may be refused, in Kubernetes' words. */
+/** Each reason for filtering out a node, with Kubernetes' message. */
 class FiltersTest {
     private static final String NOT_HELPFUL = " Preemption is not helpful for scheduling.";
     private final World world = new World();
@@ -187,7 +187,7 @@ class FiltersTest {
         Map<String, String> result = world.settle();
         assertThat(result.get("p2")).contains("3 node(s) didn't match pod anti-affinity rules.");
 
-        // It does not mind them, but they mind it.
+        // The pod has no anti-affinity, but existing pods have one against it.
         world.pod("guest", label("app", "x"));
         assertThat(world.settle().get("guest")).contains("3 node(s) didn't satisfy existing pods anti-affinity rules.");
         world.planner.gone("uid-p1", world.time.nanos());

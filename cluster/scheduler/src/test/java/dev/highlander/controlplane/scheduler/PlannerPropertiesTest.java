@@ -15,7 +15,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Random lives of a cluster: pods come and go, bindings succeed, fail, and are shown late; nodes come and go. */
+/** Random cluster histories: pods and nodes are added and removed, and bindings succeed, fail or are observed late. */
 class PlannerPropertiesTest {
     @Property(seed = "1", tries = 300)
     void noNodeIsEverOverfilledAndEveryPodThatFitsIsPlacedInTheEnd(@ForAll long seed) {
@@ -54,7 +54,8 @@ class PlannerPropertiesTest {
         while (!open.isEmpty()) {
             finishOne(world, random, open, truth);
         }
-        // Longer than any back-off, but all together shorter than stuck pods wait without a change: each must have been woken.
+        // Each round exceeds any backoff, but the total is below the periodic retry, so events must have requeued every
+        // pod.
         for (int round = 0; round < 20; round++) {
             world.time.pass(Duration.ofSeconds(11));
             for (Verdict verdict : world.verdicts()) {

@@ -15,14 +15,14 @@ import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** What preemption finds, against all that it could have found. */
+/** Compares preemption with an exhaustive search. */
 class PreemptionPropertiesTest {
     private static final int CORES = 4;
     private static final int OURS = 3;
 
     private record Lesser(String name, String node, int cores, int priority, String app) {}
 
-    /** Every set of pods on one node whose going would let the pod in. */
+    /** A set of pods on one node whose eviction would make the pod fit. */
     private record Way(String node, Set<Lesser> victims) {
         int highest() {
             return victims.stream().mapToInt(Lesser::priority).max().orElseThrow();
@@ -60,8 +60,8 @@ class PreemptionPropertiesTest {
         assertThat(ways).as("all of %s are needed for %d cores", victims, wanted)
                 .noneMatch(way -> way.node.equals(found.node) && victims.containsAll(way.victims)
                         && way.victims.size() < victims.size());
-        // Victims of a node are spared one after the other, as in Kubernetes, which may miss the best choice among those of one budget; but a
-        // node where nobody can be harmed is preferred.
+        // Victims are reprieved one by one, as in Kubernetes, which may miss the best choice within one budget; but a
+        // node without budget violations is preferred.
         if (ways.stream()
                 .anyMatch(way -> way.victims.containsAll(lesser(standing, way.node)) && breaks(way, budgets) == 0)) {
             assertThat(breaks(found, budgets)).as("budgets %s broken by %s of %s", budgets, victims, standing).isZero();
@@ -99,7 +99,7 @@ class PreemptionPropertiesTest {
                         victims.add(lesser.get(i));
                     }
                 }
-                // The nodes are full, so what goes is what is free.
+                // The nodes are full, so only the victims' resources become free.
                 if (victims.stream().mapToInt(Lesser::cores).sum() >= wanted) {
                     ways.add(new Way(node, victims));
                 }

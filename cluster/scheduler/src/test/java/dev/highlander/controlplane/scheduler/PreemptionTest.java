@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Who has to go for a more important pod, and what happens until it has its node. */
+/** The choice of victims, and the preemptor's state until it is bound. */
 class PreemptionTest {
     private final World world = new World();
 
@@ -84,7 +84,7 @@ class PreemptionTest {
         assertThat(victims).hasSize(1);
         world.time.pass(Duration.ofMinutes(6));
 
-        // Tried again by time alone, before the victim has gone.
+        // A periodic retry while the victim is still terminating.
         assertThat(world.settle().get("vip")).isEqualTo("0/1 nodes are available: 1 Insufficient cpu."
                 + " preemption: not eligible due to a terminating pod on the nominated node.");
         world.planner.gone("uid-" + victims.getFirst(), world.time.nanos());

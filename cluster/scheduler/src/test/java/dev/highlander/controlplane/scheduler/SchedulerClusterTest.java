@@ -177,7 +177,7 @@ class SchedulerClusterTest {
                         .get("volume.kubernetes.io/selected-node")));
         assertThat(get("p").getSpec().getNodeName()).isNull();
 
-        // What whoever makes volumes, and whoever binds them, would do.
+        // Act as the provisioner and the binder.
         client.persistentVolumes().resource(new PersistentVolumeBuilder().withNewMetadata().withName("v").endMetadata()
                 .withNewSpec().withStorageClassName("made").withAccessModes("ReadWriteOnce")
                 .addToCapacity("storage", new Quantity("1Gi")).withNewHostPath("/tmp/none", "").endSpec().build())
@@ -200,7 +200,7 @@ class SchedulerClusterTest {
                 String name = List.of("default-scheduler", "mine", "yours").get(i % 3);
                 pod("p" + i, pod -> pod.editSpec().withSchedulerName(name).endSpec());
             }
-            // The one ends in the middle of its work, the other goes on.
+            // One scheduler stops midway and another continues.
             scheduler.close();
             await().atMost(BOUND).until(() -> bound().size() == 60);
             assertThat(mine.metrics().placed()).isEqualTo(40);
@@ -254,7 +254,7 @@ class SchedulerClusterTest {
     }
 
     private void ready(String name) {
-        // A new node is tainted until it is ready; without the node controller nobody else takes the taint away.
+        // A new node is tainted until it is ready, and no node controller runs here to remove the taint.
         client.nodes().withName(name)
                 .edit(node -> new NodeBuilder(node).editSpec().withTaints(List.of()).endSpec().build());
         client.nodes().withName(name).editStatus(node -> new NodeBuilder(node).withNewStatus()

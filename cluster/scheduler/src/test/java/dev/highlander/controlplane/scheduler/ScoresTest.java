@@ -109,7 +109,7 @@ class ScoresTest {
         }
         assertThat(world.settle()).containsEntry("s1", "c").containsEntry("s2", "b");
 
-        // Pods of a job do not stand in for each other; those of a service do, whoever made them.
+        // A Job's pods are not spread by default; a Service's are, regardless of their owner.
         assertThat(
                 world.standing("full", "b", cpu("3")).standing("full2", "a", cpu("3")).pod("j", owned("Job")).settle())
                 .containsEntry("j", "c");
@@ -130,7 +130,7 @@ class ScoresTest {
                 pod -> pod.editSpec().editFirstContainer().withNewResources()
                         .addToRequests("memory", new Quantity("4Gi")).endResources()
                         .endContainer().endSpec());
-        // Both nodes have the same to spare on the mean; only the balance differs.
+        // Both nodes have the same average free resources; only the balance differs.
         assertThat(world.pod("p", cpu("1")).settle()).containsEntry("p", "b");
     }
 

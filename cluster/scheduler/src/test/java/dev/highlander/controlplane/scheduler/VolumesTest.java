@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Where pods with claims may go, and what is done for their volumes. */
+/** Scheduling and volume binding for pods with claims. */
 class VolumesTest {
     private static final String NOT_HELPFUL = " preemption: 0/2 nodes are available: 2 Preemption is not helpful for scheduling.";
     private final World world = new World().node("a", zone("z1")).node("b", zone("z2"));
@@ -48,7 +48,7 @@ class VolumesTest {
                 "0/2 nodes are available: persistentvolumeclaim \"lost\" bound to non-existent persistentvolume \"v\"."
                         + NOT_HELPFUL));
 
-        // A claim that comes, or is bound, frees the pods that use it.
+        // Creating or binding a claim requeues the pods that use it.
         world.time.pass(Duration.ofSeconds(1));
         world.seen(volume("v", "now", 1, null)).seen(bound("unbound", "v")).seen(bound("missing", "v"));
         assertThat(world.settle()).extractingByKeys("unbound", "missing").isSubsetOf("a", "b");
@@ -83,7 +83,7 @@ class VolumesTest {
         Verdict verdict = world.verdicts().getFirst();
         assertThat(verdict.choice())
                 .isEqualTo(new Choice.Node("b", new VolumePlan(Map.of("ns/data", "right"), List.of())));
-        // What is chosen is taken, before the API server shows it.
+        // A chosen volume is reserved before the API server shows the binding.
         world.pod("q", uses("more").andThen(cpu("1"))).pod("r", uses("most").andThen(cpu("1")));
         List<Verdict> others = world.verdicts();
         assertThat(others.getFirst().choice())
@@ -144,7 +144,7 @@ class VolumesTest {
         assertThat(world.verdicts()).singleElement()
                 .satisfies(verdict -> assertThat(verdict.choice()).isInstanceOf(Choice.Node.class));
 
-        // Nor does anybody wait for ever.
+        // The wait times out.
         world.time.pass(Duration.ofMinutes(10));
         assertThat(world.settle()).hasEntrySatisfying("p",
                 message -> assertThat(message).endsWith("timed out waiting for the condition"));

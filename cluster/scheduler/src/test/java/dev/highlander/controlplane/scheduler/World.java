@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** A planner with nodes and pods, told of them as informers would. */
+/** A planner that is fed nodes and pods as by informers. */
 final class World {
     final ManualTime time = new ManualTime();
     final Planner planner = new Planner(Set.of("default-scheduler"), new SplittableRandom(1), time.nanos());
@@ -67,7 +67,6 @@ final class World {
         return this;
     }
 
-    /** What a decision says of a pod's future. */
     static Choice.Nowhere nowhere(Verdict verdict) {
         return (Choice.Nowhere) verdict.choice();
     }
@@ -97,7 +96,7 @@ final class World {
         return new PodBuilder(pods.get(name));
     }
 
-    /** A pod that stands on a node already. */
+    /** Adds a pod that is already bound. */
     World standing(String name, String node, Consumer<PodBuilder> change) {
         return pod(name, pod -> {
             pod.editSpec().withNodeName(node).endSpec();
@@ -105,7 +104,7 @@ final class World {
         });
     }
 
-    /** Decides until nothing is left to try; what became of each pod: a node's name, or the message. */
+    /** Schedules until the queue is empty; returns each pod's node or failure message. */
     Map<String, String> settle() {
         Map<String, String> result = new HashMap<>();
         for (Verdict verdict : verdicts()) {

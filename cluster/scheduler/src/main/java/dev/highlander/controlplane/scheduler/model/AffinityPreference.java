@@ -1,9 +1,9 @@
 package dev.highlander.controlplane.scheduler.model;
 
 /**
- * A wish to be near such pods, or away from them.
+ * A preferred pod affinity or anti-affinity term.
  *
- * @param weight how much it counts: 1 to 100 for near, -1 to -100 for away
- * @param term which pods, and what near means
+ * @param weight 1 to 100 for affinity, -1 to -100 for anti-affinity
+ * @param term the pods and the topology key
  */
 public record AffinityPreference(int weight, AffinityTerm term) {}

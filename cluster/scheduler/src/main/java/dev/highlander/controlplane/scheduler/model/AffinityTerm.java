@@ -9,20 +9,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * "In the same place as such pods": equal for all pods made from one template, so that terms can be tallied together.
+ * A parsed pod affinity term. Pods from one template have equal terms, so the terms can be counted together.
  *
- * @param namespaces the namespaces the pods may be in, by name
- * @param namespaceQuery the namespaces the pods may be in, by label, beside those
- * @param pods the pods' labels
- * @param topologyKey the node label whose equal values make one place
+ * @param namespaces the namespaces to match, by name
+ * @param namespaceQuery the selector for further namespaces
+ * @param pods the pod label selector
+ * @param topologyKey the node label that defines the topology domains
  */
 public record AffinityTerm(Set<String> namespaces, LabelQuery namespaceQuery, LabelQuery pods, String topologyKey) {
-    /** Keeps the set from changing. */
     public AffinityTerm {
         namespaces = Set.copyOf(namespaces);
     }
 
-    /** Reads a term of a pod; without any mention of namespaces it means the pod's own. */
+    /** Parses a pod's term. Without namespaces or a namespace selector, it applies to the pod's own namespace. */
     static AffinityTerm of(PodAffinityTerm term, String namespace, Map<String, String> labels) {
         List<String> names = requireNonNullElse(term.getNamespaces(), List.<String>of());
         boolean own = names.isEmpty() && term.getNamespaceSelector() == null;
@@ -44,7 +43,7 @@ public record AffinityTerm(Set<String> namespaces, LabelQuery namespaceQuery, La
     }
 
     /**
-     * Whether such a pod is meant.
+     * Whether the term matches a pod.
      *
      * @param namespaceLabels the labels of the pod's namespace
      */

@@ -10,15 +10,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How many pods of a kind may be taken away now.
+ * The scheduler's view of a PodDisruptionBudget.
  *
- * @param name the budget's name; it is about pods of its own namespace
- * @param pods which pods
- * @param allowed how many of them may go
- * @param leaving the names of pods whose going is counted already
+ * @param name the budget's name; it covers pods of its own namespace
+ * @param pods the pod selector
+ * @param allowed {@code status.disruptionsAllowed}
+ * @param leaving the names in {@code status.disruptedPods}, which are already counted
  */
 public record BudgetFacts(NamespacedName name, LabelQuery pods, int allowed, Set<String> leaving) {
-    /** Reads a budget as the API server holds it. */
     public static BudgetFacts of(PodDisruptionBudget budget) {
         PodDisruptionBudgetStatus status = requireNonNullElse(budget.getStatus(), new PodDisruptionBudgetStatus());
         return new BudgetFacts(NamespacedName.of(budget),
@@ -27,7 +26,7 @@ public record BudgetFacts(NamespacedName name, LabelQuery pods, int allowed, Set
                 Set.copyOf(requireNonNullElse(status.getDisruptedPods(), Map.<String, String>of()).keySet()));
     }
 
-    /** Whether taking this pod away would count. */
+    /** Whether preempting this pod would count against the budget. */
     public boolean covers(PodFacts pod) {
         return name.namespace().equals(pod.name().namespace()) && pods.matches(pod.labels())
                 && !leaving.contains(pod.name().name());

@@ -15,31 +15,28 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Everything about a persistent volume claim that bears on where its pods may run.
+ * The fields of a PersistentVolumeClaim that affect scheduling.
  *
  * @param key {@code namespace/name}
- * @param uid its identity
- * @param podUid the pod for which alone it was made; empty when it stands for itself
- * @param storageClass its class, empty when it has none
- * @param volume the volume it names, empty when it names none
- * @param bound whether that binding is complete
- * @param lost whether the volume it was bound to is gone
- * @param terminating whether it is being deleted
- * @param selectedNode the node on which its volume is wanted, as the scheduler said; empty when it has not
- * @param accessModes how it wants to be mounted
+ * @param podUid the owning pod of an ephemeral claim; otherwise empty
+ * @param storageClass the storage class; empty if none
+ * @param volume {@code spec.volumeName}; empty if unset
+ * @param bound whether the binding is complete
+ * @param lost whether the bound volume no longer exists
+ * @param terminating whether the claim is being deleted
+ * @param selectedNode the {@link #SELECTED_NODE} annotation; empty if unset
  * @param volumeMode {@code Filesystem} or {@code Block}
- * @param size how much it asks for, in bytes
- * @param volumes which volumes will do, by label
+ * @param size the requested storage, in bytes
+ * @param volumes the label selector for volumes
  */
 public record ClaimFacts(String key, String uid, String podUid, String storageClass, String volume, boolean bound,
         boolean lost, boolean terminating, String selectedNode, Set<String> accessModes, String volumeMode, long size,
         LabelQuery volumes) {
-    /** By this annotation the scheduler tells the binder for which node a volume is wanted. */
+    /** The annotation with which the scheduler tells the provisioner which node a volume is for. */
     public static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
 
     private static final String ONE_POD = "ReadWriteOncePod";
 
-    /** Reads a claim as the API server holds it. */
     public static ClaimFacts of(PersistentVolumeClaim claim) {
         ObjectMeta metadata = claim.getMetadata();
         PersistentVolumeClaimSpec spec = requireNonNullElse(claim.getSpec(), new PersistentVolumeClaimSpec());
@@ -64,7 +61,7 @@ public record ClaimFacts(String key, String uid, String podUid, String storageCl
                 spec.getSelector() == null ? LabelQuery.EVERYTHING : LabelQuery.of(spec.getSelector()));
     }
 
-    /** Whether only one pod in the whole cluster may use it at a time. */
+    /** Whether the access modes include ReadWriteOncePod. */
     public boolean forOnePod() {
         return accessModes.contains(ONE_POD);
     }

@@ -1,10 +1,10 @@
 package dev.highlander.controlplane.scheduler.model;
 
 /**
- * A pod's mention of a persistent volume claim.
+ * A pod's reference to a PersistentVolumeClaim.
  *
- * @param key the claim, {@code namespace/name}
- * @param ephemeral whether the claim is made for this pod alone, by a controller, after the pod
+ * @param key the claim's {@code namespace/name}
+ * @param ephemeral whether it is a generic ephemeral volume, whose claim a controller creates after the pod
  */
 public record ClaimUse(String key, boolean ephemeral) {
     /** The claim's name. */

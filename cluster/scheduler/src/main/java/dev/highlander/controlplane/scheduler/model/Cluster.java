@@ -12,11 +12,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All nodes with all pods on them, and the tallies that rules about other pods need. Every change costs the same however large the
- * cluster is. Not thread-safe.
+ * The scheduler's cache: all nodes, the pods on them, and the counts that affinity and spread rules need. The cost of
+ * an update does not depend on the cluster's size. Not thread-safe.
  *
- * <p>A pod stands here from the moment it is <em>assumed</em> on a node, before the API server knows; it is confirmed when it is shown
- * there, or taken back with {@link #remove} when the binding failed.
+ * <p>A pod is added when it is <em>assumed</em> on a node, before its binding is written. It is confirmed when the
+ * informer shows it bound, or dropped with {@link #remove} if the binding fails.
  */
 public final class Cluster {
     private static final int MAX_DOMAIN_COUNTS = 1024;
@@ -31,15 +31,15 @@ public final class Cluster {
     private final Siblings siblings = new Siblings();
     private final Storage storage = new Storage();
     private final Map<NamespacedName, BudgetFacts> budgets = new HashMap<>();
-    /** How many pods that stand use a claim, by claim. */
+    /** The number of placed pods that use each claim. */
     private final Map<String, Integer> claimUsers = new HashMap<>();
     /** A cache; cleared when a node changes, or when it is full. */
     private final Map<SpreadDomains, Integer> domainCounts = new HashMap<>();
-    /** The known nodes with neighbours in different zones; null when it must be worked out anew. */
+    /** The known nodes, interleaved by zone; null if it must be recomputed. */
     private @Nullable List<NodeState> order;
 
     /**
-     * Pods that no rule about other pods can tell apart, but for where they stand.
+     * Pods that are equivalent for affinity and spread rules, apart from their node.
      *
      * @param labels their labels
      * @param terminating whether they are being deleted
@@ -47,13 +47,13 @@ public final class Cluster {
     public record PodGroup(Map<String, String> labels, boolean terminating) {}
 
     /**
-     * A pod where it stands.
+     * A pod's placement on a node.
      *
-     * @param assumed whether that is not confirmed yet
+     * @param assumed whether the binding is not confirmed yet
      */
     public record Standing(PodFacts pod, NodeState node, boolean assumed) {}
 
-    /** The known nodes, in an order in which neighbours lie in different zones where possible. */
+    /** Returns the known nodes, interleaved by zone. */
     public List<NodeState> nodes() {
         if (order == null) {
             order = interleaved();
@@ -75,13 +75,13 @@ public final class Cluster {
         return state != null && state.isKnown();
     }
 
-    /** The groups of pods in a namespace, with how many stand on each node (also nodes that are not known). */
+    /** Returns a namespace's pod groups with their counts per node, including unknown nodes. */
     public Tallies<PodGroup> groups(String namespace) {
         Tallies<PodGroup> found = groups.get(namespace);
         return found == null ? new Tallies<>() : found;
     }
 
-    /** All namespaces in which pods stand. */
+    /** Returns the namespaces that have placed pods. */
     public Iterable<String> namespacesWithPods() {
         return groups.keySet();
     }
@@ -92,17 +92,17 @@ public final class Cluster {
                 .filter(name -> groups.containsKey(name) && term.covers(name, namespaceLabels(name))).toList();
     }
 
-    /** The terms by which standing pods must be near others. */
+    /** The required affinity terms of placed pods. */
     public TermTallies<AffinityTerm> nearTerms() {
         return near;
     }
 
-    /** The terms by which standing pods must not be near others. */
+    /** The required anti-affinity terms of placed pods. */
     public TermTallies<AffinityTerm> apartTerms() {
         return apart;
     }
 
-    /** The wishes of standing pods about nearness. */
+    /** The preferred affinity and anti-affinity terms of placed pods. */
     public TermTallies<AffinityPreference> preferredTerms() {
         return wishes;
     }
@@ -154,12 +154,12 @@ public final class Cluster {
         return state != null && state.isKnown() ? state : null;
     }
 
-    /** The pods that stand already and stand in for this one; null when there are none. */
+    /** Returns the placed replicas of the same workload, or null if there are none. */
     public Siblings.@Nullable Group siblings(PodFacts pod) {
         return siblings.of(pod, groups(pod.name().namespace()));
     }
 
-    /** What is known of services, by which pods without an owner find their siblings. */
+    /** Returns the index of Service selectors, which identify the siblings of pods without an owner. */
     public Siblings services() {
         return siblings;
     }
@@ -174,29 +174,29 @@ public final class Cluster {
         return budgets.values();
     }
 
-    /** How many of the standing pods use a claim. */
+    /** Returns the number of placed pods that use a claim. */
     public int claimUsers(String claim) {
         return claimUsers.getOrDefault(claim, 0);
     }
 
-    /** Whether the pod stands here without having been confirmed. */
+    /** Whether the pod is assumed but not confirmed. */
     public boolean assumes(String uid) {
         Standing standing = pods.get(uid);
         return standing != null && standing.assumed;
     }
 
-    /** The pod as it stands here, or null. */
+    /** Returns the placed pod, or null. */
     public @Nullable PodFacts find(String uid) {
         Standing standing = pods.get(uid);
         return standing == null ? null : standing.pod;
     }
 
-    /** How many pods stand here without having been confirmed. */
+    /** Returns the number of assumed pods. */
     public long assumed() {
         return pods.values().stream().filter(Standing::assumed).count();
     }
 
-    /** Sets a node's facts; returns whether they were not known before, or were others. */
+    /** Adds or updates a node. Returns whether anything changed. */
     public boolean put(NodeFacts facts) {
         NodeState node = nodes.computeIfAbsent(facts.name(), NodeState::new);
         if (node.isKnown() && node.facts().equals(facts)) {
@@ -212,7 +212,7 @@ public final class Cluster {
         return true;
     }
 
-    /** Takes a node away; pods that name it go on standing there, unseen, until they are removed themselves. */
+    /** Removes a node. Its pods stay in the cache until they are removed themselves. */
     public void removeNode(String name) {
         NodeState node = nodes.get(name);
         if (node != null) {
@@ -223,7 +223,7 @@ public final class Cluster {
         }
     }
 
-    /** Siblings are counted by zone: those on a node move with it. */
+    /** Updates a node and recounts its pods, because siblings are counted by zone. */
     private void move(NodeState node, @Nullable NodeFacts facts) {
         node.pods().forEach(pod -> siblings.remove(pod, node));
         node.facts(facts);
@@ -250,17 +250,17 @@ public final class Cluster {
         namespaces.remove(name);
     }
 
-    /** Sets the pod on the node it names, confirmed, wherever it was assumed before. */
+    /** Adds or confirms a bound pod, replacing any assumed placement. */
     public void put(PodFacts pod) {
         stand(pod, false);
     }
 
-    /** Sets the pod on a node before it is known to be there. */
+    /** Places a pod on a node before its binding is confirmed. */
     public void assume(PodFacts pod, String node) {
         stand(pod.on(node), true);
     }
 
-    /** Takes a pod away; returns how it stood here, or null when it did not. */
+    /** Removes a pod. Returns its placement, or null if it had none. */
     public @Nullable Standing remove(String uid) {
         Standing standing = pods.remove(uid);
         if (standing == null) {
@@ -286,7 +286,7 @@ public final class Cluster {
         return standing;
     }
 
-    /** Replaces what is known of a pod that stands here, confirmed or not as before; nothing happens when it does not. */
+    /** Updates a placed pod, keeping its assumed flag. Ignores an unknown pod. */
     public void replace(PodFacts pod) {
         Standing standing = pods.get(pod.uid());
         if (standing != null) {
@@ -294,7 +294,7 @@ public final class Cluster {
         }
     }
 
-    /** Puts a pod back that was taken away to try something. */
+    /** Restores a pod that was removed for a what-if check. */
     public void putBack(Standing standing) {
         stand(standing.pod, standing.assumed);
     }
@@ -323,7 +323,7 @@ public final class Cluster {
         }
     }
 
-    /** One node of each zone, then the next of each, so that looking at some of the nodes means looking at all zones. */
+    /** Orders the nodes round-robin by zone, so that a partial search covers all zones. */
     private List<NodeState> interleaved() {
         TreeMap<String, ArrayDeque<NodeState>> zones = new TreeMap<>();
         nodes.values().stream().filter(NodeState::isKnown).sorted((a, b) -> a.name().compareTo(b.name()))

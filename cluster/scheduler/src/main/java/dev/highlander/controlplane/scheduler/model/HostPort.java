@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 
 /**
- * A port of the node that a pod takes for itself.
+ * A host port that a pod reserves on its node.
  *
  * @param ip the address it listens on; {@code 0.0.0.0} for all
  * @param protocol {@code TCP}, {@code UDP} or {@code SCTP}

@@ -8,26 +8,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Everything about a node that bears on which pods it may run. Equal facts mean that nothing changed for the scheduler.
+ * The fields of a Node that affect scheduling. If they are equal, the scheduler ignores an update.
  *
- * @param name its name
- * @param labels its labels
- * @param taints what keeps pods off it
- * @param cordoned whether it takes no new pods ({@code spec.unschedulable})
- * @param allocatable what it offers to pods
- * @param pods how many pods it can run
+ * @param cordoned {@code spec.unschedulable}
+ * @param allocatable the allocatable resources
+ * @param pods the maximum number of pods
  */
 public record NodeFacts(String name, Map<String, String> labels, List<Taint> taints, boolean cordoned,
         Resources allocatable, long pods) {
     static final String ZONE = "topology.kubernetes.io/zone";
 
-    /** Keeps the parts from changing. */
     public NodeFacts {
         labels = Map.copyOf(labels);
         taints = List.copyOf(taints);
     }
 
-    /** Reads a node as the API server holds it. */
     public static NodeFacts of(Node node) {
         Map<String, Quantity> allocatable = node.getStatus() == null
                 ? Map.of()

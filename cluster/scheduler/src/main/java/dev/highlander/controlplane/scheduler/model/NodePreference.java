@@ -1,9 +1,9 @@
 package dev.highlander.controlplane.scheduler.model;
 
 /**
- * A wish about nodes.
+ * A preferred node affinity term.
  *
- * @param weight how much it counts, 1 to 100
- * @param query the nodes wished for; an empty query wishes for all
+ * @param weight 1 to 100
+ * @param query the preferred nodes; an empty query matches none
  */
 public record NodePreference(int weight, NodeQuery query) {}

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 public record NodeQuery(List<Requirement> labels, List<Requirement> fields) {
     private static final String NAME = "metadata.name";
 
-    /** Keeps the lists from changing. */
     public NodeQuery {
         labels = List.copyOf(labels);
         fields = List.copyOf(fields);
@@ -47,7 +46,7 @@ public record NodeQuery(List<Requirement> labels, List<Requirement> fields) {
         return false;
     }
 
-    /** The names that a node must have one of to satisfy any of the terms; null when there is a term that does not name nodes. */
+    /** Returns the only node names that can match the terms, or null if some term does not restrict names. */
     static @Nullable Set<String> names(List<NodeQuery> terms) {
         Set<String> all = new HashSet<>();
         for (NodeQuery term : terms) {

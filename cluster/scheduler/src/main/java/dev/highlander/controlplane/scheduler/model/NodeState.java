@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node and what stands on it, with the sums kept up to date. Changed by {@link Cluster} alone; two states are the same only if they
- * are one object.
+ * A node, its pods and their running totals, like kube-scheduler's {@code NodeInfo}. Only {@link Cluster} modifies it.
+ * Compared by identity.
  */
 public final class NodeState {
     private static final String HOST = "kubernetes.io/hostname";
@@ -18,7 +18,7 @@ public final class NodeState {
     private final Map<String, PodFacts> pods = new LinkedHashMap<>();
     private final Map<HostPort, Integer> ports = new HashMap<>();
     private Resources requested = Resources.NONE;
-    // What follows is asked of hundreds of nodes for each pod: here it costs no further lines of the processor's cache.
+    // These fields are read for hundreds of nodes per pod, so they are copied here to avoid CPU cache misses.
     private long assumedMilliCpu;
     private long assumedMemory;
     private long requestedMilliCpu;
@@ -41,9 +41,9 @@ public final class NodeState {
     }
 
     /**
-     * The node's facts.
+     * Returns the node's facts.
      *
-     * @throws IllegalStateException the node is only known from pods that name it; such a node is never shown to rules
+     * @throws IllegalStateException if the node is known only from pods that name it; rules never see such a node
      */
     public NodeFacts facts() {
         if (facts == null) {
@@ -52,7 +52,7 @@ public final class NodeState {
         return facts;
     }
 
-    /** The place that the node lies in by this label; null when it lacks the label or is not known. */
+    /** Returns the node's topology domain for a key; null if it lacks the label or is unknown. */
     public @Nullable String place(String topologyKey) {
         return switch (topologyKey) {
             case HOST -> host;
@@ -61,37 +61,37 @@ public final class NodeState {
         };
     }
 
-    /** The failure zone that it lies in; empty when it has none or is not known. */
+    /** Returns the node's zone; empty if it has none or is unknown. */
     public String zone() {
         return zone == null ? "" : zone;
     }
 
-    /** What the pods on it occupy. */
+    /** The total requests of the node's pods. */
     public Resources requested() {
         return requested;
     }
 
-    /** The cpu of {@link #requested}; thousandths of a core. */
+    /** The requested CPU, in millicores. */
     public long requestedMilliCpu() {
         return requestedMilliCpu;
     }
 
-    /** The memory of {@link #requested}; bytes. */
+    /** The requested memory, in bytes. */
     public long requestedMemory() {
         return requestedMemory;
     }
 
-    /** The cpu that it offers; thousandths of a core. */
+    /** The allocatable CPU, in millicores. */
     public long allocatableMilliCpu() {
         return allocatableMilliCpu;
     }
 
-    /** The memory that it offers; bytes. */
+    /** The allocatable memory, in bytes. */
     public long allocatableMemory() {
         return allocatableMemory;
     }
 
-    /** Whether as many pods stand on it as may. */
+    /** Whether the node has reached its pod limit. */
     public boolean isFull() {
         return podCount >= allocatablePods;
     }
@@ -101,22 +101,21 @@ public final class NodeState {
         return restricted;
     }
 
-    /** The cpu its pods are assumed to use, for scores; thousandths of a core. */
+    /** The requested CPU in millicores, with defaults for missing requests. Used for scoring. */
     public long assumedMilliCpu() {
         return assumedMilliCpu;
     }
 
-    /** The memory its pods are assumed to use, for scores; bytes. */
+    /** The requested memory in bytes, with defaults for missing requests. Used for scoring. */
     public long assumedMemory() {
         return assumedMemory;
     }
 
-    /** How many pods stand on it. */
     public int podCount() {
         return podCount;
     }
 
-    /** The pods on it; a view. */
+    /** A live view of the node's pods. */
     public Iterable<PodFacts> pods() {
         return pods.values();
     }
@@ -136,7 +135,7 @@ public final class NodeState {
         return false;
     }
 
-    /** Whether the node is there, and not only named by pods. */
+    /** Whether the Node object exists, as opposed to only being named by pods. */
     public boolean isKnown() {
         return facts != null;
     }

@@ -22,20 +22,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pod demands of its node and wishes for, parsed once.
+ * A pod's parsed scheduling constraints.
  *
- * @param requests what it occupies on its node
- * @param assumed {@code requests} with a small amount for containers that ask for none, for scores
- * @param ports the node's ports it takes
- * @param nodeSelector labels its node must have
- * @param requiredNodes terms of which its node must satisfy one; null when it has no such wish, as an empty list admits no node
- * @param preferredNodes its wishes about nodes
- * @param tolerations the taints it bears
- * @param near pods it must be near
- * @param apart pods it must not be near
- * @param wishes its wishes about nearness
- * @param spread how it wants to be spread
- * @param claims the persistent volume claims it mounts
+ * @param requests the effective resource requests
+ * @param assumed {@code requests} with defaults for containers that have none, for scoring
+ * @param ports the host ports
+ * @param nodeSelector the labels that the node must have
+ * @param requiredNodes the required node affinity terms; null if absent, because an empty list matches no node
+ * @param preferredNodes the preferred node affinity terms
+ * @param near the required pod affinity terms
+ * @param apart the required pod anti-affinity terms
+ * @param wishes the preferred pod affinity and anti-affinity terms
+ * @param spread the topology spread constraints
+ * @param claims the PersistentVolumeClaims that it mounts
  */
 public record PodDemands(Resources requests, Resources assumed, Set<HostPort> ports, Map<String, String> nodeSelector,
         @Nullable List<NodeQuery> requiredNodes, List<NodePreference> preferredNodes, List<Toleration> tolerations,
@@ -61,7 +60,7 @@ public record PodDemands(Resources requests, Resources assumed, Set<HostPort> po
                 claims(spec, name, namespace));
     }
 
-    /** Whether the node has the labels and fields that the pod demands of it. */
+    /** Whether the node matches the node selector and the required node affinity. */
     public boolean admit(NodeFacts node) {
         return admit(nodeSelector, requiredNodes, node);
     }
@@ -75,17 +74,17 @@ public record PodDemands(Resources requests, Resources assumed, Set<HostPort> po
         return requiredNodes == null || NodeQuery.anyMatches(requiredNodes, node);
     }
 
-    /** Whether the pod may go to some nodes only, by their labels or names. */
+    /** Whether the pod has a node selector or required node affinity. */
     public boolean chooseNodes() {
         return !nodeSelector.isEmpty() || requiredNodes != null;
     }
 
-    /** The only nodes that may do, by name, as for pods of a DaemonSet; null when names say nothing. */
+    /** Returns the only eligible node names, as for a DaemonSet's pod; null if names are not restricted. */
     public @Nullable Set<String> nodeNames() {
         return requiredNodes == null ? null : NodeQuery.names(requiredNodes);
     }
 
-    /** Whether the pod bears the taint. */
+    /** Whether the pod tolerates the taint. */
     public boolean tolerate(Taint taint) {
         return tolerate(tolerations, taint);
     }
@@ -99,7 +98,7 @@ public record PodDemands(Resources requests, Resources assumed, Set<HostPort> po
         return false;
     }
 
-    /** The first taint of the node that keeps the pod out, or null. */
+    /** Returns the node's first untolerated NoSchedule or NoExecute taint, or null. */
     public @Nullable Taint keptOutBy(NodeFacts node) {
         return keptOutBy(tolerations, node);
     }

@@ -14,30 +14,25 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Everything about a pod that bears on where it may run, parsed once. Equal facts mean that nothing changed for the scheduler.
+ * The parsed fields of a Pod that affect scheduling. If they are equal, the scheduler ignores an update.
  *
- * @param name its name
- * @param uid its identity; a pod of the same name made later has another
- * @param labels its labels
- * @param owner the uid of the replica set, replication controller or stateful set that controls it; empty when none does
- * @param schedulerName who is asked to place it
- * @param priority higher goes first, and may push lower ones off a node
- * @param preempts whether it may do that
- * @param gates what still holds it back from being placed
- * @param nodeName the node it stands on, empty when it has none
- * @param nominatedNode the node on which room is being made for it, as its status says; empty when none is
- * @param started when its node took it on, in a form that sorts by time; empty when that has not happened
+ * @param owner the UID of the controlling ReplicaSet, ReplicationController or StatefulSet; otherwise empty
+ * @param priority higher priorities are scheduled first
+ * @param preempts whether the pod may preempt lower-priority pods
+ * @param gates the names of its scheduling gates
+ * @param nodeName its node; empty if unbound
+ * @param nominatedNode {@code status.nominatedNodeName}; empty if unset
+ * @param started {@code status.startTime}, which sorts chronologically; empty if unset
  * @param terminating whether it is being deleted
- * @param finished whether its containers have ended for good, so that it occupies nothing
- * @param demands what it wants of its node
+ * @param finished whether it has succeeded or failed, and so uses no resources
+ * @param demands its scheduling constraints
  */
 public record PodFacts(NamespacedName name, String uid, Map<String, String> labels, String owner, String schedulerName,
         int priority, boolean preempts, List<String> gates, String nodeName, String nominatedNode, String started,
         boolean terminating, boolean finished, PodDemands demands) {
-    /** Whose pods are spread without being told to: those that are meant to stand in for each other. */
+    /** The owner kinds whose pods are replicas of each other, and so are spread by default. */
     private static final Set<String> REPLICATING = Set.of("ReplicaSet", "ReplicationController", "StatefulSet");
 
-    /** Reads a pod as the API server holds it. */
     public static PodFacts of(Pod pod) {
         PodSpec spec = pod.getSpec();
         PodStatus status = requireNonNullElse(pod.getStatus(), new PodStatus());
@@ -56,24 +51,24 @@ public record PodFacts(NamespacedName name, String uid, Map<String, String> labe
                 PodDemands.of(spec, name.name(), name.namespace(), labels));
     }
 
-    /** Whether it holds room on a node: it has one, and has not ended. */
+    /** Whether the pod uses a node's resources: it has a node and has not finished. */
     public boolean placed() {
         return !nodeName.isEmpty() && !finished;
     }
 
-    /** The same pod on a node. */
+    /** Returns a copy that is bound to the node. */
     public PodFacts on(String node) {
         return new PodFacts(name, uid, labels, owner, schedulerName, priority, preempts, gates, node, nominatedNode,
                 started, terminating, finished, demands);
     }
 
-    /** The same pod, being deleted. */
+    /** Returns a copy that is terminating. */
     public PodFacts ending() {
         return new PodFacts(name, uid, labels, owner, schedulerName, priority, preempts, gates, nodeName, nominatedNode,
                 started, true, finished, demands);
     }
 
-    /** Whether both are the same but for what schedulers have said of them. */
+    /** Whether the pods are equal apart from their nominated node. */
     public boolean wantsTheSameAs(PodFacts other) {
         return equals(other) || (!nominatedNode.equals(other.nominatedNode)
                 && new PodFacts(name, uid, labels, owner, schedulerName, priority, preempts, gates, nodeName,

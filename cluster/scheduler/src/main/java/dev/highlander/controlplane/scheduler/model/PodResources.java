@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
 
-/** Works out what a whole pod asks of its node. */
+/** Computes a pod's effective resource requests. */
 final class PodResources {
     /** What a container without a request counts for in scores (never in filters), as in Kubernetes. */
     static final long DEFAULT_MILLI_CPU = 100;
@@ -14,19 +14,19 @@ final class PodResources {
 
     private PodResources() {}
 
-    /** The resources a pod occupies on its node: never less than any moment of its life needs. */
+    /** Returns the pod's peak requests over its lifetime, including overhead. */
     static Resources requests(PodSpec spec) {
         return requests(spec, false);
     }
 
-    /** Like {@link #requests}, with a small amount assumed of containers that ask for no cpu or memory. */
+    /** Like {@link #requests}, with defaults for containers that request no CPU or memory. */
     static Resources assumed(PodSpec spec) {
         return requests(spec, true);
     }
 
     /**
-     * Init containers run one after the other before the containers; those that restart always ("sidecars") go on beside everything
-     * that comes after them (KEP-753).
+     * Init containers run in sequence before the app containers. Sidecars keep running alongside all later containers
+     * (KEP-753).
      */
     private static Resources requests(PodSpec spec, boolean assume) {
         Resources running = Resources.NONE;

@@ -11,26 +11,25 @@ import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An amount of each resource: asked for by a pod, or offered by a node.
+ * Resource amounts, such as a pod's requests or a node's allocatable.
  *
- * @param milliCpu thousandths of a core
+ * @param milliCpu millicores
  * @param memory bytes
  * @param ephemeralStorage bytes
- * @param extended other resources by name, in whole units; immutable, absent means none
+ * @param extended extended resources by name, in whole units; immutable, and absent means zero
  */
 public record Resources(long milliCpu, long memory, long ephemeralStorage, Map<String, Long> extended) {
-    /** Nothing of anything. */
+    /** Zero of every resource. */
     public static final Resources NONE = new Resources(0, 0, 0, Map.of());
 
     private static final BigDecimal THOUSAND = BigDecimal.valueOf(1000);
     private static final BigDecimal LARGEST = BigDecimal.valueOf(Long.MAX_VALUE / 4);
 
-    /** Keeps the map from changing. */
     public Resources {
         extended = Map.copyOf(extended);
     }
 
-    /** Reads a map of quantities, rounding up; null means nothing. The count of pods is not part of it. */
+    /** Parses a resource list, rounding up. Null means zero, and {@code pods} is ignored. */
     public static Resources of(@Nullable Map<String, Quantity> quantities) {
         if (quantities == null || quantities.isEmpty()) {
             return NONE;
@@ -48,7 +47,7 @@ public record Resources(long milliCpu, long memory, long ephemeralStorage, Map<S
                 case "pods" -> {
                 }
                 default -> {
-                    // None of it is the same as not naming it.
+                    // Treat zero as absent.
                     if (amount.signum() > 0) {
                         extended.put(entry.getKey(), whole(amount));
                     }
@@ -70,7 +69,7 @@ public record Resources(long milliCpu, long memory, long ephemeralStorage, Map<S
                 merge(extended, other.extended, Long::sum));
     }
 
-    /** The difference, for taking back what was added. */
+    /** The difference; undoes {@link #plus}. */
     public Resources minus(Resources other) {
         Map<String, Long> left = new HashMap<>(extended);
         other.extended.forEach((name, amount) -> left.merge(name, -amount, Long::sum));
@@ -92,7 +91,7 @@ public record Resources(long milliCpu, long memory, long ephemeralStorage, Map<S
 
     private static Map<String, Long> merge(Map<String, Long> one, Map<String, Long> other,
             BinaryOperator<Long> by) {
-        // Extended resources are rare: both sums of most pods share the empty map.
+        // Extended resources are rare, so most results can share the empty map.
         if (one.isEmpty() || other.isEmpty()) {
             return one.isEmpty() ? other : one;
         }
@@ -101,7 +100,7 @@ public record Resources(long milliCpu, long memory, long ephemeralStorage, Map<S
         return merged;
     }
 
-    /** Rounded up, and cut so that sums of many cannot overflow. */
+    /** Rounds up, and caps the value to leave headroom for sums. */
     private static long whole(BigDecimal amount) {
         return amount.min(LARGEST).setScale(0, RoundingMode.CEILING).longValueExact();
     }

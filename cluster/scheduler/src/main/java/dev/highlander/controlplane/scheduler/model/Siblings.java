@@ -7,33 +7,33 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the pods stand that stand in for each other: those of one replica set, replication controller or stateful set, or behind the same
- * services. Not thread-safe.
+ * Counts sibling pods per node and zone, for default spreading. Siblings share a ReplicaSet, ReplicationController or
+ * StatefulSet, or the same Services. Not thread-safe.
  *
- * <p>Kubernetes finds a pod's siblings by the selectors of its owner and services. The pods that an owner's selector matches are its own,
- * so here the owner's uid does, and the count is kept instead of being taken anew for each pod.
+ * <p>Kubernetes finds siblings through the selectors of the owner and the Services. An owner's selector matches its own
+ * pods, so this class uses the owner's UID, and maintains the counts incrementally.
  */
 public final class Siblings {
     private final Map<String, Group> owned = new HashMap<>();
     /** Selectors of services by namespace, then by name. */
     private final Map<String, Map<String, Map<String, String>>> services = new HashMap<>();
 
-    /** How many siblings stand on each node and in each zone. */
+    /** The number of siblings on each node and in each zone. */
     public static final class Group {
         private final Map<NodeState, Integer> nodes = new HashMap<>();
         private final Map<String, Integer> zones = new HashMap<>();
 
-        /** How many stand on the node. */
+        /** Returns the number of siblings on the node. */
         public int on(NodeState node) {
             return nodes.getOrDefault(node, 0);
         }
 
-        /** How many stand in the zone. */
+        /** Returns the number of siblings in the zone. */
         public int in(String zone) {
             return zones.getOrDefault(zone, 0);
         }
 
-        /** How many stand on each node that has any; not to be changed. */
+        /** Returns the non-zero counts by node. Do not modify the map. */
         public Map<NodeState, Integer> nodes() {
             return nodes;
         }
@@ -81,7 +81,7 @@ public final class Siblings {
         }
     }
 
-    /** The siblings of a pod that stand already; null when there are none. */
+    /** Returns a pod's placed siblings, or null if there are none. */
     @Nullable
     Group of(PodFacts pod, Tallies<PodGroup> groups) {
         if (!pod.owner().isEmpty()) {

@@ -7,15 +7,15 @@ import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import java.util.Map;
 
 /**
- * "Spread such pods evenly over such places."
+ * A parsed topology spread constraint.
  *
- * @param maxSkew by how many pods a place may be ahead of the emptiest, at least 1
- * @param topologyKey the node label whose equal values make one place
- * @param hard whether a node that would break it is refused, rather than less liked
- * @param pods which pods of the pod's own namespace are counted
- * @param minDomains fewer places than this count as an empty place; 1 when not given
- * @param honorAffinity whether only nodes that the pod's node selector and affinity allow count as places
- * @param honorTaints whether only nodes whose taints the pod tolerates count as places
+ * @param maxSkew how many more pods a domain may have than the emptiest one, at least 1
+ * @param topologyKey the node label that defines the domains
+ * @param hard true for DoNotSchedule, false for ScheduleAnyway
+ * @param pods selects the pods to count, in the pod's own namespace
+ * @param minDomains with fewer domains than this, the minimum count is zero; 1 by default
+ * @param honorAffinity whether {@code nodeAffinityPolicy} is Honor
+ * @param honorTaints whether {@code nodeTaintsPolicy} is Honor
  */
 public record SpreadConstraint(int maxSkew, String topologyKey, boolean hard, LabelQuery pods, int minDomains,
         boolean honorAffinity,

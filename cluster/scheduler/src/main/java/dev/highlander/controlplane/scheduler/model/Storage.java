@@ -7,12 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Claims, volumes and storage classes, with what was decided about them before the API server shows it. Not thread-safe.
+ * The scheduler's cache of PVCs, PVs and StorageClasses, including assumed bindings that the API server does not show
+ * yet. Not thread-safe.
  */
 public final class Storage {
     private final Map<String, ClaimFacts> claims = new HashMap<>();
     private final Map<String, VolumeFacts> volumes = new HashMap<>();
-    /** The volumes that can still be bound: usually few of all. */
+    /** The volumes that can still be bound, usually a small subset. */
     private final Map<String, VolumeFacts> available = new HashMap<>();
     private final Map<String, StorageClassFacts> classes = new HashMap<>();
     /** Nodes chosen for claims, by claim. */
@@ -20,14 +21,14 @@ public final class Storage {
     /** Claims chosen for volumes, by volume. */
     private final Map<String, String> kept = new HashMap<>();
 
-    /** The claim, as it will soon be; null when there is none. */
+    /** Returns the claim with any assumed node applied, or null. */
     public @Nullable ClaimFacts claim(String key) {
         ClaimFacts claim = claims.get(key);
         String node = wanted.get(key);
         return claim == null || node == null ? claim : claim.wantedOn(node);
     }
 
-    /** The claim, as it was last shown; null when there is none. */
+    /** Returns the claim as last observed, or null. */
     public @Nullable ClaimFacts shownClaim(String key) {
         return claims.get(key);
     }
@@ -42,7 +43,9 @@ public final class Storage {
         return classes.get(name);
     }
 
-    /** The volumes that a claim could be bound to, wherever its pod runs; that which is kept for it alone, if there is one. */
+    /**
+     * Returns the volumes that match a claim, ignoring topology. If one is reserved for the claim, returns only that.
+     */
     public List<VolumeFacts> suiting(ClaimFacts claim) {
         List<VolumeFacts> suiting = new ArrayList<>();
         for (VolumeFacts volume : available.values()) {
@@ -102,13 +105,13 @@ public final class Storage {
         classes.remove(name);
     }
 
-    /** Counts on a plan for a pod on a node before the API server shows it. */
+    /** Assumes a pod's volume plan before the API server shows it. */
     public void assume(VolumePlan plan, String node) {
         plan.provisions().forEach(claim -> wanted.put(claim, node));
         plan.bindings().forEach((claim, volume) -> kept.put(volume, claim));
     }
 
-    /** Counts on the plan no more; what the API server shows of it stays. */
+    /** Reverts {@link #assume}. Observed state is unaffected. */
     public void forget(VolumePlan plan) {
         plan.provisions().forEach(wanted::remove);
         plan.bindings().forEach((claim, volume) -> kept.remove(volume, claim));

@@ -9,17 +9,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Everything about a storage class that bears on where pods may run.
+ * The fields of a StorageClass that affect scheduling.
  *
- * @param name its name
- * @param waits whether its claims are bound only once a pod that uses them has a node
- * @param provisions whether volumes can be made for it
- * @param nodes the terms of which a node must satisfy one for a volume to be made there; none when all nodes will do
+ * @param waits whether the binding mode is WaitForFirstConsumer
+ * @param provisions whether it supports dynamic provisioning
+ * @param nodes the allowed topologies; empty allows all nodes
  */
 public record StorageClassFacts(String name, boolean waits, boolean provisions, List<NodeQuery> nodes) {
     private static final String MADE_BY_HAND = "kubernetes.io/no-provisioner";
 
-    /** Reads a class as the API server holds it. */
     public static StorageClassFacts of(StorageClass storageClass) {
         return new StorageClassFacts(storageClass.getMetadata().getName(),
                 "WaitForFirstConsumer".equals(storageClass.getVolumeBindingMode()),
@@ -28,7 +26,7 @@ public record StorageClassFacts(String name, boolean waits, boolean provisions, 
                         .map(StorageClassFacts::query).toList());
     }
 
-    /** Whether a volume can be made for a pod on the node. */
+    /** Whether a volume can be provisioned for the node. */
     public boolean provisionsOn(NodeFacts node) {
         return provisions && (nodes.isEmpty() || NodeQuery.anyMatches(nodes, node));
     }

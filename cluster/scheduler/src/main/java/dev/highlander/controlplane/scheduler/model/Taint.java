@@ -3,10 +3,9 @@ package dev.highlander.controlplane.scheduler.model;
 import static java.util.Objects.requireNonNullElse;
 
 /**
- * What keeps pods off a node unless they tolerate it.
+ * A node taint.
  *
- * @param key its name
- * @param value its value, empty when it has none
+ * @param value the value; empty if it has none
  * @param effect {@code NoSchedule}, {@code NoExecute} or {@code PreferNoSchedule}
  */
 public record Taint(String key, String value, String effect) {
@@ -20,7 +19,7 @@ public record Taint(String key, String value, String effect) {
         return effect.equals("NoSchedule") || effect.equals("NoExecute");
     }
 
-    /** Whether a pod is only asked to go elsewhere. */
+    /** Whether the effect is PreferNoSchedule. */
     public boolean discourages() {
         return effect.equals("PreferNoSchedule");
     }

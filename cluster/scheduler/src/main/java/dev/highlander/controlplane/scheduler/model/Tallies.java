@@ -5,19 +5,18 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * How many of each thing stand on each node; only nodes that have some are kept.
+ * Counts values per node. Zero counts are not stored.
  *
- * @param <T> the thing, a value with {@code equals}
+ * @param <T> the counted type, a value with {@code equals}
  */
 public final class Tallies<T> {
     private final Map<T, Map<NodeState, Integer>> counts = new HashMap<>();
 
-    /** Calls {@code visitor} with every thing and its count per node; both must not be changed. */
+    /** Calls {@code visitor} with each value and its counts per node. It must not modify them. */
     public void forEach(BiConsumer<? super T, ? super Map<NodeState, Integer>> visitor) {
         counts.forEach(visitor);
     }
 
-    /** Whether there is nothing anywhere. */
     public boolean isEmpty() {
         return counts.isEmpty();
     }

@@ -3,12 +3,12 @@ package dev.highlander.controlplane.scheduler.model;
 import static java.util.Objects.requireNonNullElse;
 
 /**
- * A pod's consent to taints.
+ * A pod's toleration.
  *
- * @param key the taint's name; empty for every name (with {@code exists})
- * @param exists whether any value will do
- * @param value the value that will do otherwise
- * @param effect the effect; empty for all
+ * @param key the taint key; empty, with {@code exists}, matches all keys
+ * @param exists whether the operator is Exists, which matches any value
+ * @param value the value to match otherwise
+ * @param effect the effect; empty matches all
  */
 public record Toleration(String key, boolean exists, String value, String effect) {
     static Toleration of(io.fabric8.kubernetes.api.model.Toleration toleration) {
@@ -16,7 +16,7 @@ public record Toleration(String key, boolean exists, String value, String effect
                 requireNonNullElse(toleration.getValue(), ""), requireNonNullElse(toleration.getEffect(), ""));
     }
 
-    /** Whether the pod bears this taint. */
+    /** Whether this toleration matches the taint. */
     public boolean tolerates(Taint taint) {
         return (effect.isEmpty() || effect.equals(taint.effect())) && (key.isEmpty() || key.equals(taint.key()))
                 && (exists || value.equals(taint.value()));

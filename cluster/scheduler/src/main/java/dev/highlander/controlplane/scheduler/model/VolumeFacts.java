@@ -13,27 +13,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything about a persistent volume that bears on which pods may use it where.
+ * The fields of a PersistentVolume that affect scheduling.
  *
- * @param name its name
- * @param labels its labels
- * @param storageClass its class, empty when it has none
- * @param claim the claim it is kept for, {@code namespace/name}; empty when it is free
- * @param claimUid that claim's identity; empty when any claim of the name will do
- * @param available whether it is ready to be bound
- * @param accessModes how it can be mounted
+ * @param storageClass the storage class; empty if none
+ * @param claim the {@code namespace/name} in its claimRef; empty if unreserved
+ * @param claimUid the UID in its claimRef; empty matches any claim of that name
+ * @param available whether it can be bound
  * @param volumeMode {@code Filesystem} or {@code Block}
- * @param size its capacity in bytes
- * @param nodes the terms of which a node must satisfy one to reach it; null when all nodes do
+ * @param size the capacity in bytes
+ * @param nodes the required node affinity terms; null if all nodes can reach it
  */
 public record VolumeFacts(String name, Map<String, String> labels, String storageClass, String claim, String claimUid,
         boolean available, Set<String> accessModes, String volumeMode, long size, @Nullable List<NodeQuery> nodes) {
-    /** The labels that say where a volume lies, with their older forms. */
+    /** The zone and region labels, including their deprecated forms. */
     private static final Set<String> PLACES = Set.of("topology.kubernetes.io/zone", "topology.kubernetes.io/region",
             "failure-domain.beta.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/region");
     private static final String SEVERAL = "__";
 
-    /** Reads a volume as the API server holds it. */
     public static VolumeFacts of(PersistentVolume volume) {
         PersistentVolumeSpec spec = requireNonNullElse(volume.getSpec(), new PersistentVolumeSpec());
         ObjectReference claim = requireNonNullElse(spec.getClaimRef(), new ObjectReference());
@@ -53,12 +49,12 @@ public record VolumeFacts(String name, Map<String, String> labels, String storag
                 affinity == null || affinity.getRequired() == null ? null : NodeQuery.of(affinity.getRequired()));
     }
 
-    /** Whether the node can reach it. */
+    /** Whether the node matches the volume's node affinity. */
     public boolean reachableFrom(NodeFacts node) {
         return nodes == null || NodeQuery.anyMatches(nodes, node);
     }
 
-    /** Whether it lies in the node's zone and region, as far as both have labels that say so. */
+    /** Whether the volume's zone and region labels match the node's. A node without any such label matches. */
     public boolean inZoneOf(NodeFacts node) {
         if (PLACES.stream().noneMatch(node.labels()::containsKey)) {
             return true;
@@ -72,19 +68,19 @@ public record VolumeFacts(String name, Map<String, String> labels, String storag
         return true;
     }
 
-    /** Whether it is kept for this claim. */
+    /** Whether the volume's claimRef names this claim. */
     public boolean keptFor(ClaimFacts wanted) {
         return claim.equals(wanted.key()) && (claimUid.isEmpty() || claimUid.equals(wanted.uid()));
     }
 
-    /** Whether the claim could be bound to it, wherever its pod runs. */
+    /** Whether the volume matches the claim, ignoring topology. */
     public boolean suits(ClaimFacts wanted) {
         return available && (claim.isEmpty() || keptFor(wanted)) && storageClass.equals(wanted.storageClass())
                 && size >= wanted.size() && volumeMode.equals(wanted.volumeMode())
                 && accessModes.containsAll(wanted.accessModes()) && wanted.volumes().matches(labels);
     }
 
-    /** The same volume, kept for a claim. */
+    /** Returns a copy that is reserved for the claim. */
     VolumeFacts keptAs(ClaimFacts wanted) {
         return new VolumeFacts(name, labels, storageClass, wanted.key(), wanted.uid(), available, accessModes,
                 volumeMode, size, nodes);

@@ -5,16 +5,15 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * How a pod's claims that wait for it get their volumes once it has its node.
+ * How a pod's unbound claims get volumes on the selected node.
  *
- * @param bindings the volumes that are there already, by claim ({@code namespace/name})
- * @param provisions the claims for which volumes are to be made
+ * @param bindings the existing volume for each claim ({@code namespace/name})
+ * @param provisions the claims that need dynamic provisioning
  */
 public record VolumePlan(Map<String, String> bindings, List<String> provisions) {
     /** Nothing to do: the pod has no claims, or all are bound. */
     public static final VolumePlan NONE = new VolumePlan(Map.of(), List.of());
 
-    /** Keeps the parts from changing. */
     public VolumePlan {
         bindings = Map.copyOf(bindings);
         provisions = List.copyOf(provisions);
@@ -25,7 +24,7 @@ public record VolumePlan(Map<String, String> bindings, List<String> provisions) 
         return bindings.isEmpty() && provisions.isEmpty();
     }
 
-    /** All claims that wait, sorted. */
+    /** Returns all claims in the plan, sorted. */
     public List<String> claims() {
         TreeSet<String> all = new TreeSet<>(provisions);
         all.addAll(bindings.keySet());

@@ -1,8 +1,8 @@
 /**
- * What the scheduler knows of the world, in the shape in which it decides: pods and nodes with everything parsed once, and the sums
- * and tallies over them, kept by each change instead of counted for each pod.
+ * The scheduler's cache: parsed pods, nodes and volumes, with totals and counts that are maintained incrementally.
  *
- * <p>In: API objects. Out: {@link dev.highlander.controlplane.scheduler.model.Cluster}, read by the rules. No threads, no I/O, no clock.
+ * <p>Filters and scores read it through {@link dev.highlander.controlplane.scheduler.model.Cluster}. It uses no
+ * threads, I/O or clock.
  */
 @NullMarked
 package dev.highlander.controlplane.scheduler.model;

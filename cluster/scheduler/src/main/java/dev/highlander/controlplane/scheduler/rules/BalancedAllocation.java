@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Likes nodes whose cpu and memory would be used to the same degree: the best mark less the deviation of the two shares from
- * their mean. Says nothing on a pod that asks for neither.
+ * Prefers nodes whose CPU and memory utilization would be balanced, like NodeResourcesBalancedAllocation. The score
+ * falls with the deviation of the two fractions from their mean. Skips pods that request neither.
  */
 final class BalancedAllocation implements Score {
     @Override

@@ -1,12 +1,12 @@
 package dev.highlander.controlplane.scheduler.rules;
 
-/** A change of the cluster that may let a pod in that fitted nowhere. */
+/** A cluster change that may make an unschedulable pod schedulable. */
 public enum ClusterEvent {
-    /** A node came or changed, or has more room: it may take by itself what it refused. */
+    /** One node was added, changed or freed resources, so it may now pass the node-local filters. */
     ROOM,
-    /** Nodes came, went or changed, and with them the places that they make up. */
+    /** Nodes were added, removed or changed, which affects topology domains. */
     NODES,
-    /** A pod was placed, left its node, began to end, or has other labels. */
+    /** A pod was placed, removed or relabelled, or began terminating. */
     PODS,
     /** A namespace's labels changed. */
     NAMESPACES,

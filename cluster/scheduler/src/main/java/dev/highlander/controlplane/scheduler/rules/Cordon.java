@@ -6,7 +6,7 @@ import dev.highlander.controlplane.scheduler.model.Taint;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A cordoned node takes only pods that tolerate the taint that stands for the cordon. */
+/** Rejects cordoned nodes, unless the pod tolerates the unschedulable taint (NodeUnschedulable). */
 final class Cordon implements Filter {
     private static final Taint TAINT = new Taint("node.kubernetes.io/unschedulable", "", "NoSchedule");
     private static final Refusal REFUSAL = Refusal.lasting("node(s) were unschedulable");

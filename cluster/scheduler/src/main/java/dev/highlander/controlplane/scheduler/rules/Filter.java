@@ -7,45 +7,45 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A rule about which nodes may run a pod. */
+/** A filter plugin: decides which nodes can run a pod. */
 public interface Filter {
-    /** Why no node at all will do, whatever nodes there are; null when it depends on the node. */
+    /** Returns why the pod cannot run on any node, or null if that depends on the node. */
     default @Nullable String obstacle(PodFacts pod, Cluster cluster) {
         return null;
     }
 
     /**
-     * Works out, once for a pod, what is asked of each node.
+     * Precomputes the per-node check for a pod, like PreFilter.
      *
-     * @return the question, valid until the cluster changes; or null when the rule has nothing to say on this pod
+     * @return the check, valid until the cluster changes; null if the filter does not apply to this pod
      */
     @Nullable
     Test prepare(PodFacts pod, Cluster cluster);
 
     /**
-     * The changes that may let a pod in that this filter refused everywhere: {@link ClusterEvent#ROOM} and nothing else for a filter that
-     * looks at a node and its pods alone.
+     * Returns the events that may resolve this filter's rejections. A node-local filter returns only
+     * {@link ClusterEvent#ROOM}.
      */
     Set<ClusterEvent> helpedBy();
 
-    /** Whether the question on a pod may change when another one comes to a node or leaves it, beyond that node. */
+    /** Whether adding or removing {@code other} can change the result for {@code pod} on nodes other than its own. */
     default boolean heeds(PodFacts pod, PodFacts other, Cluster cluster) {
         return false;
     }
 
-    /** What is asked of each node. */
+    /** The per-node check for one pod. */
     @FunctionalInterface
     interface Test {
-        /** Why the node is refused, or null when it is not. */
+        /** Returns why the node is rejected, or null if it passes. */
         @Nullable
         Refusal refuse(NodeState node);
     }
 
     /**
-     * Why a node is refused.
+     * Why a node is rejected.
      *
-     * @param reasons one or more, in Kubernetes' words
-     * @param evictionHelps whether taking other pods off the node could change it
+     * @param reasons one or more of kube-scheduler's messages
+     * @param evictionHelps whether preemption could resolve it
      */
     record Refusal(List<String> reasons, boolean evictionHelps) {
         static Refusal lasting(String reason) {

@@ -5,7 +5,7 @@ import dev.highlander.controlplane.scheduler.model.PodFacts;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A port of a node belongs to one pod. */
+/** Rejects nodes on which one of the pod's host ports is in use (NodePorts). */
 final class HostPorts implements Filter {
     private static final Refusal REFUSAL = Refusal
             .passing("node(s) didn't have free ports for the requested pod ports");

@@ -5,7 +5,7 @@ import dev.highlander.controlplane.scheduler.model.NodeState;
 import dev.highlander.controlplane.scheduler.model.PodFacts;
 import java.util.List;
 
-/** Likes nodes with much cpu and memory to spare once the pod is there; the mean of both shares. */
+/** Scores nodes by the mean fraction of CPU and memory that would remain free with the pod placed. */
 final class LeastAllocated implements Score {
     @Override
     public int weight() {

@@ -5,7 +5,7 @@ import dev.highlander.controlplane.scheduler.model.PodFacts;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A node must have what the pod's node selector and required node affinity demand. */
+/** Rejects nodes that do not match the pod's node selector and required node affinity. */
 final class NodeAffinityFilter implements Filter {
     private static final Refusal REFUSAL = Refusal.lasting("node(s) didn't match Pod's node affinity/selector");
 

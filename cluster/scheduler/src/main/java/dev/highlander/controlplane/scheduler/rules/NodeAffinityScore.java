@@ -7,7 +7,7 @@ import dev.highlander.controlplane.scheduler.model.PodFacts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Likes nodes that fulfil the pod's wishes about nodes, by the sum of their weights. */
+/** Scores nodes by the pod's preferred node affinity: the sum of the weights of the matching terms. */
 final class NodeAffinityScore implements Score {
     @Override
     public int weight() {

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A pod must be near those it wants near, away from those it wants away, and away from those that want it away. */
+/**
+ * Enforces the pod's required affinity and anti-affinity, and the required anti-affinity of existing pods
+ * (InterPodAffinity).
+ */
 final class PodAffinityFilter implements Filter {
     private static final Refusal NOT_NEAR = Refusal.lasting("node(s) didn't match pod affinity rules");
     private static final Refusal TOO_NEAR = Refusal.passing("node(s) didn't match pod anti-affinity rules");
@@ -24,7 +27,7 @@ final class PodAffinityFilter implements Filter {
         if (pod.demands().near().isEmpty() && pod.demands().apart().isEmpty() && unwanted.isEmpty()) {
             return null;
         }
-        // Only a pod that all terms mean makes a place near, as Kubernetes has it.
+        // As in Kubernetes, an existing pod counts for affinity only if it matches all terms.
         Places near = meant(cluster, pod.demands().near(), true);
         Places apart = meant(cluster, pod.demands().apart(), false);
         boolean firstOfItsKind = near.isEmpty() && meansItself(pod, cluster);
@@ -64,7 +67,7 @@ final class PodAffinityFilter implements Filter {
         return terms.stream().anyMatch(term -> term.matches(namespace, namespaceLabels, pod.labels()));
     }
 
-    /** The places of standing pods that must not be near such a pod. */
+    /** Returns the domains of existing pods whose anti-affinity matches this pod. */
     private static Places unwanted(PodFacts pod, Cluster cluster) {
         Places unwanted = new Places();
         String namespace = pod.name().namespace();
@@ -77,7 +80,7 @@ final class PodAffinityFilter implements Filter {
         return unwanted;
     }
 
-    /** The places of the standing pods that all terms mean (or, if not {@code all}, those that each term means). */
+    /** Returns the domains of existing pods that match all terms or, if not {@code all}, any term. */
     private static Places meant(Cluster cluster, List<AffinityTerm> terms, boolean all) {
         Places places = new Places();
         for (AffinityTerm term : terms) {
@@ -94,14 +97,17 @@ final class PodAffinityFilter implements Filter {
         return places;
     }
 
-    /** The first pod of a group that wants to be together would otherwise never find a place. */
+    /**
+     * Whether the pod matches its own affinity terms. Without this exception, the first pod of such a group could never
+     * be scheduled.
+     */
     private static boolean meansItself(PodFacts pod, Cluster cluster) {
         String namespace = pod.name().namespace();
         Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
         return pod.demands().near().stream().allMatch(term -> term.matches(namespace, namespaceLabels, pod.labels()));
     }
 
-    /** Values by node label. */
+    /** A set of topology domains, by topology key. */
     private static final class Places {
         private final Map<String, Set<String>> values = new HashMap<>();
 

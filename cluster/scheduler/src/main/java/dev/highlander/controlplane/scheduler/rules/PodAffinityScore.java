@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Likes places near pods that the pod wishes to be near, or that wish (or need) to be near it; dislikes the opposite. Each pod in a
- * place counts with the weight of the wish; a standing pod's need counts 1.
+ * Scores nodes by preferred pod affinity and anti-affinity, both the incoming pod's and that of existing pods. Each
+ * matching pod in a domain adds the term's weight. An existing pod's required affinity has weight 1.
  */
 final class PodAffinityScore implements Score {
     @Override
@@ -22,7 +22,7 @@ final class PodAffinityScore implements Score {
 
     @Override
     public long @Nullable [] marks(PodFacts pod, Cluster cluster, List<NodeState> nodes) {
-        // By label, then by its value: the sum of weights.
+        // The sum of weights, by topology key and domain.
         Map<String, Map<String, Long>> sums = new HashMap<>();
         addOwnWishes(pod, cluster, sums);
         addOthers(pod, cluster, sums);

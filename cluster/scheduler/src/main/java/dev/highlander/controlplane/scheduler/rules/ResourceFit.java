@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the pod asks for must fit into what the node offers and the pods on it leave. Names every resource that is short. */
+/**
+ * Rejects nodes whose free allocatable resources do not cover the pod's requests (NodeResourcesFit). Reports every
+ * insufficient resource.
+ */
 final class ResourceFit implements Filter {
     @Override
     public Test prepare(PodFacts pod, Cluster cluster) {
@@ -23,7 +26,7 @@ final class ResourceFit implements Filter {
         return Set.of(ClusterEvent.ROOM);
     }
 
-    /** The good path: no allocation. A pod that asks for none of a resource fits even where there is less than none left. */
+    /** The allocation-free fast path. A zero request fits even on an overcommitted node. */
     private static boolean fits(Resources wanted, NodeState node) {
         return !node.isFull() && fits(wanted.milliCpu(), node.allocatableMilliCpu(), node.requestedMilliCpu())
                 && fits(wanted.memory(), node.allocatableMemory(), node.requestedMemory())
@@ -60,7 +63,7 @@ final class ResourceFit implements Filter {
         return new Refusal(List.copyOf(shortage.reasons), shortage.evictionHelps);
     }
 
-    /** The reasons found so far; evicting pods helps only while the node could hold the pod if it were empty. */
+    /** Collects insufficient resources. Preemption helps only if the pod would fit on the empty node. */
     private static final class Shortage {
         private final List<String> reasons = new ArrayList<>(2);
         private boolean evictionHelps = true;

@@ -6,29 +6,29 @@ import dev.highlander.controlplane.scheduler.model.PodFacts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A rule about which of the nodes that may run a pod suits it best. */
+/** A score plugin: ranks the feasible nodes for a pod. */
 public interface Score {
-    /** The best mark a rule gives; the worst is 0. */
+    /** The maximum score. The minimum is 0. */
     long BEST = 100;
 
-    /** Every score. */
+    /** All score plugins. */
     List<Score> ALL = List.of(new TaintScore(), new NodeAffinityScore(), new SpreadScore(), new SiblingScore(),
             new PodAffinityScore(),
             new LeastAllocated(),
             new BalancedAllocation());
 
-    /** How much the rule's marks count beside the others'. */
+    /** Returns the plugin's weight in a node's total score. */
     int weight();
 
     /**
-     * Marks each node.
+     * Scores the nodes.
      *
-     * @param nodes the nodes that may run the pod, at least two
-     * @return a mark from 0 to {@link #BEST} for each of them, in their order; or null when the rule tells none apart
+     * @param nodes the feasible nodes, at least two
+     * @return a score from 0 to {@link #BEST} for each node, in order; null if the plugin has no preference
      */
     long @Nullable [] marks(PodFacts pod, Cluster cluster, List<NodeState> nodes);
 
-    /** Stretches marks of 0 and above so that the largest becomes {@link #BEST}; leaves them when all are 0. */
+    /** Normalizes non-negative scores in place, so that the highest becomes {@link #BEST}. All zeros stay unchanged. */
     static long[] stretch(long[] marks) {
         long largest = 0;
         for (long mark : marks) {

@@ -13,8 +13,8 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads a pod that says nothing about spreading: away from the nodes, and less so from the zones, on which its siblings stand. It is what
- * soft constraints with a skew of 3 over nodes and of 5 over zones would do, which Kubernetes adds to such pods.
+ * Default spreading for pods without spread constraints: prefers nodes and, less strongly, zones with few siblings.
+ * Equivalent to Kubernetes' default soft constraints, with maxSkew 3 for hosts and 5 for zones.
  */
 final class SiblingScore implements Score {
     private static final int NODE_SKEW = 3;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** No place may get further ahead of the emptiest one than the pod's hard spread constraints allow. */
+/** Enforces the maxSkew of the pod's DoNotSchedule topology spread constraints. */
 final class SpreadFilter implements Filter {
     private static final Refusal SKEWED = Refusal.passing("node(s) didn't match pod topology spread constraints");
     private static final Refusal NO_LABEL = Refusal

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Likes the places with the fewest pods that the pod's soft spread constraints count. A constraint over many places counts for more,
- * by the logarithm of their number, as each of them holds fewer pods.
+ * Scores nodes by the pod's ScheduleAnyway topology spread constraints, preferring domains with few matching pods. A
+ * constraint is weighted by the logarithm of its number of domains, because more domains each hold fewer pods.
  */
 final class SpreadScore implements Score {
     private record Weighed(SpreadConstraint constraint, SpreadPlaces places, Set<String> domains, double weight) {}
@@ -42,7 +42,10 @@ final class SpreadScore implements Score {
         return leastCrowded(crowds);
     }
 
-    /** The marks for crowds of that size: the best for the smallest; the worst for those below zero, which are no place at all. */
+    /**
+     * Converts weighted pod counts to scores in place. The lowest count scores best; a negative one (no domain) scores
+     * 0.
+     */
     static long[] leastCrowded(long[] crowds) {
         long most = 0;
         long fewest = Long.MAX_VALUE;
@@ -58,7 +61,7 @@ final class SpreadScore implements Score {
         return crowds;
     }
 
-    /** -1 for a node that lacks the label of a constraint. */
+    /** Returns the node's weighted pod count, or -1 if it lacks a topology label. */
     private static long crowd(List<Weighed> weighed, NodeState node) {
         double crowd = 0;
         for (Weighed one : weighed) {

@@ -5,7 +5,7 @@ import dev.highlander.controlplane.scheduler.model.PodFacts;
 import dev.highlander.controlplane.scheduler.model.Taint;
 import java.util.Set;
 
-/** A pod must tolerate every taint of its node that keeps pods out. */
+/** Rejects nodes with a NoSchedule or NoExecute taint that the pod does not tolerate. */
 final class TaintFilter implements Filter {
     @Override
     public Test prepare(PodFacts pod, Cluster cluster) {

@@ -7,7 +7,7 @@ import dev.highlander.controlplane.scheduler.model.Taint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Likes nodes with few taints that discourage the pod. */
+/** Prefers nodes with few untolerated PreferNoSchedule taints. */
 final class TaintScore implements Score {
     @Override
     public int weight() {

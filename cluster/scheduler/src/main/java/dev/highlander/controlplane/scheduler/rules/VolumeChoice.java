@@ -18,8 +18,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which volumes a pod's waiting claims would get on each node: the smallest that is there and large enough, beginning with the smallest claim;
- * else one that is made, if the claim's class can do that there.
+ * Matches a pod's unbound claims to volumes on a node. Starting with the smallest claim, each gets the smallest
+ * matching volume, or else dynamic provisioning if its class supports that node.
  */
 public final class VolumeChoice {
     private static final VolumeChoice NOTHING = new VolumeChoice(List.of());
@@ -27,10 +27,10 @@ public final class VolumeChoice {
     private final List<Wanted> wanted;
 
     /**
-     * A claim that waits.
+     * An unbound claim.
      *
-     * @param volumes what it could be bound to on some node, the smallest first
-     * @param storageClass what says whether a volume can be made; null when it is unknown
+     * @param volumes its matching volumes on any node, smallest first
+     * @param storageClass its class; null if unknown
      */
     private record Wanted(ClaimFacts claim, List<VolumeFacts> volumes, @Nullable StorageClassFacts storageClass) {}
 
@@ -38,7 +38,7 @@ public final class VolumeChoice {
         this.wanted = wanted;
     }
 
-    /** Looks at the pod's claims, and at the volumes that suit them. */
+    /** Collects the pod's unbound claims and their matching volumes. */
     public static VolumeChoice of(PodFacts pod, Storage storage) {
         if (pod.demands().claims().isEmpty()) {
             return NOTHING;
@@ -47,7 +47,7 @@ public final class VolumeChoice {
         for (ClaimUse use : pod.demands().claims()) {
             ClaimFacts claim = storage.claim(use.key());
             if (claim != null && !claim.bound()) {
-                // For a claim whose node is selected a volume is being made; others that would suit come too late.
+                // Once a node is selected, provisioning has begun, so existing volumes are no longer considered.
                 List<VolumeFacts> volumes = claim.selectedNode().isEmpty() ? storage.suiting(claim) : List.of();
                 wanted.add(new Wanted(claim, volumes.stream().sorted(Comparator.comparingLong(VolumeFacts::size)
                         .thenComparing(VolumeFacts::name)).toList(), storage.storageClass(claim.storageClass())));
@@ -57,7 +57,7 @@ public final class VolumeChoice {
         return wanted.isEmpty() ? NOTHING : new VolumeChoice(List.copyOf(wanted));
     }
 
-    /** What each claim gets if the pod goes to the node; null when one of them gets nothing there. */
+    /** Returns the plan for a node, or null if some claim cannot be satisfied there. */
     public @Nullable VolumePlan on(NodeFacts node) {
         if (wanted.isEmpty()) {
             return VolumePlan.NONE;

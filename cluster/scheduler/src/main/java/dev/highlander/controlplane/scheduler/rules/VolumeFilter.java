@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pod's node must reach the volumes that its claims are bound to, and there must be one there, or the means to make one, for each claim
- * that waits for the pod.
+ * Rejects nodes that cannot reach the pod's bound volumes, or on which an unbound claim can be neither bound nor
+ * provisioned. Also enforces ReadWriteOncePod.
  */
 final class VolumeFilter implements Filter {
     private static final Refusal IN_USE = Refusal
@@ -111,7 +111,7 @@ final class VolumeFilter implements Filter {
         return bound.stream().allMatch(volume -> volume.inZoneOf(node)) ? null : OTHER_ZONE;
     }
 
-    /** Whether the claim is bound only once a pod that uses it has a node. */
+    /** Whether the claim uses WaitForFirstConsumer binding. */
     private static boolean waits(ClaimFacts claim, Storage storage) {
         StorageClassFacts storageClass = storage.storageClass(claim.storageClass());
         return claim.volume().isEmpty() && storageClass != null && storageClass.waits();

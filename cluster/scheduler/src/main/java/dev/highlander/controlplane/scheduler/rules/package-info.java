@@ -1,8 +1,8 @@
 /**
- * Which nodes may run a pod, and which of them suits best: one class a rule, named and weighted as Kubernetes' scheduler has them.
+ * The scheduler's filter and score plugins, one per class, with kube-scheduler's behaviour and weights.
  *
- * <p>In: a pod and the {@link dev.highlander.controlplane.scheduler.model.Cluster}. Out: a refusal with its reasons, or points. A rule
- * changes nothing and remembers nothing.
+ * <p>A plugin is stateless. It reads a pod and the {@link dev.highlander.controlplane.scheduler.model.Cluster}, and
+ * returns rejection reasons or scores.
  */
 @NullMarked
 package dev.highlander.controlplane.scheduler.rules;

@@ -15,7 +15,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** The sums that are kept by each change are those that counting everything anew gives. */
+/** Incrementally maintained totals equal a full recount. */
 class ClusterPropertiesTest {
     @Property(seed = "1", tries = 200)
     void keptSumsAreWhatCountingAnewGives(@ForAll long seed) {

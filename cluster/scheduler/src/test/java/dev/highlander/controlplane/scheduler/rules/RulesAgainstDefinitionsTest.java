@@ -24,7 +24,7 @@ import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The rules about other pods, which work on tallies, against their definitions, which look at every pod. */
+/** Compares the inter-pod rules, which use counters, with naive implementations that scan every pod. */
 class RulesAgainstDefinitionsTest {
     private static final String ZONE = "topology.kubernetes.io/zone";
     private static final String HOST = "host";
