@@ -53,10 +53,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All controllers, started and stopped together over shared informers.
+ * Runs all built-in controllers on shared informers, like kube-controller-manager.
  *
- * <p>They act once the informers hold the cluster. Two sets over one cluster must be kept apart by an ownership: each write is safe by its
- * preconditions, but they would do everything twice.
+ * <p>They start once the caches have synced. Use leader election for several instances: preconditions keep each write
+ * safe, but two instances would do everything twice.
  */
 public final class Controllers implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Controllers.class);
@@ -74,13 +74,14 @@ public final class Controllers implements AutoCloseable {
     private boolean closed;
 
     /**
-     * What may be chosen.
+     * The controllers' options.
      *
-     * @param rootCa the cluster's CA certificate, PEM, for the config map of every namespace; empty: no such config map
-     * @param endedPods how many ended pods may be kept
-     * @param workers how many objects the garbage collector may work on at once
-     * @param collectingAfter how long after the other controllers the garbage collector begins
-     * @param apiServer where the API server listens, to be found as the service {@code kubernetes}; empty: no such service is kept
+     * @param rootCa the cluster's CA certificate in PEM, published in a ConfigMap in each namespace; empty to disable
+     *     that
+     * @param endedPods the number of terminated pods to keep
+     * @param workers the garbage collector's concurrency
+     * @param collectingAfter the garbage collector's start delay
+     * @param apiServer the endpoint of the {@code kubernetes} Service; empty to omit the Service
      */
     public record Options(Optional<String> rootCa, int endedPods, int workers, Duration collectingAfter,
             Optional<ApiServiceController.Place> apiServer) {
@@ -88,17 +89,17 @@ public final class Controllers implements AutoCloseable {
         public static final Options DEFAULT = new Options(Optional.empty(), 12_500, 20, Duration.ZERO,
                 Optional.empty());
 
-        /** These, with a CA certificate. */
+        /** Returns a copy with a CA certificate. */
         public Options withRootCa(String pem) {
             return new Options(Optional.of(pem), endedPods, workers, collectingAfter, apiServer);
         }
 
-        /** These, with a garbage collector that begins later than the others: it looks at everything there is, however late. */
+        /** Returns a copy that delays the garbage collector. It misses nothing, because it starts from a full list. */
         public Options withCollectingAfter(Duration delay) {
             return new Options(rootCa, endedPods, workers, delay, apiServer);
         }
 
-        /** These, with a service that leads pods to the API server. */
+        /** Returns a copy that maintains the {@code kubernetes} Service. */
         public Options withApiServer(ApiServiceController.Place place) {
             return new Options(rootCa, endedPods, workers, collectingAfter, Optional.of(place));
         }
@@ -162,11 +163,11 @@ public final class Controllers implements AutoCloseable {
     }
 
     /**
-     * Starts all controllers. Returns at once; they begin to act when the API server has answered.
+     * Starts all controllers in the background. They begin once the caches have synced.
      *
      * @param client must outlive the controllers
-     * @param time the clock for everything that waits
-     * @param clock the time of day for conditions, taints and events
+     * @param time the monotonic clock for delays
+     * @param clock the wall clock for conditions, taints and events
      */
     public static Controllers start(KubernetesClient client, Options options, TimeSource time, InstantSource clock) {
         Controllers controllers = new Controllers(client, options, time, clock);
@@ -174,12 +175,12 @@ public final class Controllers implements AutoCloseable {
         return controllers;
     }
 
-    /** Whether the shared informers and the garbage collector's hold the whole cluster. */
+    /** Whether the shared informers and the garbage collector's informers have synced. */
     public boolean ready() {
         return informers.synced() && garbage.complete();
     }
 
-    /** Stops the controllers, the last one first, then their informers; each waits a bounded time for what it is doing. Idempotent. */
+    /** Stops the controllers in reverse order, each with a bounded wait, and then their informers. Idempotent. */
     @Override
     public void close() {
         synchronized (this) {
@@ -207,7 +208,7 @@ public final class Controllers implements AutoCloseable {
         metadata.close();
     }
 
-    /** Whether all have started; not if this was closed before the API server answered. */
+    /** Waits for the caches and starts the controllers. Returns false if closed before. */
     private boolean start() {
         try {
             while (!informers.awaitSync(Duration.ofMinutes(1))) {

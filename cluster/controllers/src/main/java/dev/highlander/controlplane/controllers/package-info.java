@@ -1,8 +1,8 @@
 /**
- * The controllers that make an API server a cluster, one folder each.
+ * The built-in controllers of kube-controller-manager, in one subpackage each.
  *
- * <p>In: what the API server holds, by shared informers. Out: writes to the API server. {@code Controllers} starts and stops them
- * together; none knows of another.
+ * <p>They read from shared informers and interact only through the API server. {@code Controllers} starts and stops
+ * them together.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers;

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The controllers against an API server, on a clock that stands still unless a test moves it. */
+/** The controllers against an API server, with a manual clock. */
 @Tag("long")
 class ControllersClusterTest {
     private static final Duration BOUND = Duration.ofSeconds(20);
@@ -213,7 +213,7 @@ class ControllersClusterTest {
         pod("patient", "silent", 300L);
         pod("impatient", "silent", 5L);
 
-        // Half a second of their time goes by each round, while one of the two goes on beating.
+        // Each round advances the clock by half a second, while one of the two nodes keeps sending heartbeats.
         AtomicInteger beats = new AtomicInteger();
         Runnable round = () -> {
             time.pass(Duration.ofMillis(500));
@@ -248,7 +248,7 @@ class ControllersClusterTest {
     }
 
     private void eventually(ThrowingRunnable check) {
-        // Whatever waits to be tried again gets its chance.
+        // Advance the clock so that retries run.
         eventually(() -> time.pass(Duration.ofMillis(50)), check);
     }
 
@@ -293,7 +293,7 @@ class ControllersClusterTest {
     }
 
     private void report(String node, String ready) {
-        // The controllers write to the node, too: who comes second reads again, as an agent would.
+        // The controllers also update the node, so retry on conflict as an agent would.
         await().ignoreExceptionsMatching(
                 e -> e instanceof KubernetesClientException refused && refused.getCode() == 409)
                 .until(() -> client.nodes().withName(node)

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Deployments and replica sets without nodes: pods do what the test says, and time passes when it says so. */
+/** Deployments and ReplicaSets without nodes; the test controls pod status and time. */
 class ReplicatedPodsTest {
     private static final Duration BOUND = Duration.ofSeconds(20);
 
@@ -87,7 +87,7 @@ class ReplicatedPodsTest {
         ReplicaSet first = sets().getFirst();
         client.apps().deployments().inNamespace("default").withName("web").delete();
         eventually(() -> assertThat(sets()).isEmpty());
-        // Somebody else's, of that very name.
+        // A foreign ReplicaSet with the same name.
         client.resource(new ReplicaSetBuilder().withNewMetadata().withNamespace("default")
                 .withName(first.getMetadata().getName()).endMetadata().withNewSpec().withReplicas(0)
                 .withNewSelector().addToMatchLabels("app", "other").endSelector()
@@ -118,14 +118,14 @@ class ReplicatedPodsTest {
                 .map(DeploymentCondition::getReason).findFirst().orElse("");
     }
 
-    /** Says what the pod's node would say. */
+    /** Sets the pod's status, as its node would. */
     private void report(Pod pod, String phase, String ready) {
         client.resource(new PodBuilder(pod).withNewStatus().withPhase(phase).addNewCondition().withType("Ready")
                 .withStatus(ready).withLastTransitionTime(time.clock().instant().toString()).endCondition().endStatus()
                 .build()).updateStatus();
     }
 
-    /** What met a newer version is tried again some milliseconds later, so a little time has to pass. */
+    /** Conflicts are retried after a few milliseconds, so the clock has to advance. */
     private void eventually(ThrowingRunnable check) {
         await().atMost(BOUND).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
             time.pass(Duration.ofMillis(10));

@@ -10,7 +10,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An autoscaler's conditions while they are worked out; the time of one is that of its last change. */
+/** Builds a HorizontalPodAutoscaler's conditions, keeping lastTransitionTime while a status is unchanged. */
 final class Conditions {
     static final String ABLE = "AbleToScale";
     static final String ACTIVE = "ScalingActive";

@@ -37,7 +37,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at every horizontal pod autoscaler each 15 s and scales its target. */
+/** The HorizontalPodAutoscaler controller: evaluates each autoscaler every 15 s and scales its target. */
 public final class HorizontalAutoscaler implements ControlLoop {
     private static final Duration PERIOD = Duration.ofSeconds(15);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -51,7 +51,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
     private final Map<String, ApiResource> resources = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public HorizontalAutoscaler(ClusterView view) {
         this.view = view;
         this.autoscalers = view.all(HorizontalPodAutoscaler.class);
@@ -61,7 +61,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
         this.controller = Controller.named("horizontal-autoscalers").reconciler(this::reconcile).time(view.time())
                 .build();
         autoscalers.feed(autoscaler -> List.of(NamespacedName.of(autoscaler)), name -> {
-            // Its own status makes news, too, which is no reason to look again before it is time.
+            // Ignore updates, including our own status writes, until the next period.
             if (!histories.containsKey(name) || autoscalers.get(name.toString()) == null) {
                 controller.enqueue(name);
             }
@@ -88,7 +88,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
         return Outcome.again(PERIOD);
     }
 
-    /** One look at one autoscaler. */
+    /** One reconciliation of one autoscaler. */
     private final class Turn {
         private final HorizontalPodAutoscaler autoscaler;
         private final ScalingHistory history;
@@ -131,7 +131,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
             writeStatus();
         }
 
-        /** The scale at a path, or null if there is none. */
+        /** Reads a scale subresource; null if it does not exist. */
         private @Nullable ObjectNode read(String path) {
             try {
                 String said = view.client().raw(path);
@@ -154,7 +154,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
             return resource == null ? null : resource.path(namespace) + "/" + target.getName() + "/scale";
         }
 
-        /** Works out the number that is wanted; returns why it is another one, or null if it is not. */
+        /** Computes the desired replicas. Returns the reason to rescale, or null if there is no change. */
         private @Nullable String decide(ObjectNode scale) {
             int least = requireNonNullElse(autoscaler.getSpec().getMinReplicas(), 1);
             int most = autoscaler.getSpec().getMaxReplicas();
@@ -185,7 +185,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
                     : desired > current ? highest.name() + " above target" : "All metrics below target";
         }
 
-        /** What the metric says that asks for most; null if that cannot be relied on. */
+        /** Returns the metric that proposes the most replicas, or null if the result is unreliable. */
         private @Nullable Result highest(ObjectNode scale) {
             String selector = scale.path("status").path("selector").asText("");
             List<Pod> pods = view.client().pods().inNamespace(namespace).withLabelSelector(selector).list().getItems();
@@ -207,7 +207,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
                 }
             }
             metrics = statuses;
-            // Half the truth is enough for more replicas, but not for fewer.
+            // If some metrics are missing, scaling up is allowed but scaling down is not.
             if (failure != null && (highest == null || highest.replicas() < current)) {
                 conditions.set(Conditions.ACTIVE, false, reason(specs.getFirst()),
                         "the HPA was unable to compute the replica count: " + failure);

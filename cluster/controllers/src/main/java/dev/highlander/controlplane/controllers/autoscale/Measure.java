@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** Looks at one metric of an autoscaler. */
+/** Evaluates one metric of a HorizontalPodAutoscaler. */
 final class Measure {
     private final PodMetrics metrics;
 
@@ -20,22 +20,23 @@ final class Measure {
         this.metrics = metrics;
     }
 
-    /** The pods of a target: how many there should be, who they are, and the labels that select them, as text. */
+    /** A scale target's replica count, label selector and pods. */
     record Target(String namespace, int replicas, String selector, List<Pod> pods) {}
 
     /**
-     * What a metric says.
+     * An evaluated metric.
      *
-     * @param replicas the number of replicas that it asks for
-     * @param name what Kubernetes calls the metric
-     * @param status what it stands at
+     * @param replicas the proposed replica count
+     * @param name the metric's name in Kubernetes' messages
+     * @param status its current value
      */
     record Result(int replicas, String name, MetricStatus status) {}
 
     /**
-     * Looks.
+     * Evaluates a metric.
      *
-     * @throws UnavailableException if the metric cannot be had, or is of a kind that needs an API which nobody serves here
+     * @throws UnavailableException if it is unavailable, or needs the custom or external metrics API, which is not
+     *     served
      */
     Result take(MetricSpec spec, Target target, Instant now) throws UnavailableException {
         return switch (spec.getType()) {

@@ -11,22 +11,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A target's pods by what their samples are worth.
+ * A target's pods, grouped by whether their metrics are usable.
  *
- * @param counted what those pods used that can be counted on, by name
- * @param unready pods that only begin, and whose samples say nothing yet
- * @param missing pods of which nothing is known
+ * @param counted the usage of pods with usable metrics, by name
+ * @param unready pods that are still starting
+ * @param missing pods without metrics
  */
 record PodGroups(Map<String, Long> counted, List<String> unready, List<String> missing) {
-    /** While a pod is so young, what it uses while it is not ready is the cost of its start. */
+    /** The CPU initialization period, in which an unready pod's CPU usage counts as startup cost. */
     static final Duration STARTING = Duration.ofMinutes(5);
-    /** A pod that was not ready by then and never since is still starting. */
+    /**
+     * The initial readiness delay: a pod that has been unready since within this time of its start is still starting.
+     */
     static final Duration FIRST_READINESS = Duration.ofSeconds(30);
 
     /**
-     * Sorts pods as Kubernetes' {@code groupPods} does.
+     * Groups pods as Kubernetes' {@code groupPods} does.
      *
-     * @param cpu whether this is about processor time, of which starting pods need more than later
+     * @param cpu whether the metric is CPU, which is inflated during startup
      */
     static PodGroups of(List<Pod> pods, Map<String, Sample> samples, boolean cpu, Instant now) {
         PodGroups groups = new PodGroups(new HashMap<>(), new ArrayList<>(), new ArrayList<>());

@@ -20,7 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads what pods use and what they ask for, in thousandths of cores or bytes. */
+/** Reads pods' resource usage from {@code metrics.k8s.io} and their requests, in thousandths of a core or byte. */
 final class PodMetrics {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -30,7 +30,7 @@ final class PodMetrics {
         this.client = client;
     }
 
-    /** A metric cannot be had; the message is in Kubernetes' words. */
+    /** A metric is unavailable. The message matches Kubernetes'. */
     static final class UnavailableException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -40,10 +40,10 @@ final class PodMetrics {
     }
 
     /**
-     * What pods use, by their names.
+     * Returns the usage by pod name.
      *
-     * @param selector their labels, as text
-     * @param container the container that counts; empty for all of a pod
+     * @param selector a label selector
+     * @param container the container to count; empty for the whole pod
      */
     Map<String, Sample> read(String namespace, String selector, String resource, String container)
             throws UnavailableException {
@@ -84,16 +84,16 @@ final class PodMetrics {
                 : String.valueOf(failure.getMessage());
     }
 
-    /** A length of time as Go writes it: {@code 15.02s}, {@code 1m0s}. */
+    /** Parses a Go duration such as {@code 15.02s} or {@code 1m0s}. */
     static Duration window(String text) {
         return Duration.parse("PT" + (text.isEmpty() ? "0s" : text));
     }
 
     /**
-     * What pods ask for, by their names.
+     * Returns the requests by pod name.
      *
-     * @param container the container that counts; empty for all of a pod
-     * @throws UnavailableException if one asks for nothing: then nobody can say what percentage it uses
+     * @param container the container to count; empty for the whole pod
+     * @throws UnavailableException if a container has no request, so that utilization is undefined
      */
     static Map<String, Long> requests(List<Pod> pods, String resource, String container) throws UnavailableException {
         Map<String, Long> requests = new HashMap<>();

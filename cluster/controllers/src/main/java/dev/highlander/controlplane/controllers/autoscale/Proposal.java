@@ -4,31 +4,30 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How many replicas one metric asks for. Pure; the rules are those of Kubernetes' {@code replica_calculator.go}:
- *
+ * The replica count that one metric proposes, by the rules of Kubernetes' {@code replica_calculator.go}. Pure.
  * <ol>
- * <li>replicas = ⌈pods that count × usage ÷ target⌉, and no change while usage is within a tenth of its target;
- * <li>a pod of which nothing is known is taken to use all that it asked for when replicas would go, and nothing when some would come, as is one that
- * only begins: what is not known never makes a change larger, and one that it would turn around does not happen.
+ * <li>replicas = ⌈counted pods × usage ÷ target⌉, with a tolerance of 10%.
+ * <li>A pod without metrics counts as fully used on a scale-down. On a scale-up it counts as idle, as does an unready
+ *     pod. Missing data therefore only dampens a change, and cancels it if the direction would reverse.
  * </ol>
  *
- * @param replicas the number of replicas
- * @param utilization what is used in percent of what was asked for, or -1 if the target is an amount
- * @param average what a pod used on average, in thousandths
+ * @param replicas the proposed count
+ * @param utilization usage as a percentage of requests, or -1 for an AverageValue target
+ * @param average the mean usage per pod, in thousandths
  */
 record Proposal(int replicas, int utilization, long average) {
     static final double TOLERANCE = 0.1;
 
-    /** What is wanted of a metric, in terms of which all pods are compared. */
+    /** Computes the ratio of usage to target for a set of pods. */
     private interface Ratio {
         double of(Map<String, Long> used);
     }
 
     /**
-     * For a target in percent of what pods ask for.
+     * Computes the proposal for a Utilization target.
      *
-     * @param current how many replicas there are
-     * @param requests what each pod asks for, in thousandths; all pods
+     * @param current the current replica count
+     * @param requests the requests of all pods, in thousandths
      */
     static Proposal ofUtilization(int current, int target, PodGroups pods, Map<String, Long> requests) {
         Ratio ratio = used -> 100.0 * sum(used) / requested(used, requests) / target;
@@ -39,7 +38,7 @@ record Proposal(int replicas, int utilization, long average) {
                 sum(pods.counted()) / pods.counted().size());
     }
 
-    /** For a target that is an amount for each pod, in thousandths. */
+    /** Computes the proposal for an AverageValue target, given in thousandths. */
     static Proposal ofAverage(int current, long target, PodGroups pods) {
         Ratio ratio = used -> (double) sum(used) / used.size() / target;
         return new Proposal(replicas(current, pods, ratio, _ -> target), -1,

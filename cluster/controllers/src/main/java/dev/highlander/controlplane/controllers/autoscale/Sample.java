@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * What a pod used of one resource.
+ * A pod's usage of one resource.
  *
- * @param milli thousandths of cores or bytes
- * @param at when the time that this is about ended
- * @param window how long it was
+ * @param milli thousandths of a core or byte
+ * @param at the end of the measurement window
+ * @param window the window's length
  */
 record Sample(long milli, Instant at, Duration window) {}

@@ -12,13 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was recommended and done about one target lately, which bounds what may be done next: a number goes down only to the highest that was
- * recommended within the window, and changes no faster than the policies of its {@code behavior} allow. For one thread; the time is passed in.
+ * One target's recent recommendations and scale events, used to apply the stabilization windows and the rate limits of
+ * its {@code behavior}. Not thread-safe; the time is passed in.
  */
 final class ScalingHistory {
     private static final int USUAL_WINDOW = 300;
     private static final Duration LONGEST = Duration.ofHours(1);
-    /** Without rules of its own a target at most doubles at once, or grows to four. */
+    /** Without a {@code behavior}, one step at most doubles the replicas or raises them to four. */
     private static final int FACTOR = 2;
     private static final int LEAST_LIMIT = 4;
 
@@ -29,23 +29,22 @@ final class ScalingHistory {
     private record At(Instant time, int number) {}
 
     /**
-     * A number that is allowed.
+     * A stabilized and rate-limited replica count.
      *
-     * @param replicas the number
-     * @param able reason and words of the condition {@code AbleToScale}
-     * @param limited whether the number was held back
-     * @param limit reason and words of the condition {@code ScalingLimited}
+     * @param able the reason and message of the {@code AbleToScale} condition
+     * @param limited whether a limit applied
+     * @param limit the reason and message of the {@code ScalingLimited} condition
      */
     record Allowed(int replicas, Words able, boolean limited, Words limit) {}
 
-    /** A condition's reason, and what it says. */
+    /** A condition's reason and message. */
     record Words(String reason, String message) {}
 
     private static final Words READY = new Words("ReadyForNewScale", "recommended size matches current size");
     private static final Words WITHIN = new Words("DesiredWithinRange",
             "the desired count is within the acceptable range");
 
-    /** Notes a recommendation, and says what may be done now. */
+    /** Records a recommendation and returns the replica count that is allowed now. */
     Allowed allow(@Nullable HorizontalPodAutoscalerBehavior behavior, int current, int wanted, int least, int most,
             Instant now) {
         forget(now);
@@ -156,7 +155,7 @@ final class ScalingHistory {
         return changes.stream().filter(change -> change.time.isAfter(begin)).mapToInt(At::number).sum();
     }
 
-    /** Notes that the number was changed. */
+    /** Records a scale event. */
     void changed(int from, int to, Instant now) {
         (to > from ? added : removed).add(new At(now, Math.abs(to - from)));
     }

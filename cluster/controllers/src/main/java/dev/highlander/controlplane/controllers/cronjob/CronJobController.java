@@ -26,12 +26,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Creates the jobs of cron jobs when they are due, and deletes the old ones. */
+/** The CronJob controller: creates Jobs when they are due, and deletes those beyond the history limits. */
 public final class CronJobController implements ControlLoop {
     private static final int WORKERS = 8;
-    /** When events for what was written do not come, which nobody has seen yet. */
+    /** Waits for the watch events of our own writes. The requeue is only a fallback in case they are lost. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
-    /** A clock that is set, or a machine that slept, makes a job so late at the most. */
+    /** Bounds how late a Job can be after a clock step or a machine suspend. */
     private static final Duration LONGEST_SLEEP = Duration.ofMinutes(5);
 
     private final ClusterView view;
@@ -40,14 +40,14 @@ public final class CronJobController implements ControlLoop {
     private final Events events;
     private final Expectations<NamespacedName> jobs;
     private final Expectations<NamespacedName> statuses;
-    /** The news of the last turn. */
+    /** The events of each CronJob's last reconciliation, for deduplication. */
     private final ConcurrentHashMap<NamespacedName, List<CronNews>> told = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
 
     /**
-     * Wires the controller; nothing happens before {@link #start}.
+     * Creates the controller without starting it.
      *
-     * @param zone the time zone of cron jobs that name none
+     * @param zone the default time zone of schedules
      */
     public CronJobController(ClusterView view, ZoneId zone) {
         this.view = view;
@@ -103,14 +103,14 @@ public final class CronJobController implements ControlLoop {
                     .resource(new CronJobBuilder(cronJob).withStatus(status).build()).updateStatus());
         }
         if (refusal != null && !PodWriter.isLeaving(refusal)) {
-            // Tried again after a back-off.
+            // Retried with backoff.
             throw refusal;
         }
         Duration left = plan.left(view.clock().instant());
         return left == null ? Outcome.done() : Outcome.again(left.compareTo(LONGEST_SLEEP) < 0 ? left : LONGEST_SLEEP);
     }
 
-    /** A job that the status names and the local copy does not show is looked for where it would be. */
+    /** Returns the CronJob's Jobs. An active Job that is missing from the cache is read from the API server. */
     private List<Job> jobsOf(CronJob cronJob) {
         List<Job> found = new ArrayList<>(view.controlledBy(Job.class, cronJob));
         List<ObjectReference> active = cronJob.getStatus() == null ? List.of() : cronJob.getStatus().getActive();
@@ -133,9 +133,9 @@ public final class CronJobController implements ControlLoop {
     }
 
     /**
-     * Creates the job for a time.
+     * Creates the Job for a scheduled time.
      *
-     * @throws KubernetesClientException it was refused; with code 409 if there is a job by its name: one of ours is seen in a later turn
+     * @throws KubernetesClientException if it is rejected; on a 409, a later reconciliation finds the Job if it is ours
      */
     private Job create(NamespacedName name, CronJob cronJob, Instant due) {
         Job created;

@@ -17,9 +17,9 @@ import java.time.format.DateTimeParseException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The jobs of cron jobs. */
+/** Builds and identifies the Jobs of a CronJob. */
 final class CronJobs {
-    /** An annotation: the time that a job was made for, in the cron job's time zone. */
+    /** The annotation with a Job's scheduled time, in the CronJob's time zone. */
     static final String SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
     private CronJobs() {}
@@ -29,7 +29,7 @@ final class CronJobs {
         return cronJob.getMetadata().getName() + "-" + Math.floorDiv(time.getEpochSecond(), 60);
     }
 
-    /** The time that a job was made for; null if the cron job's controller did not make it. */
+    /** Returns a Job's scheduled time, or null if this controller did not create it. */
     static @Nullable Instant scheduled(CronJob cronJob, Job job) {
         String time = requireNonNullElse(job.getMetadata().getAnnotations(), Map.<String, String>of()).get(SCHEDULED);
         try {
@@ -40,7 +40,7 @@ final class CronJobs {
         }
     }
 
-    /** The job for a time, as the template says. */
+    /** Builds the Job for a scheduled time from the template. */
     static Job create(CronJob cronJob, Instant time) {
         JobTemplateSpec template = cronJob.getSpec().getJobTemplate();
         ObjectMeta given = requireNonNullElse(template.getMetadata(), new ObjectMeta());

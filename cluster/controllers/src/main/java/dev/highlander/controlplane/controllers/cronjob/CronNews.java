@@ -8,16 +8,16 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What there is to tell of a cron job. The same news of two turns in a row is told once.
+ * An event to record on a CronJob. Equal events of consecutive reconciliations are recorded once.
  *
- * @param detail what completes the reason's sentence
- * @param time the scheduled time that it is about, if it is about one: for another time it is other news
+ * @param detail appended to the reason's message
+ * @param time the scheduled time concerned, if any, which distinguishes otherwise equal events
  */
 record CronNews(Reason reason, String detail, @Nullable Instant time) {
     private static final DateTimeFormatter TIME = DateTimeFormatter
             .ofPattern("EEE, dd MMM yyyy HH:mm:ss xx", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
-    /** Kubernetes' words. */
+    /** Kubernetes' event reasons and messages. */
     enum Reason {
         SAW_COMPLETED_JOB("SawCompletedJob", Events.Type.NORMAL, "Saw completed job: "),
         MISSING_JOB("MissingJob", Events.Type.NORMAL, "Active job went missing: "),

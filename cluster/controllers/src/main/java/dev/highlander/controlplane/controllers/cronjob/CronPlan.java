@@ -29,27 +29,27 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one turn does for a cron job, in this order: jobs are deleted, one is created, the status is written.
+ * The plan of one CronJob reconciliation, applied in this order: delete Jobs, create one, write the status.
  *
- * @param deleted jobs that are over and too many, or in the way of the new one
- * @param due the time that a job is to be created for, or null
- * @param status the status then, but for what the new job adds ({@link #with})
- * @param news what to tell
- * @param next when the next job is due, or null if none will be
+ * @param deleted Jobs that exceed the history limits or are being replaced
+ * @param due the scheduled time to create a Job for, or null
+ * @param status the new status, before {@link #with} adds the new Job
+ * @param news the events to record
+ * @param next the next scheduled time, or null if there is none
  */
 record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, List<CronNews> news,
         @Nullable Instant next) {
-    /** So many missed times are counted; who has missed more may have a clock that is wrong, and is told. */
+    /** More missed start times than this suggest clock skew, and cause a warning. */
     private static final int MANY = 100;
 
-    /** When a cron job is due: the last time that has come, and whether it has missed many before. */
+    /** The most recent unmet scheduled time, as {@code time} or, past the starting deadline, as {@code tooLate}. */
     private record Due(@Nullable Instant time, boolean manyMissed, @Nullable Instant tooLate, @Nullable Instant next) {}
 
     /**
-     * Decides.
+     * Computes the plan.
      *
-     * @param jobs all that the cron job controls
-     * @param zone the time zone of a cron job that names none
+     * @param jobs all Jobs that the CronJob controls
+     * @param zone the default time zone
      */
     static CronPlan of(CronJob cronJob, Collection<Job> jobs, Instant now, ZoneId zone) {
         CronJobSpec spec = cronJob.getSpec();
@@ -81,15 +81,15 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
         return new CronPlan(deleted, due.time, after, news, due.next);
     }
 
-    /** The status once a job for that time is there. */
+    /** Adds a newly created Job to the status. */
     static CronJobStatus with(CronJobStatus status, Job job, Instant time) {
         CronJobStatusBuilder after = new CronJobStatusBuilder(status).withLastScheduleTime(time.toString());
         return after.addToActive(Events.reference(job)).build();
     }
 
     /**
-     * Who runs still, what was scheduled last, and when one succeeded last. A job that a turn made before it could write so is found by its
-     * time: else it would be in nobody's way, and made again.
+     * Computes the active Jobs and the last schedule and success times. A Job whose status write was lost is recognised
+     * by its scheduled time. Otherwise it would escape the concurrency policy and be created again.
      */
     private static CronJobStatus status(CronJob cronJob, Collection<Job> jobs, List<Job> deleted, List<CronNews> news) {
         CronJobStatus before = requireNonNullElse(cronJob.getStatus(), new CronJobStatus());
@@ -115,7 +115,7 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
                 }
             }
         }
-        // Times of whole seconds in one form: the later text is the later time.
+        // These timestamps have a uniform format, so they sort chronologically as strings.
         String last = jobs.stream().filter(job -> job.getStatus() != null)
                 .map(job -> requireNonNullElse(job.getStatus().getCompletionTime(), "")).max(String::compareTo)
                 .orElse("");
@@ -130,7 +130,7 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
                 .withLastSuccessfulTime(latest.isEmpty() ? null : latest).build();
     }
 
-    /** Whether the status does not know of a scheduled time yet. */
+    /** Whether a scheduled time is later than the status's lastScheduleTime. */
     private static boolean unwritten(CronJob cronJob, @Nullable Instant scheduled) {
         String last = cronJob.getStatus() == null ? null : cronJob.getStatus().getLastScheduleTime();
         return scheduled != null && (last == null || scheduled.isAfter(Instant.parse(last)));
@@ -167,11 +167,11 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
         return new Due(last.get(), many, null, next);
     }
 
-    /** The oldest jobs that ended so, if there are more than the limit; a limit that is left open has none go. */
+    /** Returns the oldest Jobs with this terminal condition beyond the history limit. A null limit keeps all. */
     private static List<Job> oldest(CronJob cronJob, Collection<Job> jobs, String conclusion, @Nullable Integer limit) {
         List<Job> ended = jobs.stream().filter(job -> {
             JobCondition found = JobConditions.conclusion(job);
-            // The status may name a job of somebody else, who keeps its history.
+            // The status may name a Job without a controller, which is not ours to delete.
             return found != null && found.getType().equals(conclusion) && ClusterView.controllerOf(job) != null
                     && job.getMetadata().getDeletionTimestamp() == null
                     && !unwritten(cronJob, CronJobs.scheduled(cronJob, job));
@@ -192,7 +192,7 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
         return job.getMetadata().getName();
     }
 
-    /** How long until the next job is due; a little more, as a clock that is read too early finds nothing to do. */
+    /** Returns the time until the next Job is due, plus a margin so that the controller does not wake too early. */
     @Nullable
     Duration left(Instant now) {
         return next == null ? null : Duration.between(now, next).plus(100, ChronoUnit.MILLIS);

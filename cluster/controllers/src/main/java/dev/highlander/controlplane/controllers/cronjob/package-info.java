@@ -1,9 +1,9 @@
 /**
- * Cron jobs: jobs that are made by the clock.
+ * The CronJob controller.
  *
- * <p>In come a cron job and the jobs that it made; a pure function makes a {@link dev.highlander.controlplane.controllers.cronjob.CronPlan} of
- * them: jobs to delete, a job to create, the status that is true then. The name of a job tells the minute it is for, so that it is made once,
- * wherever a turn may stop.
+ * <p>{@link dev.highlander.controlplane.controllers.cronjob.CronPlan} computes the Jobs to create and delete and the
+ * new status, without I/O. A Job's name contains its scheduled minute, so it is created only once even if a
+ * reconciliation is interrupted.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.cronjob;

@@ -10,32 +10,30 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Decides which pods a daemon set needs and which it has too many, as Kubernetes' controller does.
+ * Decides which pods of a DaemonSet to create and delete, as Kubernetes' controller does.
  *
- * <p>First each node gets what it shall have; an update goes on only when all have. Without a surge no node ever has two pods, not even while
- * the first one ends.
+ * <p>A rolling update proceeds only when no node has a missing or surplus pod. Without maxSurge a node never has two
+ * pods, even while one is terminating.
  *
- * @param removals pods to delete
- * @param nodes those that get a new pod
- * @param held how long until the first failed pod may be replaced that has to wait; empty when none has
+ * @param removals the pods to delete
+ * @param nodes the nodes that get a new pod
+ * @param held the shortest remaining backoff of a failed pod, if any
  */
 record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration> held) {
-    /** Why a pod goes. */
+    /** The reason for deleting a pod. */
     enum Why {
-        /** It has failed. */
         FAILED,
-        /** It has ended, which a daemon should not. */
+        /** The pod exited successfully, although a daemon should keep running. */
         SUCCEEDED,
-        /** Its node shall have none, or one only. */
+        /** The node should have no pod, or already has another. */
         SURPLUS,
-        /** It is of an old revision. */
+        /** The pod has an old revision. */
         OUTDATED
     }
 
     /** A pod to delete. */
     record Removal(Pod pod, Why why) {}
 
-    /** Keeps the lists from changing. */
     DaemonPlan {
         removals = List.copyOf(removals);
         nodes = List.copyOf(nodes);
@@ -47,16 +45,16 @@ record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration>
     }
 
     /**
-     * Decides.
+     * Computes the plan.
      *
-     * @param hold how long a failed pod of a node has to be left as it is, zero for not at all
+     * @param hold returns the remaining backoff before a node's failed pod may be replaced
      */
     static DaemonPlan of(DaemonView view, Function<String, Duration> hold) {
         Draft draft = new Draft(view, hold);
         view.verdicts().forEach(draft::node);
         for (Map.Entry<String, List<Pod>> entry : view.pods().entrySet()) {
             if (!entry.getKey().isEmpty() && !view.verdicts().containsKey(entry.getKey())) {
-                // The node is gone. What was bound to it is the pod collector's business.
+                // The node was deleted. Pod garbage collection removes the pods that were bound to it.
                 entry.getValue().stream().filter(pod -> pod.getSpec().getNodeName() == null).forEach(draft::surplus);
             }
         }
@@ -87,7 +85,7 @@ record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration>
             this.hold = hold;
         }
 
-        /** Gives a node what it shall have. */
+        /** Plans the missing and surplus pods of one node. */
         private void node(String node, Fit.Verdict verdict) {
             List<Pod> pods = view.on(node);
             if (verdict == Fit.Verdict.NONE) {
@@ -113,7 +111,7 @@ record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration>
             if (view.maxSurge() == 0) {
                 alive.stream().skip(1).forEach(this::surplus);
             } else if (verdict == Fit.Verdict.RUN && pods.stream().allMatch(DaemonPlan::ends)) {
-                nodes.add(node); // beside those that end
+                nodes.add(node); // alongside the terminating pods
             } else {
                 thin(alive);
             }
@@ -128,7 +126,10 @@ record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration>
             }
         }
 
-        /** Of several pods during a surge, the eldest of each revision may stay, and the old one only until the new one can do its work. */
+        /**
+         * During a surge, keeps the oldest current pod and the oldest outdated pod. The latter is deleted once it is
+         * unready or the former is available.
+         */
         private void thin(List<Pod> alive) {
             List<Pod> current = alive.stream().filter(view::isCurrent).toList();
             List<Pod> old = alive.stream().filter(pod -> !view.isCurrent(pod)).toList();
@@ -140,7 +141,7 @@ record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration>
             }
         }
 
-        /** Takes away old pods, so many that no more nodes than allowed are without an available one. */
+        /** Deletes outdated pods, within maxUnavailable. */
         private void replace() {
             int unavailable = 0;
             List<Pod> candidates = new ArrayList<>();
@@ -154,7 +155,7 @@ record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration>
                     if (available) {
                         candidates.add(pod.get());
                     } else {
-                        remove(pod.get(), Why.OUTDATED); // nobody misses it
+                        remove(pod.get(), Why.OUTDATED); // already unavailable
                     }
                 }
             }
@@ -162,17 +163,17 @@ record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration>
                     .forEach(pod -> remove(pod, Why.OUTDATED));
         }
 
-        /** Puts new pods beside old ones, on so many nodes at once as allowed. */
+        /** Creates new pods alongside outdated ones, within maxSurge. */
         private void surge() {
             int surging = 0;
             List<String> candidates = new ArrayList<>();
             for (Map.Entry<String, Fit.Verdict> entry : view.verdicts().entrySet()) {
                 List<Pod> alive = view.on(entry.getKey()).stream().filter(PodStates::active).toList();
                 if (alive.size() > 1) {
-                    surging++; // the old one goes when the new one is available
+                    surging++; // the old pod is deleted once the new one is available
                 } else if (alive.size() == 1 && !view.isCurrent(alive.getFirst())) {
                     if (entry.getValue() != Fit.Verdict.RUN) {
-                        remove(alive.getFirst(), Why.OUTDATED); // no new one may come here
+                        remove(alive.getFirst(), Why.OUTDATED); // no new pod may be scheduled here
                     } else if (view.isAvailable(alive.getFirst())) {
                         candidates.add(entry.getKey());
                     } else {

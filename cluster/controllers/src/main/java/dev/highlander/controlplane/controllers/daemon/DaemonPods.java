@@ -16,11 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What the pods of a daemon set are like, and for which node each is. */
+/** Builds a DaemonSet's pods, and reads their revision and target node. */
 final class DaemonPods {
-    /** The label that holds the hash of the revision that a pod was made of; revisions have it, too. */
+    /** The label with the revision hash, on both pods and ControllerRevisions. */
     static final String REVISION = "controller-revision-hash";
-    /** An elder label with the number of the template's version. */
+    /** The legacy label with the template's generation. */
     static final String GENERATION = "pod-template-generation";
 
     private static final String GENERATION_OF_SET = "deprecated.daemonset.template.generation";
@@ -29,7 +29,9 @@ final class DaemonPods {
 
     private DaemonPods() {}
 
-    /** What daemons bear, whatever their template says: they stay on a node in trouble, and come to one that takes no others. */
+    /**
+     * Adds the standard daemon tolerations, so that pods stay on unhealthy nodes and are scheduled onto cordoned ones.
+     */
     static List<Toleration> tolerations(PodSpec template) {
         List<Toleration> all = new ArrayList<>(
                 requireNonNullElse(template.getTolerations(), List.<Toleration>of()));
@@ -45,13 +47,13 @@ final class DaemonPods {
         return all;
     }
 
-    /** The number of the set's template. */
+    /** Returns the template generation. */
     static String generation(DaemonSet set) {
         return requireNonNullElse(set.getMetadata().getAnnotations(), Map.<String, String>of())
                 .getOrDefault(GENERATION_OF_SET, "");
     }
 
-    /** Whether a pod is of the set's newest revision; the elder label counts as well, for revisions may be lost. */
+    /** Whether a pod has the latest revision. The legacy label counts too, because ControllerRevisions may be lost. */
     static boolean isCurrent(DaemonSet set, String hash, Pod pod) {
         Map<String, String> labels = requireNonNullElse(pod.getMetadata().getLabels(), Map.of());
         String generation = generation(set);
@@ -59,7 +61,10 @@ final class DaemonPods {
                 || (!generation.isEmpty() && generation.equals(labels.get(GENERATION)));
     }
 
-    /** A pod for one node. Where else it could go has been decided already, so that this replaces all wishes of the template for nodes. */
+    /**
+     * Builds the pod for one node. Eligibility is already checked, so the node's name replaces the template's required
+     * node affinity.
+     */
     static Pod pod(DaemonSet set, String hash, String node) {
         return new PodBuilder(PodWriter.from(set.getSpec().getTemplate(), set)).editMetadata()
                 .addToLabels(REVISION, hash)
@@ -77,7 +82,7 @@ final class DaemonPods {
                 .build();
     }
 
-    /** The node that a pod is on or made for; empty when it does not say. */
+    /** Returns the node that a pod is bound to or targets by affinity; otherwise empty. */
     static String node(Pod pod) {
         String bound = pod.getSpec().getNodeName();
         if (bound != null && !bound.isEmpty()) {

@@ -38,15 +38,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one pod of each daemon set on each node that will have it.
+ * The DaemonSet controller: runs one pod on each eligible node.
  *
- * <p>A turn either writes pods or the status: what it did to pods is seen in the next one, which their events bring.
+ * <p>A reconciliation writes either pods or the status. The pods' watch events trigger the next one, which reports the
+ * result.
  */
 public final class DaemonSetController implements ControlLoop {
     private static final int WORKERS = 4;
     private static final String COMPONENT = "daemonset-controller";
     private static final int KEPT_REVISIONS = 10;
-    /** When events for what was written do not come, which nobody has seen yet. */
+    /** Waits for the watch events of our own writes. The requeue is only a fallback in case they are lost. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
 
     private final ClusterView view;
@@ -61,7 +62,7 @@ public final class DaemonSetController implements ControlLoop {
     private final Pace pace;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public DaemonSetController(ClusterView view) {
         this.view = view;
         this.sets = view.all(DaemonSet.class);
@@ -114,7 +115,7 @@ public final class DaemonSetController implements ControlLoop {
         if (!pods.upToDate(name) || !revisions.upToDate(name) || !statuses.met(name)) {
             return AWAIT_EVENTS;
         }
-        // What pods do may be looked at together, what somebody asks for is done at once.
+        // Pod changes are throttled, but a spec change is handled at once.
         Duration rest = Objects.equals(set.getMetadata().getGeneration(),
                 DaemonStatus.known(set).getObservedGeneration()) ? pace.rest(name) : null;
         return rest == null ? turn(name, set) : Outcome.again(rest);
@@ -136,14 +137,14 @@ public final class DaemonSetController implements ControlLoop {
         }
         report(name, seen, history.collisions());
         if (refusal != null) {
-            throw refusal; // tried again after a back-off
+            throw refusal; // retried with backoff
         }
         trim(seen, own, history);
         pace.looked(name, own.size());
         return again(seen, own, plan);
     }
 
-    /** Returns what the API server refused, or null. */
+    /** Applies the plan. Returns the API error, or null. */
     private @Nullable KubernetesClientException carryOut(DaemonView seen, DaemonPlan plan) throws InterruptedException {
         DaemonSet set = seen.set();
         plan.removals().forEach(removal -> tell(set, removal));
@@ -176,7 +177,7 @@ public final class DaemonSetController implements ControlLoop {
             case SUCCEEDED -> events.normal(set, "SucceededDaemonPod",
                     "Found succeeded" + which + ", will try to delete it");
             case SURPLUS, OUTDATED -> {
-                // The event of the deletion says enough.
+                // The deletion records its own event.
             }
         }
     }
@@ -189,7 +190,7 @@ public final class DaemonSetController implements ControlLoop {
         }
     }
 
-    /** Deletes the oldest revisions, but for those of living pods, when there are more than the set wants to keep. */
+    /** Deletes the oldest revisions beyond revisionHistoryLimit, except those that pods still use. */
     private void trim(DaemonView seen, List<Pod> own, History history) {
         int kept = Objects.requireNonNullElse(seen.set().getSpec().getRevisionHistoryLimit(), KEPT_REVISIONS);
         int surplus = history.earlier().size() - kept;
@@ -203,7 +204,7 @@ public final class DaemonSetController implements ControlLoop {
                 .limit(surplus).toList());
     }
 
-    /** Nothing tells that a pod has been ready for long enough, or a failed one waited long enough, but the clock. */
+    /** Requeues for when a pod reaches minReadySeconds or a backoff ends, because neither causes an event. */
     private static Outcome again(DaemonView seen, List<Pod> own, DaemonPlan plan) {
         Stream<Duration> getReady = own.stream()
                 .map(pod -> PodStates.untilAvailable(pod, seen.minReady(), seen.now()))
@@ -216,7 +217,7 @@ public final class DaemonSetController implements ControlLoop {
         return LabelQuery.of(set.getSpec().getSelector());
     }
 
-    /** What pods of a revision are marked with; revisions of old clusters may lack the label. */
+    /** Returns a revision's hash, or its name if it lacks the label, as in old clusters. */
     private static String hash(ControllerRevision revision) {
         return Objects.requireNonNullElse(revision.getMetadata().getLabels(), Map.<String, String>of())
                 .getOrDefault(DaemonPods.REVISION, revision.getMetadata().getName());

@@ -11,14 +11,14 @@ import io.fabric8.kubernetes.api.model.apps.DaemonSetStatusBuilder;
 import java.util.List;
 import java.util.Map;
 
-/** Works out what the status of a daemon set says: it counts nodes, each by its eldest pod. */
+/** Computes a DaemonSet's status. It counts nodes, each by its oldest pod. */
 final class DaemonStatus {
     private DaemonStatus() {}
 
     /**
-     * The status.
+     * Computes the status.
      *
-     * @param collisions how many names of revisions were found taken
+     * @param collisions the collisionCount of revision names
      */
     static DaemonSetStatus of(DaemonView view, int collisions) {
         int current = 0;
@@ -55,7 +55,7 @@ final class DaemonStatus {
                 .build();
     }
 
-    /** What was last written. */
+    /** Returns the stored status, never null. */
     static DaemonSetStatus known(DaemonSet set) {
         return requireNonNullElse(set.getStatus(), new DaemonSetStatus());
     }

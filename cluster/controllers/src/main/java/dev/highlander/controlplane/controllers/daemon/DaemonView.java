@@ -22,23 +22,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A daemon set, the nodes and its pods, as one turn sees them.
+ * A snapshot of a DaemonSet, the nodes and its pods for one reconciliation.
  *
- * @param set the set
- * @param hash the hash of its newest revision
- * @param verdicts what each node is to the set, by name
- * @param pods its pods by the node that they are on or made for, the eldest first; those that have ended and go already are left out
- * @param now the time of day
+ * @param hash the hash of the latest revision
+ * @param verdicts each node's eligibility, by name
+ * @param pods the pods by target node, oldest first; terminated pods that are being deleted are omitted
+ * @param now the wall clock time
  */
 record DaemonView(DaemonSet set, String hash, SortedMap<String, Fit.Verdict> verdicts, Map<String, List<Pod>> pods,
         Instant now) {
-    /** Bound pods first: one that waits for its node is the one to spare. */
+    /** Bound pods sort first, so that an unscheduled duplicate is the one deleted. */
     private static final Comparator<Pod> ELDEST = Comparator
             .comparing((Pod pod) -> requireNonNullElse(pod.getSpec().getNodeName(), "").isEmpty())
             .thenComparing(pod -> requireNonNullElse(pod.getMetadata().getCreationTimestamp(), ""))
             .thenComparing(pod -> pod.getMetadata().getName());
 
-    /** Sorts what was found. */
     static DaemonView of(DaemonSet set, String hash, Collection<Node> nodes, Collection<Pod> pods, Instant now) {
         Fit fit = Fit.of(set);
         SortedMap<String, Fit.Verdict> verdicts = new TreeMap<>();
@@ -58,12 +56,12 @@ record DaemonView(DaemonSet set, String hash, SortedMap<String, Fit.Verdict> ver
         return pods.getOrDefault(node, List.of());
     }
 
-    /** How many nodes shall have a pod. */
+    /** The number of nodes that should run a pod. */
     int desired() {
         return (int) verdicts.values().stream().filter(verdict -> verdict == Fit.Verdict.RUN).count();
     }
 
-    /** Whether pods of an old revision are replaced without being asked. */
+    /** Whether the update strategy is RollingUpdate. */
     boolean rolling() {
         var strategy = set.getSpec().getUpdateStrategy();
         return strategy == null || !"OnDelete".equals(strategy.getType());
@@ -75,7 +73,7 @@ record DaemonView(DaemonSet set, String hash, SortedMap<String, Fit.Verdict> ver
         return rolling() ? part(rules == null ? null : rules.getMaxSurge(), 0) : 0;
     }
 
-    /** How many nodes may be without an available pod during an update; one, when else nothing could change. */
+    /** Resolves maxUnavailable. It is 1 if both it and maxSurge are 0, so that an update can progress. */
     int maxUnavailable() {
         RollingUpdateDaemonSet rules = rules();
         int given = part(rules == null ? null : rules.getMaxUnavailable(), 1);

@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers on which nodes daemons fail, so that they are replaced ever more slowly: a node that refuses a pod would else be sent another
- * one at once, for ever. Thread-safe.
+ * The per-node backoff for replacing failed daemon pods. Without it, a node that rejects the pod would cause a hot
+ * loop. Thread-safe.
  */
 final class FailedPods {
     /** As in Kubernetes: 1 s, doubling to 15 min. */
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), 2, Duration.ofMinutes(15), 0);
-    /** Who has been well for so long is forgiven. */
+    /** The backoff resets after this long without a failure. */
     private static final Duration FORGIVEN = Duration.ofMinutes(30);
 
     private final TimeSource time;
@@ -26,7 +26,7 @@ final class FailedPods {
         this.time = time;
     }
 
-    /** How long a failed pod has to be left as it is; zero or less: not at all. */
+    /** Returns the remaining backoff; zero or less if the pod may be replaced now. */
     Duration hold(String set, String node) {
         Failures known = failing.get(new Place(set, node));
         return known == null ? Duration.ZERO : BACKOFF.delay(known.times, 0).minus(time.since(known.last));

@@ -14,25 +14,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a daemon set asks of a node. Whether there is room is the scheduler's business.
+ * Decides which nodes are eligible for a DaemonSet's pods. Resource fit is left to the scheduler.
  *
- * @param name the only node that will do; empty for all
- * @param labels labels that the node must have
- * @param terms further conditions, or null
- * @param tolerations the taints that the pods bear
+ * @param name the template's nodeName; empty for any node
+ * @param labels the node selector
+ * @param terms the required node affinity, or null
+ * @param tolerations the pods' tolerations
  */
 record Fit(String name, Map<String, String> labels, @Nullable NodeTerms terms, List<Toleration> tolerations) {
-    /** What a node is to a daemon set. */
+    /** A node's eligibility. */
     enum Verdict {
-        /** It shall have a pod. */
+        /** The node should run a pod. */
         RUN,
-        /** It gets none, but one that is there may stay. */
+        /** The node gets no new pod, but an existing one may keep running. */
         STAY,
-        /** It shall have none. */
+        /** The node should not run a pod. */
         NONE
     }
 
-    /** Reads what a set asks for. */
     static Fit of(DaemonSet set) {
         PodSpec spec = set.getSpec().getTemplate().getSpec();
         var affinity = spec.getAffinity() == null ? null : spec.getAffinity().getNodeAffinity();
@@ -42,7 +41,6 @@ record Fit(String name, Map<String, String> labels, @Nullable NodeTerms terms, L
                 required == null ? null : NodeTerms.of(required), DaemonPods.tolerations(spec));
     }
 
-    /** What this node is to the set. */
     Verdict judge(Node node) {
         Map<String, String> found = requireNonNullElse(node.getMetadata().getLabels(), Map.of());
         if ((!name.isEmpty() && !name.equals(node.getMetadata().getName()))

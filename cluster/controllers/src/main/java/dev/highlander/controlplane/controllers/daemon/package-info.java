@@ -1,10 +1,9 @@
 /**
- * Daemon sets: one pod on each node that will have it.
+ * The DaemonSet controller.
  *
- * <p>In come a set, the nodes and the set's pods, out come the pods to create and to delete:
- * {@link dev.highlander.controlplane.controllers.daemon.DaemonPlan} decides, by a pure function, and
- * {@link dev.highlander.controlplane.controllers.daemon.DaemonSetController} carries out. The scheduler binds the pods, each to the one node
- * that it is made for.
+ * <p>{@link dev.highlander.controlplane.controllers.daemon.DaemonPlan} decides which pods to create and delete, without
+ * I/O, and {@link dev.highlander.controlplane.controllers.daemon.DaemonSetController} applies that. The scheduler binds
+ * each pod to the node in its affinity.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.daemon;

@@ -16,7 +16,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the service {@code default/kubernetes}, by which pods find the API server, and the endpoints that say where it is. */
+/** Maintains the Service {@code default/kubernetes} and its endpoints, through which pods reach the API server. */
 public final class ApiServiceController implements ControlLoop {
     private static final String NAMESPACE = "default";
     private static final String NAME = "kubernetes";
@@ -28,20 +28,20 @@ public final class ApiServiceController implements ControlLoop {
     private final Controller<String> controller;
 
     /**
-     * Where an API server listens.
+     * The API server's endpoint.
      *
-     * @param node the node on which that is; empty if it is on none
+     * @param node the node that it runs on; empty if none
      * @param address an IPv4 address
-     * @param service the address of its service: the first of the range, where everybody expects it
+     * @param service the Service's cluster IP, by convention the first of the range
      */
     public record Place(String node, String address, int port, String service) {
-        /** In a cluster with the usual range of service addresses. */
+        /** Uses the default service IP range. */
         public Place(String node, String address, int port) {
             this(node, address, port, "10.96.0.1");
         }
     }
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public ApiServiceController(ClusterView view, Place place) {
         this.view = view;
         this.place = place;
@@ -105,7 +105,7 @@ public final class ApiServiceController implements ControlLoop {
                 .withTargetPort(new IntOrString(place.port)).withProtocol("TCP").endPort().endSpec().build();
     }
 
-    /** They are not copied into slices by others: the slice is written beside them. */
+    /** Builds the Endpoints, with mirroring disabled because this controller writes the EndpointSlice itself. */
     private Endpoints endpoints() {
         return new EndpointsBuilder().withNewMetadata().withNamespace(NAMESPACE).withName(NAME)
                 .addToLabels("endpointslice.kubernetes.io/skip-mirror", "true").endMetadata()

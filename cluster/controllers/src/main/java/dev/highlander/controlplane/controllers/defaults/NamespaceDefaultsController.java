@@ -40,11 +40,11 @@ public final class NamespaceDefaultsController implements ControlLoop {
     private final Controller<String> controller;
 
     /**
-     * Wires the controller; nothing happens before {@link #start}.
+     * Creates the controller without starting it.
      *
-     * @param accounts at least those named {@link #SERVICE_ACCOUNT}
-     * @param certificates at least those named {@link #ROOT_CA}
-     * @param rootCa the cluster's CA certificate, PEM; without it no config map is kept
+     * @param accounts must include those named {@link #SERVICE_ACCOUNT}
+     * @param certificates must include those named {@link #ROOT_CA}
+     * @param rootCa the cluster's CA certificate in PEM; if empty, no ConfigMap is published
      */
     public NamespaceDefaultsController(KubernetesClient client, Informer<Namespace> namespaces,
             Informer<ServiceAccount> accounts, Informer<ConfigMap> certificates,
@@ -101,7 +101,7 @@ public final class NamespaceDefaultsController implements ControlLoop {
         }
     }
 
-    /** Whether the config map does not hold the certificate and nothing else. */
+    /** Whether the ConfigMap is missing or holds anything but exactly this certificate. */
     static boolean differs(@Nullable ConfigMap found, String pem) {
         return found == null || !Map.of(KEY, pem).equals(requireNonNullElse(found.getData(), Map.<String, String>of()));
     }
@@ -115,7 +115,7 @@ public final class NamespaceDefaultsController implements ControlLoop {
         try {
             client.resource(object).create();
         } catch (KubernetesClientException e) {
-            // There already (409), or the namespace has begun to go (403, 404): either way nothing is left to do.
+            // Ignore an existing object (409) and a terminating or deleted namespace (403, 404).
             if (e.getCode() != 409 && e.getCode() != 403 && e.getCode() != 404) {
                 throw e;
             }

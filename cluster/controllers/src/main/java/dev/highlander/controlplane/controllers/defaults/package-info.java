@@ -1,7 +1,6 @@
 /**
- * What every namespace has from the start: the service account {@code default}, and the cluster's CA certificate for its pods.
- *
- * <p>In: namespaces. Out: these two objects, made again when somebody deletes them.
+ * Controllers for default objects: each namespace's {@code default} ServiceAccount and root CA ConfigMap, and the
+ * {@code kubernetes} Service. They recreate these objects after a deletion.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.defaults;

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conditions of a deployment while its status is being made. One that changes goes to the end of the list, as in Kubernetes, where
- * readers look for the latest news.
+ * Builds a Deployment's conditions. A changed condition moves to the end of the list, as in Kubernetes, because clients
+ * look there for the latest change.
  */
 final class Conditions {
     static final String AVAILABLE = "Available";
@@ -23,7 +23,7 @@ final class Conditions {
     private final List<DeploymentCondition> all;
     private final String now;
 
-    /** Those that a status has, to be changed at that time. */
+    /** Starts from a status's conditions. Changes are timestamped with {@code now}. */
     Conditions(@Nullable DeploymentStatus status, Instant now) {
         this.all = new ArrayList<>(status == null
                 ? List.of()
@@ -51,7 +51,7 @@ final class Conditions {
         }
     }
 
-    /** Sets a condition and notes the time, even when it says what it said before. */
+    /** Sets a condition and its lastUpdateTime, even if nothing else changes. */
     void renew(String type, String status, String reason, String message) {
         DeploymentCondition before = find(type);
         String since = before != null && status.equals(before.getStatus()) ? before.getLastTransitionTime() : now;
@@ -60,12 +60,10 @@ final class Conditions {
                 .withMessage(message).withLastUpdateTime(now).withLastTransitionTime(since).build());
     }
 
-    /** Takes a condition away, if it is there. */
     void remove(String type) {
         all.removeIf(one -> type.equals(one.getType()));
     }
 
-    /** All conditions as they are now. */
     List<DeploymentCondition> list() {
         return List.copyOf(all);
     }

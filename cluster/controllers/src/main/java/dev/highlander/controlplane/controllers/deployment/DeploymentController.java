@@ -30,13 +30,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Carries out what {@link Rollout} decides.
+ * The Deployment controller: applies the decisions of {@link Rollout}.
  *
- * <p>Every write names the version that was decided upon, and nothing is decided before the local copies show the writes of the turn before.
+ * <p>Updates and deletes are conditional on the observed resourceVersion, and a reconciliation waits until the caches
+ * reflect the previous one's writes.
  */
 public final class DeploymentController implements ControlLoop {
     private static final int WORKERS = 8;
-    /** When events for what was written do not come, which nobody has seen yet. */
+    /** Waits for the watch events of our own writes. The requeue is only a fallback in case they are lost. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
 
     private final ClusterView view;
@@ -49,7 +50,7 @@ public final class DeploymentController implements ControlLoop {
     private final Expectations<NamespacedName> sizes;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public DeploymentController(ClusterView view) {
         this.view = view;
         this.client = view.client();
@@ -82,7 +83,7 @@ public final class DeploymentController implements ControlLoop {
         return LabelQuery.of(deployment.getSpec().getSelector());
     }
 
-    /** The deployment that must not start new pods before this one has ended, if any. */
+    /** Returns the Recreate Deployment that is waiting for this pod to terminate, if any. */
     private List<NamespacedName> awaitingItsEnd(Pod pod) {
         for (NamespacedName name : Owners.nameOf("ReplicaSet", pod)) {
             ReplicaSet set = sets.get(name.toString());
@@ -133,14 +134,14 @@ public final class DeploymentController implements ControlLoop {
         try {
             statuses.written(name, client.resource(status.deployment()).updateStatus());
         } catch (KubernetesClientException e) {
-            // One that is gone meanwhile needs no status.
+            // A deleted Deployment needs no status.
             if (e.getCode() != 404) {
                 throw e;
             }
         }
     }
 
-    /** Returns whether the replica set is there now; if not, an event will bring the next turn. */
+    /** Returns whether the ReplicaSet was created. If not, an event triggers the next reconciliation. */
     private boolean create(NamespacedName name, Rollout rollout, ReplicaSet set) {
         Deployment deployment = rollout.deployment();
         try {
@@ -165,12 +166,12 @@ public final class DeploymentController implements ControlLoop {
         return true;
     }
 
-    /** The name is taken: by what we have made and not seen yet, or by the replica set of another template. */
+    /** Handles a name conflict: either our own ReplicaSet is not cached yet, or there is a hash collision. */
     private boolean settle(NamespacedName name, Rollout rollout, ReplicaSet wanted,
             KubernetesClientException refusal) {
         ReplicaSet found = client.resource(wanted).get();
         if (found == null) {
-            // Gone again: the next turn may have the name.
+            // Deleted meanwhile, so a retry may succeed.
             throw refusal;
         }
         if (Owners.controls(rollout.deployment(), found)

@@ -8,17 +8,17 @@ import io.fabric8.kubernetes.api.model.apps.RollingUpdateDeployment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a deployment may stray from its size while it changes.
+ * A Deployment's resolved rollout limits.
  *
- * @param replicas how many pods it wants
- * @param surge how many more there may be
- * @param unavailable how many of them may be unavailable
- * @param rolling whether old and new pods may run side by side; without, both margins are 0
+ * @param replicas the desired number of pods
+ * @param surge maxSurge, as a number of pods
+ * @param unavailable maxUnavailable, as a number of pods
+ * @param rolling whether the strategy is RollingUpdate; for Recreate both limits are 0
  */
 record Limits(int replicas, int surge, int unavailable, boolean rolling) {
     /**
-     * The limits that a deployment sets. Of percentages, the surge is rounded up and the unavailable part down; when both come to nothing, one
-     * pod may be unavailable, for else nothing could ever change.
+     * Resolves the limits. Percentages round up for maxSurge and down for maxUnavailable. If both are 0, maxUnavailable
+     * becomes 1 so that the rollout can progress.
      */
     static Limits of(Deployment deployment) {
         var spec = deployment.getSpec();
@@ -35,17 +35,17 @@ record Limits(int replicas, int surge, int unavailable, boolean rolling) {
         return new Limits(replicas, surge, Math.min(unavailable, replicas), true);
     }
 
-    /** How many pods there may be. */
+    /** The maximum total number of pods. */
     int most() {
         return replicas + surge;
     }
 
-    /** How many pods must be available before one may be taken away. */
+    /** The minimum number of available pods. */
     int leastAvailable() {
         return replicas - unavailable;
     }
 
-    /** A number, or a percentage of the whole; a quarter unless told. */
+    /** Resolves a number or percentage. The default is 25%. */
     private static int part(@Nullable IntOrString given, int whole, boolean up) {
         Object value = given == null ? null : given.getValue();
         if (value instanceof Integer number) {

@@ -9,19 +9,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replica sets of a deployment.
+ * A Deployment's new and old ReplicaSets.
  *
- * @param current the one with the deployment's template (the eldest, should there be several); null while there is none
- * @param old all others, the eldest first
+ * @param current the oldest one with the Deployment's template; null if there is none
+ * @param old all others, oldest first
  */
 record Lineage(@Nullable ReplicaSet current, List<ReplicaSet> old) {
-    /** The eldest first. */
+    /** Oldest first. */
     static final Comparator<ReplicaSet> BY_AGE = Comparator
             .comparing((ReplicaSet set) -> set.getMetadata().getCreationTimestamp(),
                     Comparator.nullsLast(Comparator.naturalOrder()))
             .thenComparing(set -> set.getMetadata().getName());
 
-    /** Keeps the list from changing. */
     Lineage {
         old = List.copyOf(old);
     }
@@ -37,7 +36,7 @@ record Lineage(@Nullable ReplicaSet current, List<ReplicaSet> old) {
         return new Lineage(current, old);
     }
 
-    /** All of them, the current one last. */
+    /** Returns all ReplicaSets, the current one last. */
     List<ReplicaSet> all() {
         List<ReplicaSet> all = new ArrayList<>(old);
         if (current != null) {
@@ -46,7 +45,7 @@ record Lineage(@Nullable ReplicaSet current, List<ReplicaSet> old) {
         return all;
     }
 
-    /** Those that want pods. */
+    /** Returns the ReplicaSets with a positive replica count. */
     List<ReplicaSet> active() {
         return all().stream().filter(set -> Sizes.wanted(set) > 0).toList();
     }
@@ -58,8 +57,8 @@ record Lineage(@Nullable ReplicaSet current, List<ReplicaSet> old) {
     }
 
     /**
-     * Whether all pods that had to go are gone, so that others may come. Unless everybody waits for that, there are too many pods for a
-     * moment whenever replica sets are slower than deployments.
+     * Whether all scale-downs have completed. Scaling up earlier would briefly exceed maxSurge when the ReplicaSet
+     * controller lags.
      */
     boolean settled() {
         return all().stream().allMatch(Sizes::settled);

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The next step of a deployment that recreates: all old pods go, and only when the last one has ended do new ones come. */
+/**
+ * The Recreate strategy: scales all old ReplicaSets to zero, and scales up the new one only after the last old pod has
+ * terminated.
+ */
 final class Recreation {
     private Recreation() {}
 
@@ -28,7 +31,7 @@ final class Recreation {
                 : Map.of();
     }
 
-    /** Whether no old pod runs, and none can come. */
+    /** Whether no old pod is running or can still be created. */
     static boolean cleared(Lineage lineage, Predicate<ReplicaSet> occupied) {
         return lineage.old().stream()
                 .allMatch(set -> Sizes.wanted(set) == 0 && Sizes.settled(set) && !occupied.test(set));

@@ -20,16 +20,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a deployment's status says: how many pods there are, and whether the roll-out gets on. {@code kubectl rollout status} waits for it.
+ * Builds a Deployment's status: the replica counts and the conditions that {@code kubectl rollout status} waits for.
  *
- * <p>A roll-out gets on when there are more new pods, fewer old ones, or more of them ready or available. When none of this happens for
- * {@code progressDeadlineSeconds}, the status says so; nothing else follows from it.
+ * <p>A rollout makes progress when there are more new pods, fewer old ones, or more ready or available ones. Without
+ * progress for {@code progressDeadlineSeconds}, the status reports a timeout, which has no other effect.
  */
 final class Report {
     static final String COMPLETE = "NewReplicaSetAvailable";
     static final String TIMED_OUT = "ProgressDeadlineExceeded";
     private static final String PAUSED = "DeploymentPaused";
-    /** What Kubernetes takes for a deadline that was not set. */
+    /** Kubernetes' sentinel for no deadline. */
     private static final int NO_DEADLINE = Integer.MAX_VALUE;
 
     private final Deployment deployment;
@@ -41,9 +41,9 @@ final class Report {
     private final Conditions conditions;
 
     /**
-     * Begins a status.
+     * Starts a status.
      *
-     * @param lineage the replica sets as they will be when all writes of this turn are done
+     * @param lineage the ReplicaSets as they will be after this reconciliation's writes
      */
     Report(Deployment deployment, Limits limits, Lineage lineage, Instant now) {
         this.deployment = deployment;
@@ -67,7 +67,7 @@ final class Report {
                 .build();
     }
 
-    /** Notes that the deployment is paused, or no longer, so that the time of its rest does not count against the deadline. */
+    /** Records a pause or resume, so that paused time does not count against the progress deadline. */
     void paused(boolean paused) {
         if (conditions.says(PROGRESSING, TIMED_OUT)) {
             return;
@@ -79,7 +79,7 @@ final class Report {
         }
     }
 
-    /** Notes the replica set that has the new template. */
+    /** Records that the new ReplicaSet was created or found. */
     void found(ReplicaSet current, boolean created) {
         String name = current.getMetadata().getName();
         if (created) {
@@ -89,7 +89,7 @@ final class Report {
         }
     }
 
-    /** Notes whether enough pods are available. */
+    /** Sets the Available condition. */
     void availability() {
         if (Counts.of(counts.getAvailableReplicas()) >= limits.leastAvailable()) {
             conditions.set(AVAILABLE, "True", "MinimumReplicasAvailable", "Deployment has minimum availability.");
@@ -99,7 +99,7 @@ final class Report {
         }
     }
 
-    /** Notes how the roll-out gets on. Not for a turn that only scales, nor while the deployment is paused. */
+    /** Updates the Progressing condition. Not called for a scaling event or while paused. */
     void estimate() {
         DeploymentCondition known = conditions.find(PROGRESSING);
         boolean idle = Counts.of(counts.getReplicas()) == Counts.of(counts.getUpdatedReplicas())
@@ -122,7 +122,7 @@ final class Report {
         }
     }
 
-    /** Notes why pods cannot be created or deleted, if so: what the current replica set says, or else what an old one does. */
+    /** Copies the ReplicaFailure condition from the current ReplicaSet, or else from an old one. */
     void failures() {
         List<ReplicaSet> all = lineage.all().reversed();
         ReplicaSetCondition failure = all.stream().flatMap(set -> set.getStatus() == null
@@ -137,14 +137,13 @@ final class Report {
         }
     }
 
-    /** Whether all pods are new ones, as many as wanted, and available. */
+    /** Whether exactly the desired number of pods exist, all updated and available. */
     boolean complete() {
         int replicas = limits.replicas();
         return Counts.of(counts.getUpdatedReplicas()) == replicas && Counts.of(counts.getReplicas()) == replicas
                 && Counts.of(counts.getAvailableReplicas()) == replicas;
     }
 
-    /** The status as it has become. */
     DeploymentStatus status() {
         if (deadline() == null) {
             conditions.remove(PROGRESSING);
@@ -152,7 +151,7 @@ final class Report {
         return new DeploymentStatusBuilder(counts).withConditions(conditions.list()).build();
     }
 
-    /** How long the roll-out has left to get on; null if that does not matter now. */
+    /** Returns the time until the progress deadline, or null if none applies. */
     @Nullable
     Duration untilDeadline() {
         DeploymentCondition known = conditions.find(PROGRESSING);
@@ -177,7 +176,7 @@ final class Report {
     }
 
     private boolean timedOut(DeploymentCondition known) {
-        // A finished roll-out says nothing about the next one, which has yet to begin.
+        // A completed rollout's timestamp does not apply to the next rollout.
         Duration left = COMPLETE.equals(known.getReason()) ? null : left(known);
         return left != null && !left.isPositive();
     }

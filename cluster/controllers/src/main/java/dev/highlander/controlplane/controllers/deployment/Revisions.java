@@ -15,22 +15,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The annotations in which a deployment keeps its history: {@code kubectl rollout history} and {@code undo} read them.
+ * The revision annotations of a Deployment's ReplicaSets, which {@code kubectl rollout history} and {@code undo} read.
  *
- * <p>The newest template has the highest revision. One that comes back gets a new revision, and its replica set notes those it had.
+ * <p>The current template has the highest revision. A rollback gives the ReplicaSet a new revision, and records its
+ * earlier ones.
  */
 final class Revisions {
     static final String REVISION = "deployment.kubernetes.io/revision";
     static final String EARLIER = "deployment.kubernetes.io/revision-history";
-    /** How many replicas the deployment wanted when this replica set was last given a size. */
+    /** The Deployment's replica count when this ReplicaSet was last scaled. */
     static final String DESIRED = "deployment.kubernetes.io/desired-replicas";
-    /** How many pods the deployment might have had then. */
+    /** The Deployment's replicas plus maxSurge at that time. */
     static final String MOST = "deployment.kubernetes.io/max-replicas";
 
-    /** What a deployment's replica sets do not take over from it. */
+    /** Annotations that are not copied from a Deployment to its ReplicaSets. */
     private static final Set<String> OWN = Set.of(REVISION, EARLIER, DESIRED, MOST,
             "kubectl.kubernetes.io/last-applied-configuration", "deprecated.deployment.rollback.to");
-    /** Characters of earlier revisions that are kept, as in Kubernetes. */
+    /** The maximum length of the revision history annotation, as in Kubernetes. */
     private static final int MEMORY = 2000;
 
     private Revisions() {}
@@ -40,7 +41,7 @@ final class Revisions {
         return number(annotations(set).get(REVISION), 0);
     }
 
-    /** The revision after all of these. */
+    /** Returns the highest revision plus one. */
     static long after(Collection<ReplicaSet> sets) {
         return sets.stream().mapToLong(Revisions::of).max().orElse(0) + 1;
     }
@@ -56,10 +57,10 @@ final class Revisions {
     }
 
     /**
-     * The annotations of the replica set that has the deployment's template: the deployment's own, and its revision.
+     * Returns the current ReplicaSet's annotations: those copied from the Deployment, and its revision.
      *
-     * @param present what it has so far
-     * @param revision the one it needs at least
+     * @param present its existing annotations
+     * @param revision the minimum revision
      */
     static Map<String, String> current(Deployment deployment, Map<String, String> present, long revision) {
         Map<String, String> all = new LinkedHashMap<>(present);
@@ -78,7 +79,7 @@ final class Revisions {
         return all;
     }
 
-    /** The same with the sizes that a scaled replica set notes. */
+    /** Adds the desired-replicas and max-replicas annotations. */
     static Map<String, String> sized(Map<String, String> present, Limits limits) {
         Map<String, String> all = new LinkedHashMap<>(present);
         all.put(DESIRED, Integer.toString(limits.replicas()));
@@ -86,7 +87,7 @@ final class Revisions {
         return all;
     }
 
-    /** The list with one more at its end; the first ones are forgotten when it grows too long. */
+    /** Appends a revision to the history, dropping the oldest ones if it gets too long. */
     private static String earlier(@Nullable String known, String revision) {
         Deque<String> all = new ArrayDeque<>(known == null || known.isEmpty() ? List.of() : List.of(known.split(",")));
         all.add(revision);

@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The next step of a rolling update: as many new pods as there may be, else as few old ones as there must be.
+ * The RollingUpdate strategy: scales the new ReplicaSet up as far as maxSurge allows, or else the old ones down as far
+ * as maxUnavailable allows.
  *
- * <p>A step looks at sizes and at what was reported available only, so it is as good after a crash as before.
+ * <p>A step depends only on stored replica counts and statuses, so it is unaffected by a controller restart.
  */
 final class RollingUpdate {
     private RollingUpdate() {}
 
-    /** How large the current replica set may be, which has {@code size} now, or 0 if it has yet to be made. */
+    /**
+     * Returns the size that the current ReplicaSet may grow to from {@code size}, which is 0 if it does not exist yet.
+     */
     static int grown(Limits limits, Lineage lineage, int size) {
         int room = limits.most() - Sizes.sum(lineage.all(), Sizes::wanted);
         return room > 0 && size < limits.replicas() && lineage.settled()
@@ -29,7 +32,7 @@ final class RollingUpdate {
         return next == size ? shrunk(limits, lineage, current) : Map.of(current.getMetadata().getName(), next);
     }
 
-    /** Takes old pods away: first those that are not available, which no one misses, then as many others as can be spared. */
+    /** Scales old ReplicaSets down: first by their unavailable pods, then as far as maxUnavailable allows. */
     private static Map<String, Integer> shrunk(Limits limits, Lineage lineage, ReplicaSet current) {
         List<ReplicaSet> old = lineage.old().stream().filter(set -> Sizes.wanted(set) > 0).toList();
         int idle = Sizes.sum(lineage.all(), Sizes::wanted) - limits.leastAvailable()

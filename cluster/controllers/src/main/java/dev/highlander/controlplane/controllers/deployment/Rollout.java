@@ -23,25 +23,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a deployment needs next.
+ * Computes the next step of a Deployment's rollout.
  *
- * <p>A turn takes one step, up or down, and reports. The next turn looks at what has become of it. Nothing is remembered between turns, so
- * a controller that crashed, or another one, goes on where the objects are.
+ * <p>Each reconciliation scales up or down once and updates the status. No state is kept in between, so a restarted or
+ * different controller resumes from the stored objects.
  *
- * @param deployment the deployment as it was seen
- * @param sets its replica sets
- * @param occupied whether a replica set still has pods that have not ended, even if they were told to; asked only where old and new pods
- *        must not run side by side
- * @param now the time of day
+ * @param deployment the observed Deployment
+ * @param sets its ReplicaSets
+ * @param occupied whether a ReplicaSet has pods that have not terminated; used only for Recreate
+ * @param now the wall clock time
  */
 record Rollout(Deployment deployment, Collection<ReplicaSet> sets, Predicate<ReplicaSet> occupied, Instant now) {
     private static final int LONGEST_NAME = 253;
 
     /**
-     * What is to be done.
+     * The result of one step.
      *
-     * @param writes in this order; when one fails, the others are void
-     * @param lookAgain after how long to decide anew, even if nothing changes; null: not before something does
+     * @param writes applied in order; a failure cancels the rest
+     * @param lookAgain the requeue delay, or null to wait for an event
      */
     record Decision(List<Write> writes, @Nullable Duration lookAgain) {}
 
@@ -82,14 +81,14 @@ record Rollout(Deployment deployment, Collection<ReplicaSet> sets, Predicate<Rep
         return new Decision(writes, scales ? null : report.untilDeadline());
     }
 
-    /** The status after the name of a new replica set was found taken by another template: the next name will differ. */
+    /** Increments collisionCount after a hash collision, so that the next ReplicaSet name differs. */
     Write.Status collided() {
         DeploymentStatus status = requireNonNullElse(deployment.getStatus(), new DeploymentStatus());
         return new Write.Status(new DeploymentBuilder(deployment).editOrNewStatus()
                 .withCollisionCount(requireNonNullElse(status.getCollisionCount(), 0) + 1).endStatus().build());
     }
 
-    /** The status after a new replica set was refused, or null if it says so already. */
+    /** Returns the status that reports a failed ReplicaSet creation, or null if no update is needed. */
     Write.@Nullable Status refused(String message) {
         if (deployment.getSpec().getProgressDeadlineSeconds() == null) {
             return null;
@@ -144,9 +143,10 @@ record Rollout(Deployment deployment, Collection<ReplicaSet> sets, Predicate<Rep
     }
 
     /**
-     * A replica set with its new size, if it gets one.
+     * Returns a ReplicaSet with its new size, if any.
      *
-     * @param revision above 0 for the current one, which also follows the deployment's annotations and minimum of readiness
+     * @param revision positive for the current ReplicaSet, which also gets the Deployment's annotations and
+     *     minReadySeconds
      */
     private ReplicaSet changed(ReplicaSet set, Map<String, Integer> sizes, Limits limits, long revision) {
         Map<String, String> annotations = Revisions.annotations(set);
@@ -183,7 +183,7 @@ record Rollout(Deployment deployment, Collection<ReplicaSet> sets, Predicate<Rep
         return report;
     }
 
-    /** Those of the old replica sets that history has no room for. One that still has pods, or may have, stays. */
+    /** Returns the old ReplicaSets beyond revisionHistoryLimit, except those that may still have pods. */
     private List<ReplicaSet> forgotten(List<ReplicaSet> old) {
         Integer limit = deployment.getSpec().getRevisionHistoryLimit();
         List<ReplicaSet> kept = old.stream().filter(set -> set.getMetadata().getDeletionTimestamp() == null)
@@ -194,7 +194,7 @@ record Rollout(Deployment deployment, Collection<ReplicaSet> sets, Predicate<Rep
                         .filter(set -> Sizes.wanted(set) == 0 && Sizes.settled(set)).toList();
     }
 
-    /** The write of the status, if it says anything new. */
+    /** Returns the status write, if anything changed. */
     private List<Write> status(DeploymentStatus status, @Nullable ReplicaSet current) {
         String known = Revisions.annotations(deployment).get(Revisions.REVISION);
         String revision = current == null ? known : Revisions.annotations(current).get(Revisions.REVISION);

@@ -9,26 +9,26 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * What becomes of a deployment's replica sets when it is given another size, and while it is paused.
+ * Sizes a Deployment's ReplicaSets when its replica count changes, and while it is paused.
  *
- * <p>In the middle of a roll-out all of them grow or shrink in proportion, so that the size decides nothing about how far the roll-out has
- * come: should the new template be a bad one, it gets no larger a share by being scaled.
+ * <p>During a rollout they are scaled proportionally, so that scaling does not advance the rollout or give a bad
+ * template a larger share.
  */
 final class Scaling {
     private Scaling() {}
 
-    /** Whether the deployment's size has changed since its replica sets were given theirs. */
+    /** Whether the Deployment's replica count has changed since its ReplicaSets were last scaled. */
     static boolean due(Limits limits, Lineage lineage) {
-        // Where old and new pods must not run side by side there are no proportions to keep.
+        // Recreate has no proportions to keep.
         return limits.rolling() && lineage.active().stream().anyMatch(
                 set -> Revisions.size(set, Revisions.DESIRED, limits.replicas()) != limits.replicas());
     }
 
     /**
-     * The sizes that replica sets get, by name; those that are left out stay as they are.
+     * Returns the new sizes by ReplicaSet name. Omitted ones stay unchanged.
      *
-     * @param reported how many pods the deployment's status tells of
-     * @param occupied whether a replica set has pods that have not ended
+     * @param reported the Deployment's {@code status.replicas}
+     * @param occupied whether a ReplicaSet has pods that have not terminated
      */
     static Map<String, Integer> sizes(Limits limits, Lineage lineage, int reported, Predicate<ReplicaSet> occupied) {
         List<ReplicaSet> active = lineage.active();
@@ -44,7 +44,7 @@ final class Scaling {
         if (current != null && Sizes.wanted(current) == limits.replicas()
                 && Sizes.reportedAvailable(current) == limits.replicas()
                 && Revisions.size(current, Revisions.DESIRED, 0) == limits.replicas()) {
-            // The roll-out is done but for replica sets that were adopted, or that somebody else has scaled.
+            // The rollout is complete, apart from ReplicaSets that were adopted or scaled externally.
             Map<String, Integer> sizes = new LinkedHashMap<>();
             active.stream().filter(set -> !set.equals(current))
                     .forEach(set -> sizes.put(set.getMetadata().getName(), 0));
@@ -63,17 +63,19 @@ final class Scaling {
         return sizes;
     }
 
-    /** Gives each its share of the change, the largest first, which also gets what rounding leaves. */
+    /**
+     * Distributes the change proportionally, largest ReplicaSet first. The largest also gets the rounding remainder.
+     */
     private static Map<String, Integer> inProportion(Limits limits, List<ReplicaSet> active, int change,
             int reported) {
         List<ReplicaSet> sets = new ArrayList<>(active);
-        // Among equals the younger one grows first, and the elder one shrinks first.
+        // On a tie, the newer one grows first and the older one shrinks first.
         sets.sort(Comparator.comparingInt(Sizes::wanted).reversed()
                 .thenComparing(change > 0 ? Lineage.BY_AGE.reversed() : Lineage.BY_AGE));
         Map<String, Integer> sizes = new LinkedHashMap<>();
         int left = change;
         for (ReplicaSet set : sets) {
-            // Never against the change, as shares of sets that were sized at different times may be.
+            // Clamp, because a ReplicaSet that was scaled at another time may have a share of the opposite sign.
             int share = Math.clamp(share(limits, set, reported), Math.min(0, left), Math.max(0, left));
             sizes.put(set.getMetadata().getName(), Sizes.wanted(set) + share);
             left -= share;
@@ -83,7 +85,7 @@ final class Scaling {
         return sizes;
     }
 
-    /** By how much a replica set changes if it keeps its part of the whole. */
+    /** Returns the change that keeps a ReplicaSet's proportion. */
     private static int share(Limits limits, ReplicaSet set, int reported) {
         int size = Sizes.wanted(set);
         if (limits.replicas() == 0) {
@@ -95,8 +97,8 @@ final class Scaling {
     }
 
     /**
-     * Has pods that are not available go instead of available ones, as far as those are needed. Kubernetes takes strictly in proportion, and
-     * may thereby take more than may be unavailable.
+     * Shifts a scale-down from available to unavailable pods where needed. Kubernetes scales strictly in proportion,
+     * which can violate maxUnavailable.
      */
     private static void spareAvailable(Limits limits, List<ReplicaSet> sets, Map<String, Integer> sizes) {
         int needed = Math.min(limits.leastAvailable(), Sizes.sum(sets, Sizes::available));

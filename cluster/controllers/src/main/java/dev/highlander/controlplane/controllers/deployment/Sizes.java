@@ -8,43 +8,44 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSetStatus;
 import java.util.Collection;
 import java.util.function.ToIntFunction;
 
-/** How many pods replica sets want, have, and have available. What a status leaves out is none. */
+/** Null-safe access to a ReplicaSet's replica counts. A missing status field counts as zero. */
 final class Sizes {
     private Sizes() {}
 
-    /** How many pods it wants. */
+    /** Returns {@code spec.replicas}. */
     static int wanted(ReplicaSet set) {
         return requireNonNullElse(set.getSpec().getReplicas(), 1);
     }
 
-    /** How many pods it had when it last reported. */
+    /** Returns {@code status.replicas}. */
     static int actual(ReplicaSet set) {
         return Counts.of(status(set).getReplicas());
     }
 
-    /** How many of its pods were ready. */
+    /** Returns {@code status.readyReplicas}. */
     static int ready(ReplicaSet set) {
         return Counts.of(status(set).getReadyReplicas());
     }
 
-    /** How many of its pods were available. */
+    /** Returns {@code status.availableReplicas}. */
     static int reportedAvailable(ReplicaSet set) {
         return Counts.of(status(set).getAvailableReplicas());
     }
 
-    /** How many available pods can be counted on: of those reported, some go when it has been asked for fewer since. */
+    /** Returns the available pods that will remain after any pending scale-down. */
     static int available(ReplicaSet set) {
         return Math.min(wanted(set), reportedAvailable(set));
     }
 
-    /** Whether it has done what it was last asked for, as far as pods had to go; those that have to come may take their time. */
+    /**
+     * Whether the latest generation is observed and any scale-down has completed. A scale-up may still be in progress.
+     */
     static boolean settled(ReplicaSet set) {
         long generation = requireNonNullElse(set.getMetadata().getGeneration(), 0L);
         return requireNonNullElse(status(set).getObservedGeneration(), 0L) >= generation
                 && actual(set) <= wanted(set);
     }
 
-    /** The sum over all. */
     static int sum(Collection<ReplicaSet> sets, ToIntFunction<ReplicaSet> size) {
         return sets.stream().mapToInt(size).sum();
     }

@@ -11,9 +11,9 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pod templates, and the hash by which the replica sets of a deployment are told apart.
+ * Compares pod templates and computes their {@code pod-template-hash}.
  *
- * <p>The hash only makes a name that is the same when it is made again. Whether a replica set has a template is asked of the template.
+ * <p>The hash only provides a deterministic name. Templates are always compared by content.
  */
 final class Templates {
     /** The label that keeps the pods of a deployment's replica sets apart. */
@@ -21,7 +21,7 @@ final class Templates {
 
     private Templates() {}
 
-    /** Whether both make the same pods, but for the hash. */
+    /** Whether the templates are equal, ignoring the hash label. */
     static boolean same(PodTemplateSpec one, PodTemplateSpec other) {
         return one.getSpec().equals(other.getSpec()) && withoutHash(one).equals(withoutHash(other));
     }
@@ -39,9 +39,9 @@ final class Templates {
     }
 
     /**
-     * Ten characters that depend on nothing but what the template says, and on how often its name was found taken.
+     * Returns a ten-character hash of the template and the collision count.
      *
-     * @param collisions null or 0 for never
+     * @param collisions the collisionCount; null means 0
      */
     static String hash(PodTemplateSpec template, @Nullable Integer collisions) {
         return ContentHash.of(plain(template), Counts.of(collisions));

@@ -3,21 +3,21 @@ package dev.highlander.controlplane.controllers.deployment;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 
-/** Something that the deployment controller writes. After any of them it may crash. */
+/** One API write of the Deployment controller. The controller must tolerate a crash after any of them. */
 sealed interface Write {
-    /** Makes the replica set of a new template. */
+    /** Creates the ReplicaSet for a new template. */
     record Create(ReplicaSet set) implements Write {}
 
     /**
-     * Changes size, minimum of readiness or annotations of a replica set.
+     * Updates a ReplicaSet's replicas, minReadySeconds or annotations.
      *
-     * @param before as it was seen; if it is no longer so, nothing shall be written
+     * @param before the observed version, on which the update is conditional
      */
     record Change(ReplicaSet before, ReplicaSet after) implements Write {}
 
-    /** Forgets an old template. */
+    /** Deletes an old ReplicaSet. */
     record Delete(ReplicaSet set) implements Write {}
 
-    /** Writes status and revision of the deployment, which is as it shall become. */
+    /** Writes the given Deployment's status and revision annotation. */
     record Status(Deployment deployment) implements Write {}
 }

@@ -1,9 +1,9 @@
 /**
- * Deployments: one set of equal pods becomes another one, step by step, without ever having too many or too few.
+ * The Deployment controller, with the RollingUpdate and Recreate strategies.
  *
- * <p>In come a deployment and its replica sets as they were last seen, out come the next writes:
- * {@link dev.highlander.controlplane.controllers.deployment.Rollout} decides, by pure functions, and
- * {@link dev.highlander.controlplane.controllers.deployment.DeploymentController} carries out.
+ * <p>{@link dev.highlander.controlplane.controllers.deployment.Rollout} computes the next writes from a Deployment and
+ * its ReplicaSets, without I/O, and {@link dev.highlander.controlplane.controllers.deployment.DeploymentController}
+ * applies them.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.deployment;

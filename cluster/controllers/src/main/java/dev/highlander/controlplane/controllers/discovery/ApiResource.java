@@ -4,18 +4,14 @@ import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import java.util.Set;
 
 /**
- * A resource that the API server serves, in the version it prefers.
+ * A discovered API resource, in its preferred version.
  *
- * @param group its group, empty for the core
- * @param version its version
- * @param plural its name in paths
- * @param kind its kind
- * @param namespaced whether its objects live in namespaces
- * @param verbs what can be done with it
+ * @param group the API group; empty for the core group
+ * @param plural the resource's name in paths
+ * @param verbs the supported verbs
  */
 public record ApiResource(String group, String version, String plural, String kind, boolean namespaced,
         Set<String> verbs) {
-    /** Keeps the set from changing. */
     public ApiResource {
         verbs = Set.copyOf(verbs);
     }
@@ -30,15 +26,15 @@ public record ApiResource(String group, String version, String plural, String ki
         return plural + "." + group;
     }
 
-    /** Whether a verb can be used on it. */
+    /** Whether the resource supports the verb. */
     public boolean can(String verb) {
         return verbs.contains(verb);
     }
 
     /**
-     * The path of its objects.
+     * Returns the collection's path.
      *
-     * @param namespace the namespace; empty for all of them, or for a resource that lives in none
+     * @param namespace empty for all namespaces or a cluster-scoped resource
      */
     public String path(String namespace) {
         return (group.isEmpty() ? "/api/" : "/apis/") + apiVersion()
@@ -46,7 +42,7 @@ public record ApiResource(String group, String version, String plural, String ki
                 + plural;
     }
 
-    /** The same for the client's generic operations. */
+    /** Describes the resource for fabric8's generic operations. */
     public ResourceDefinitionContext context() {
         return new ResourceDefinitionContext.Builder().withGroup(group).withVersion(version).withPlural(plural)
                 .withKind(kind)

@@ -17,24 +17,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Asks the API server what it serves.
+ * An API discovery client.
  *
- * <p>Each resource is returned once, in the version its group prefers, or in the first other version that has it. A group that does not
- * answer (because another server should serve it and is away) is named and does not hide the others.
+ * <p>Each resource is returned once, in its group's preferred version or else the first version that has it. A group
+ * that fails, such as an unavailable aggregated API, is reported without hiding the others.
  */
 public final class Discovery {
     private final KubernetesClient client;
 
-    /** Discovery by this client. */
     public Discovery(KubernetesClient client) {
         this.client = client;
     }
 
     /**
-     * What was found.
+     * The result of discovery.
      *
-     * @param resources every resource, no subresources
-     * @param failures the group versions that could not be asked, with the reason
+     * @param resources all resources, without subresources
+     * @param failures the error for each group version that failed
      */
     public record Found(List<ApiResource> resources, Map<String, String> failures) {
         /** The resource of a kind, whatever its version. */
@@ -46,9 +45,9 @@ public final class Discovery {
     }
 
     /**
-     * Asks.
+     * Runs discovery.
      *
-     * @throws KubernetesClientException not even the list of groups could be had
+     * @throws KubernetesClientException if the API groups cannot be listed
      */
     public Found ask() {
         Map<String, ApiResource> resources = new LinkedHashMap<>();
@@ -88,7 +87,7 @@ public final class Discovery {
             return;
         }
         if (list == null) {
-            // Its last kind was removed between the two questions.
+            // The group version was removed between the two requests.
             return;
         }
         int slash = groupVersion.indexOf('/');

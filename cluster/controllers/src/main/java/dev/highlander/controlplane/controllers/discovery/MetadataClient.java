@@ -52,7 +52,7 @@ public final class MetadataClient implements AutoCloseable {
         client.raw(path, "DELETE", options);
     }
 
-    /** Ends the threads; the connections are the original client's and stay. */
+    /** Stops the threads. The shared connections stay open. */
     @Override
     public void close() {
         executor.shutdownNow();

@@ -1,8 +1,5 @@
 /**
- * Which resources the API server serves, asked of the server itself, so that what is built for all kinds also works for custom ones.
- *
- * <p>In: discovery documents. Out: {@link dev.highlander.controlplane.controllers.discovery.ApiResource}s, and a client that reads
- * nothing but metadata.
+ * API discovery and a metadata-only client, which let generic controllers handle every resource, including custom ones.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.discovery;

@@ -19,19 +19,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a budget, worked out of its pods. Pure.
+ * Computes a PodDisruptionBudget's status from its pods. Pure.
  *
- * @param status what the status should be
- * @param overstaying pods that were evicted, and are neither gone nor going although they have had their time
- * @param next when the time of the next evicted pod is over, or null if none is awaited
+ * @param status the desired status
+ * @param overstaying evicted pods whose deletion did not begin within the timeout
+ * @param next when the next entry of disruptedPods expires, or null
  */
 record BudgetStatus(PodDisruptionBudgetStatus status, List<Pod> overstaying, @Nullable Instant next) {
-    /** How long an evicted pod may take until it is being deleted; then it counts again. As in Kubernetes. */
+    /** An evicted pod counts again if its deletion has not begun within this time, as in Kubernetes. */
     static final Duration EVICTION = Duration.ofMinutes(2);
 
     private static final String ALLOWED = "DisruptionAllowed";
 
-    /** The status of a budget that selects these pods and needs so many. */
     static BudgetStatus of(PodDisruptionBudget budget, List<Pod> pods, Need need, Instant now) {
         Map<String, String> evicted = evicted(budget);
         Map<String, String> awaited = new TreeMap<>();
@@ -66,7 +65,7 @@ record BudgetStatus(PodDisruptionBudgetStatus status, List<Pod> overstaying, @Nu
                 .withDisruptedPods(awaited).withConditions(conditions(budget, condition)).build(), overstaying, next);
     }
 
-    /** The status of a budget that nobody can work out: the rest stays as it is, and nothing may be disrupted. */
+    /** Returns the fail-safe status after an error: no disruptions are allowed, and the counts are unchanged. */
     static PodDisruptionBudgetStatus unknown(PodDisruptionBudget budget, String why, Instant now) {
         PodDisruptionBudgetStatus before = requireNonNullElse(budget.getStatus(), new PodDisruptionBudgetStatus());
         return new PodDisruptionBudgetStatusBuilder(before)
@@ -93,7 +92,7 @@ record BudgetStatus(PodDisruptionBudgetStatus status, List<Pod> overstaying, @Nu
         return all;
     }
 
-    /** The time stays as long as the answer does. */
+    /** Builds the condition, keeping lastTransitionTime while its status is unchanged. */
     private static Condition condition(PodDisruptionBudget budget, boolean holds, String reason, String message,
             Instant now) {
         String status = holds ? "True" : "False";

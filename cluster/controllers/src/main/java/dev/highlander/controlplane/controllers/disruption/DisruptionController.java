@@ -20,7 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** Keeps the status of every disruption budget. */
+/** Maintains the status of PodDisruptionBudgets. */
 public final class DisruptionController implements ControlLoop {
     private final ClusterView view;
     private final Informer<PodDisruptionBudget> budgets;
@@ -29,13 +29,13 @@ public final class DisruptionController implements ControlLoop {
     private final Pace pace;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public DisruptionController(ClusterView view) {
         this.view = view;
         this.budgets = view.all(PodDisruptionBudget.class);
         this.scales = new Scales(view);
         this.pace = new Pace(view.time());
-        // Kubernetes' own controller says no more of itself.
+        // The event source that Kubernetes' disruption controller uses.
         this.events = view.events("controllermanager");
         this.controller = Controller.named("disruption-budgets").reconciler(this::reconcile).time(view.time()).build();
         budgets.feed(budget -> List.of(NamespacedName.of(budget)), controller::enqueue);

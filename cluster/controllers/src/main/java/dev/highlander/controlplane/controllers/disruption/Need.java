@@ -4,23 +4,23 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetSpec;
 
 /**
- * How many pods a budget is about.
+ * The pod counts that a PodDisruptionBudget requires.
  *
- * @param expected how many there should be
- * @param healthy how many of them must stay healthy
+ * @param expected {@code status.expectedPods}
+ * @param healthy {@code status.desiredHealthy}
  */
 record Need(int expected, int healthy) {
-    /** Whether the budget can only be told who knows how many pods there should be: counting them is not enough. */
+    /** Whether the budget depends on the controllers' scale, as maxUnavailable and percentages do. */
     static boolean asksForScale(PodDisruptionBudgetSpec spec) {
         return spec.getMaxUnavailable() != null
                 || (spec.getMinAvailable() != null && spec.getMinAvailable().getStrVal() != null);
     }
 
     /**
-     * What the budget asks for.
+     * Computes the counts.
      *
-     * @param pods how many pods it selects
-     * @param scale how many there should be by those who control them; ignored unless {@link #asksForScale}
+     * @param pods the number of selected pods
+     * @param scale the total replicas of their controllers; ignored unless {@link #asksForScale}
      */
     static Need of(PodDisruptionBudgetSpec spec, int pods, int scale) {
         if (spec.getMaxUnavailable() != null) {
@@ -40,7 +40,7 @@ record Need(int expected, int healthy) {
         if (part.getStrVal() == null) {
             return part.getIntVal() == null ? 0 : part.getIntVal();
         }
-        // The API server has seen to it that there is a percentage.
+        // The API server has validated the percentage.
         int percent = Integer.parseInt(part.getStrVal().replace("%", ""));
         return Math.ceilDiv(whole * percent, 100);
     }

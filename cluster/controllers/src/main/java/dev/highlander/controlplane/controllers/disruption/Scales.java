@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out how many pods there should be by those who control them; kinds that are not built in are asked for their scale. */
+/** Looks up the desired replicas of pods' controllers. Custom kinds are read through their scale subresource. */
 final class Scales {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -34,14 +34,14 @@ final class Scales {
     private final Discovery discovery;
 
     /**
-     * What was found.
+     * The result of a lookup.
      *
-     * @param pods how many pods there should be in all
-     * @param unmanaged pods that nobody controls, which are not in that number
+     * @param pods the total desired replicas
+     * @param unmanaged pods without a controller, which are not included
      */
     record Sum(int pods, List<String> unmanaged) {}
 
-    /** Nobody can tell how many pods there should be. */
+    /** A controller's scale cannot be determined. */
     static final class UnknownScaleException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -60,9 +60,9 @@ final class Scales {
     }
 
     /**
-     * Adds up the scales of all who control a pod of these.
+     * Sums the scales of the pods' controllers.
      *
-     * @throws UnknownScaleException one of them has none
+     * @throws UnknownScaleException if one of them has no scale
      */
     Sum of(List<Pod> pods) throws UnknownScaleException {
         Map<String, Integer> scales = new HashMap<>();
@@ -79,7 +79,7 @@ final class Scales {
         return new Sum(scales.values().stream().mapToInt(Integer::intValue).sum(), unmanaged);
     }
 
-    /** Notes the scale of a pod's owner under the uid of whoever holds it: several replica sets may have one deployment. */
+    /** Records the scale under the top-level controller's UID, because several ReplicaSets may share a Deployment. */
     private void scale(Pod pod, OwnerReference owner, Map<String, Integer> scales) throws UnknownScaleException {
         String namespace = pod.getMetadata().getNamespace();
         switch (owner.getApiVersion() + "/" + owner.getKind()) {
@@ -108,7 +108,7 @@ final class Scales {
         return found != null && found.getMetadata().getUid().equals(owner.getUid()) ? found : null;
     }
 
-    /** An owner that is gone wants no pods. */
+    /** Records an owner's replicas. A deleted owner counts as zero. */
     private static <T extends HasMetadata> void note(@Nullable T owner, Map<String, Integer> scales,
             Function<T, @Nullable Integer> replicas) {
         if (owner != null) {

@@ -19,17 +19,17 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 
-/** Takes back the mark of pods that were to be disrupted and then were not. */
+/** Resets the DisruptionTarget condition of pods whose disruption did not happen. */
 public final class StaleDisruptions implements ControlLoop {
     private static final String MARK = "DisruptionTarget";
-    /** A node takes as long as it needs to end the pods that it marks. */
+    /** The kubelet's own condition never goes stale, however long termination takes. */
     private static final String BY_NODE = "TerminationByKubelet";
 
     private final ClusterView view;
     private final Informer<Pod> pods;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public StaleDisruptions(ClusterView view) {
         this.view = view;
         this.pods = view.all(Pod.class);
@@ -72,7 +72,7 @@ public final class StaleDisruptions implements ControlLoop {
             view.client().pods().inNamespace(name.namespace()).withName(name.name()).subresource("status")
                     .patch(PatchContext.of(PatchType.STRATEGIC_MERGE), patch);
         } catch (KubernetesClientException e) {
-            // Gone, or another pod by that name.
+            // The pod was deleted or recreated.
             if (e.getCode() != 404 && e.getCode() != 409) {
                 throw e;
             }

@@ -1,8 +1,6 @@
 /**
- * Disruption budgets: how many of an application's pods may be taken away on purpose, now.
- *
- * <p>In come budgets, pods and the objects that say how many pods there should be; out go the budgets' statuses, which the API server asks
- * before it evicts a pod.
+ * The disruption controller. It computes each PodDisruptionBudget's status from the selected pods and their
+ * controllers. The API server checks that status before it evicts a pod.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.disruption;

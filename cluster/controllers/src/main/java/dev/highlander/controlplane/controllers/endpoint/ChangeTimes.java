@@ -12,25 +12,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When what stands in endpoints changed in the world, for the annotation by which others measure how fast traffic follows.
+ * Computes the {@code last-change-trigger-time} annotation, which is used to measure network programming latency.
  *
- * <p>It is the earliest time among the pods that became ready or not ready since the endpoints were last right, and the service's own
- * beginning at first. Kubernetes compares these times alone, which have whole seconds; here a pod also counts as changed if its readiness
- * differs, so that a change within the same second is not missed. One service is looked at by one thread at a time.
+ * <p>Its value is the earliest readiness transition since the last sync, and initially the Service's creation time.
+ * Kubernetes compares only the timestamps, which have whole seconds. This class also compares the status, to catch
+ * changes within one second. Only one thread at a time may handle a Service.
  */
 final class ChangeTimes {
-    /** The annotation. */
     static final String ANNOTATION = "endpoints.kubernetes.io/last-change-trigger-time";
 
-    /** Readiness by pod, as it was when the endpoints were last right. */
+    /** Each Service's pod readiness at its last sync, by pod UID. */
     private final Map<NamespacedName, Map<String, Readiness>> known = new ConcurrentHashMap<>();
 
     private record Readiness(String status, String since) {}
 
     /**
-     * When the change happened that is about to be written.
+     * Computes the trigger time for the next write.
      *
-     * @return a time as it stands in objects, or null if none of the pods changed by itself: one may have been deleted
+     * @return a timestamp, or null if no pod's readiness changed, as when a pod was deleted
      */
     @Nullable
     String ofNext(Service service, List<Pod> pods) {
@@ -40,7 +39,7 @@ final class ChangeTimes {
         }
         String earliest = null;
         for (Map.Entry<String, Readiness> pod : readiness(pods).entrySet()) {
-            // All are written by the same rule, so their texts have the order of their times.
+            // These timestamps have a uniform format, so they sort chronologically as strings.
             String since = pod.getValue().since();
             if (!pod.getValue().equals(before.get(pod.getKey()))
                     && (earliest == null || since.compareTo(earliest) < 0)) {
@@ -50,7 +49,7 @@ final class ChangeTimes {
         return earliest;
     }
 
-    /** The endpoints of the service are as these pods want them. */
+    /** Records that the Service's endpoints are in sync with these pods. */
     void settled(NamespacedName service, List<Pod> pods) {
         known.put(service, readiness(pods));
     }

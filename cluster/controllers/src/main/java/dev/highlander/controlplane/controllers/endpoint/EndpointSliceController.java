@@ -21,7 +21,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Keeps the slices of each service that selects pods. They are owned by the service and go with it. */
+/**
+ * Maintains the EndpointSlices of each Service with a selector. The Service owns them, so they are garbage collected
+ * with it.
+ */
 public final class EndpointSliceController implements ControlLoop {
     private static final String MANAGER = "endpointslice-controller.k8s.io";
     private static final Duration HOMELESS = Duration.ofSeconds(1);
@@ -33,7 +36,7 @@ public final class EndpointSliceController implements ControlLoop {
     private final Pace pace;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public EndpointSliceController(ClusterView view) {
         this.view = view;
         this.services = view.all(Service.class);
@@ -60,7 +63,7 @@ public final class EndpointSliceController implements ControlLoop {
     private Outcome reconcile(NamespacedName name) {
         Service service = services.get(name.toString());
         if (service == null) {
-            // The slices are owned: garbage collection takes them.
+            // The garbage collector deletes the slices.
             changes.forget(name);
             pace.forget(name);
             slices.forget(name);
@@ -80,7 +83,7 @@ public final class EndpointSliceController implements ControlLoop {
                 true);
         slices.carryOut(name, service, plan);
         changes.settled(name, pods);
-        // Slices bound what one write holds.
+        // Estimate the cost for throttling: one write holds at most one slice's endpoints.
         int written = Math.min(pods.size(), SlicePlan.MOST_ENDPOINTS) * (plan.created().size() + plan.updated().size());
         if (written > 0) {
             pace.looked(name, written);
@@ -88,7 +91,7 @@ public final class EndpointSliceController implements ControlLoop {
         return wanted.homeless() ? Outcome.again(HOMELESS) : Outcome.done();
     }
 
-    /** The metadata of every slice of a service: its labels, and whose it is. */
+    /** Returns the metadata template for a Service's slices: labels and owner reference. */
     private static ObjectMeta like(Service service) {
         Map<String, String> labels = new HashMap<>(
                 requireNonNullElse(service.getMetadata().getLabels(), Map.<String, String>of()));

@@ -28,9 +28,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies endpoints that somebody writes for a service without a selector into slices, which is all that others look at.
+ * Mirrors the manually managed Endpoints of Services without a selector into EndpointSlices, which are all that
+ * consumers read.
  *
- * <p>Endpoints with the label {@code endpointslice.kubernetes.io/skip-mirror=true} are left out: who writes them writes slices, too.
+ * <p>Skips Endpoints labelled {@code endpointslice.kubernetes.io/skip-mirror=true}, whose author also writes the
+ * slices.
  */
 public final class EndpointSliceMirroring implements ControlLoop {
     private static final String MANAGER = "endpointslicemirroring-controller.k8s.io";
@@ -44,7 +46,7 @@ public final class EndpointSliceMirroring implements ControlLoop {
     private final SliceWriter slices;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public EndpointSliceMirroring(ClusterView view) {
         this.services = view.all(Service.class);
         this.endpoints = view.all(Endpoints.class);

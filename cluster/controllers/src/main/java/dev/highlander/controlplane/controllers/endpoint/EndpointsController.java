@@ -25,9 +25,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an {@code Endpoints} object for each service that selects pods.
+ * Maintains an {@code Endpoints} object for each Service with a selector.
  *
- * <p>Endpoints of a service without a selector belong to whoever writes them; they are left alone, and go with the service.
+ * <p>The Endpoints of a Service without a selector are left unchanged, but are deleted with the Service.
  */
 public final class EndpointsController implements ControlLoop {
     private static final String OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
@@ -39,13 +39,13 @@ public final class EndpointsController implements ControlLoop {
     private final Informer<Endpoints> endpoints;
     private final ChangeTimes changes = new ChangeTimes();
     private final Pace pace;
-    /** Services that there were, so that endpoints which somebody writes before their service are not taken for its remains. */
+    /** Services that have existed, so that Endpoints created before their Service are not mistaken for leftovers. */
     private final Set<NamespacedName> known = ConcurrentHashMap.newKeySet();
-    /** Since when those of them that are gone have been missed. */
+    /** When each deleted Service was first found missing. */
     private final Map<NamespacedName, Long> gone = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public EndpointsController(ClusterView view) {
         this.view = view;
         this.services = view.all(Service.class);
@@ -61,7 +61,7 @@ public final class EndpointsController implements ControlLoop {
         view.all(Pod.class).feed(pod -> ServicePods.servicesOf(pod, view), controller::enqueue);
     }
 
-    /** Begins to act; endpoints without a service are taken for remains of one that was deleted while nobody looked, as in Kubernetes. */
+    /** Starts the controller. As in Kubernetes, Endpoints without a Service at startup are deleted as leftovers. */
     @Override
     public void start() {
         endpoints.list().stream().filter(object -> !isLock(object)).map(NamespacedName::of).forEach(known::add);
@@ -73,7 +73,7 @@ public final class EndpointsController implements ControlLoop {
         controller.close();
     }
 
-    /** Old leader elections keep their record in endpoints, which never had a service. */
+    /** Whether the Endpoints are a legacy leader election lock, which has no Service. */
     static boolean isLock(Endpoints object) {
         return object.getMetadata().getAnnotations() != null
                 && object.getMetadata().getAnnotations().containsKey(LOCK);
@@ -105,7 +105,7 @@ public final class EndpointsController implements ControlLoop {
         return Outcome.done();
     }
 
-    /** Takes away what a service leaves behind, also what the local copy shows only a moment later. */
+    /** Deletes a deleted Service's Endpoints, and keeps checking for a while in case the cache lags. */
     private Outcome clear(NamespacedName service, @Nullable Endpoints remains) {
         changes.forget(service);
         pace.forget(service);
@@ -128,7 +128,7 @@ public final class EndpointsController implements ControlLoop {
                     new DeleteOptionsBuilder().withNewPreconditions()
                             .withUid(remains.getMetadata().getUid()).endPreconditions().build());
         } catch (KubernetesClientException e) {
-            // Gone, or others by that name.
+            // Already deleted or recreated.
             if (e.getCode() != 404 && e.getCode() != 409) {
                 throw e;
             }

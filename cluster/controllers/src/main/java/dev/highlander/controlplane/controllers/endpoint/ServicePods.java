@@ -16,19 +16,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which pods stand behind a service, and on which of their ports. */
+/** Finds a Service's pods and resolves their target ports. */
 final class ServicePods {
-    /** The label of what belongs to a service without an address of its own. */
+    /** The label on the endpoints of a headless Service. */
     static final String HEADLESS = "service.kubernetes.io/headless";
 
     private ServicePods() {}
 
-    /** Whether the cluster is to find the pods of a service; others have none, or somebody else writes their endpoints. */
+    /** Whether the controllers manage the Service's endpoints: it has a selector and is not of type ExternalName. */
     static boolean selects(Service service) {
         return !selector(service).isEmpty() && !"ExternalName".equals(service.getSpec().getType());
     }
 
-    /** Whether a service has no address that stands for all of its pods. */
+    /** Whether the Service has no cluster IP. */
     static boolean headless(Service service) {
         String address = service.getSpec().getClusterIP();
         return address == null || address.isEmpty() || address.equals("None");
@@ -63,7 +63,7 @@ final class ServicePods {
         return address == null || address.isEmpty() ? null : address;
     }
 
-    /** The name by which the service's domain knows the pod alone, or null if it is not known so. */
+    /** Returns the pod's hostname if its subdomain is this Service, otherwise null. */
     static @Nullable String hostname(Pod pod, Service service) {
         String hostname = pod.getSpec().getHostname();
         boolean named = hostname != null && !hostname.isEmpty()
@@ -71,7 +71,7 @@ final class ServicePods {
         return named ? hostname : null;
     }
 
-    /** The number of the pod's port that a service's port leads to, or null if the pod has no port of that name. */
+    /** Resolves a Service port's targetPort on a pod; null if the pod lacks the named port. */
     static @Nullable Integer port(Pod pod, ServicePort port) {
         IntOrString target = port.getTargetPort();
         if (target == null || target.getStrVal() == null) {
@@ -90,12 +90,12 @@ final class ServicePods {
         return null;
     }
 
-    /** The protocol, which is TCP when nothing is said. */
+    /** Defaults the protocol to TCP. */
     static String protocol(@Nullable String given) {
         return given == null || given.isEmpty() ? "TCP" : given;
     }
 
-    /** The containers that run as long as the pod does: its own, and the init containers that never end. */
+    /** Returns the pod's app containers and sidecars. */
     private static List<Container> serving(Pod pod) {
         List<Container> all = new ArrayList<>(pod.getSpec().getContainers());
         for (Container init : requireNonNullElse(pod.getSpec().getInitContainers(), List.<Container>of())) {

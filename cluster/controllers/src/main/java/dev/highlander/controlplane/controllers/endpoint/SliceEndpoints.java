@@ -20,15 +20,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the slices of a service hold: its endpoints, grouped by the ports that they offer. Pods that are leaving stay in, marked.
+ * The desired endpoints of a Service's EndpointSlices. Terminating pods are included and marked as such.
  *
- * @param byShape endpoints by what those of one slice have in common
- * @param homeless whether a pod was left out because its node is not known (yet)
+ * @param byShape the endpoints, grouped by address type and ports
+ * @param homeless whether a pod was skipped because its node is not known yet
  */
 record SliceEndpoints(Map<SliceShape, List<Endpoint>> byShape, boolean homeless) {
     private static final String ZONE = "topology.kubernetes.io/zone";
 
-    /** The endpoints of a service whose pods are these. */
     static SliceEndpoints of(Service service, List<Pod> pods, ClusterView view) {
         boolean publish = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
         boolean homeless = false;
@@ -83,7 +82,7 @@ record SliceEndpoints(Map<SliceShape, List<Endpoint>> byShape, boolean homeless)
                 : node.getMetadata().getLabels().get(ZONE);
     }
 
-    /** Traffic that is to stay close is for the endpoint's own zone. */
+    /** Returns a hint for the endpoint's own zone if trafficDistribution is PreferClose. */
     private static @Nullable EndpointHints hints(Service service, @Nullable String zone) {
         return zone != null && "PreferClose".equals(service.getSpec().getTrafficDistribution())
                 ? new EndpointHintsBuilder().addNewForZone().withName(zone).endForZone().build()

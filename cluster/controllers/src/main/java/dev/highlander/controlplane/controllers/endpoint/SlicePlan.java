@@ -18,28 +18,28 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How slices get from what they hold to what they should hold with few writes. Pure.
+ * Plans the changes to a Service's EndpointSlices, with few writes. Pure.
  *
- * <p>All endpoints of a slice offer the same ports. An endpoint stays in its slice as long as it is wanted. New ones go first into slices
- * that are written anyway, then into the fullest one that has room for all of them, then into new ones; slices are never emptied just to
- * fill others. A slice that is to go and one that is to come become one update.
+ * <p>All endpoints of a slice have the same ports, and an endpoint never moves between slices. New endpoints go first
+ * into slices that are updated anyway, then into the fullest one with room for all of them, then into new slices. A
+ * delete and a create are merged into one update.
  *
- * @param created slices to create
- * @param updated slices to write, under the names and versions that they have
- * @param deleted slices to delete
+ * @param created the slices to create
+ * @param updated the slices to update, with their existing names and resourceVersions
+ * @param deleted the slices to delete
  */
 record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<EndpointSlice> deleted) {
     /** How many endpoints a slice holds at most, as in Kubernetes. */
     static final int MOST_ENDPOINTS = 100;
 
     /**
-     * Plans.
+     * Computes the plan.
      *
-     * @param wanted endpoints by what those of one slice have in common
-     * @param found the slices that there are
-     * @param like the metadata of every slice, without a name
-     * @param changed what the slices that are written say of when their content changed, or null
-     * @param placeholder whether there shall be an empty slice rather than none
+     * @param wanted the desired endpoints, grouped by address type and ports
+     * @param found the existing slices
+     * @param like the metadata template, without a name
+     * @param changed the last-change-trigger-time for written slices, or null
+     * @param placeholder whether to keep an empty slice if there are no endpoints
      */
     static SlicePlan of(Map<SliceShape, List<Endpoint>> wanted, List<EndpointSlice> found, ObjectMeta like,
             @Nullable String changed, boolean placeholder) {
@@ -59,7 +59,7 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
         return draft.finish();
     }
 
-    /** Whether a slice belongs to the same owner; one of an earlier owner by that name is on its way out. */
+    /** Whether a slice has the current owner and is not being deleted. */
     private static boolean isOurs(EndpointSlice slice, ObjectMeta like) {
         return slice.getMetadata().getDeletionTimestamp() == null
                 && like.getOwnerReferences().equals(slice.getMetadata().getOwnerReferences());
@@ -69,12 +69,12 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
         return requireNonNullElse(slice.getEndpoints(), List.of());
     }
 
-    /** By what an endpoint is known again when its state has changed. */
+    /** Returns a key that identifies an endpoint across changes of its conditions. */
     private static String identity(Endpoint endpoint) {
         return endpoint.getAddresses() + (endpoint.getTargetRef() == null ? "" : endpoint.getTargetRef().getUid());
     }
 
-    /** The plan while it is made. */
+    /** A plan under construction. */
     private static final class Draft {
         private static final Comparator<Filling> FULLEST_FIRST = Comparator
                 .comparingInt((Filling filling) -> filling.endpoints().size()).reversed();
@@ -84,7 +84,7 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
         private final List<EndpointSlice> created = new ArrayList<>();
         private final List<EndpointSlice> updated = new ArrayList<>();
         private final List<EndpointSlice> deleted = new ArrayList<>();
-        /** How many of the slices that there are will hold endpoints. */
+        /** The number of existing slices that keep endpoints. */
         private int kept;
 
         /** A slice and the endpoints that it will hold. */
@@ -166,17 +166,17 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
             return annotations;
         }
 
-        /** What would be deleted is used again for what would be created. */
+        /** Completes the plan, reusing slices that would be deleted for those that would be created. */
         SlicePlan finish() {
             List<EndpointSlice> gone = new ArrayList<>();
             for (EndpointSlice slice : deleted) {
                 EndpointSlice next = created.isEmpty() || !isOurs(slice, like) ? null : created.getLast();
-                // The type of a slice's addresses can't change.
+                // A slice's addressType is immutable.
                 if (next == null || !next.getAddressType().equals(slice.getAddressType())) {
                     gone.add(slice);
                 } else {
                     created.removeLast();
-                    // An empty slice where there is one already: nothing to write.
+                    // Skip the write if an empty placeholder would replace an identical one.
                     if (!(next.getEndpoints().isEmpty() && endpoints(slice).isEmpty()
                             && SliceShape.of(slice).ports().isEmpty()
                             && isLabelled(slice))) {

@@ -16,7 +16,6 @@ record SliceShape(String addressType, List<EndpointPort> ports) {
     static final String IPV4 = "IPv4";
     static final String IPV6 = "IPv6";
 
-    /** Copies the ports. */
     SliceShape {
         ports = List.copyOf(ports);
     }

@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads and writes the slices that one controller looks after, and remembers what the local copy does not show yet: a copy that lags would
- * have the same slice made twice.
+ * Reads and writes the EndpointSlices that one controller manages. It tracks expectations, because a stale cache would
+ * cause duplicate slices.
  */
 final class SliceWriter {
-    /** Names the service that a slice belongs to. */
+    /** The label that names a slice's Service. */
     static final String SERVICE = "kubernetes.io/service-name";
-    /** Names the controller that a slice belongs to. */
+    /** The label that names a slice's controller. */
     static final String MANAGER = "endpointslice.kubernetes.io/managed-by";
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -33,10 +33,10 @@ final class SliceWriter {
     private final Expectations<NamespacedName> expectations;
 
     /**
-     * A writer.
+     * Creates a writer.
      *
-     * @param manager what stands in {@link #MANAGER}
-     * @param component whose events tell of refusals
+     * @param manager the value of the {@link #MANAGER} label
+     * @param component the source of failure events
      */
     SliceWriter(ClusterView view, String manager, String component) {
         this.view = view;
@@ -47,7 +47,7 @@ final class SliceWriter {
                 PATIENCE);
     }
 
-    /** The service whose slice of this controller that is; none if it is another's. */
+    /** Returns the slice's Service, or nothing if another controller manages the slice. */
     List<NamespacedName> serviceOf(EndpointSlice slice) {
         Map<String, String> labels = requireNonNullElse(slice.getMetadata().getLabels(), Map.of());
         String service = labels.get(SERVICE);
@@ -56,21 +56,21 @@ final class SliceWriter {
                 : List.of(NamespacedName.of(slice.getMetadata().getNamespace(), service));
     }
 
-    /** Whether the local copy shows all that was written for a service. If not, an event will come. */
+    /** Whether the cache reflects all writes for a Service. If not, a watch event will follow. */
     boolean upToDate(NamespacedName service) {
         return expectations.met(service);
     }
 
-    /** The slices of a service that this controller looks after. */
+    /** Returns the Service's slices that this controller manages. */
     List<EndpointSlice> of(NamespacedName service) {
         return view.inNamespace(EndpointSlice.class, service.namespace()).stream()
                 .filter(slice -> serviceOf(slice).contains(service)).toList();
     }
 
     /**
-     * Does what the plan says; what is new first, so that no endpoint is missing in between.
+     * Applies a plan, with deletions last so that no endpoint is briefly missing.
      *
-     * @param owner takes the event if the API server refuses
+     * @param owner the object on which failures are recorded
      */
     void carryOut(NamespacedName service, HasMetadata owner, SlicePlan plan) {
         var resource = view.client().discovery().v1().endpointSlices().inNamespace(service.namespace());
@@ -91,7 +91,7 @@ final class SliceWriter {
         delete(service, plan.deleted());
     }
 
-    /** Deletes slices; one that is gone already is no fault. */
+    /** Deletes slices, ignoring those that are already gone. */
     void delete(NamespacedName service, List<EndpointSlice> doomed) {
         for (EndpointSlice slice : doomed) {
             try {

@@ -21,9 +21,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the {@code Endpoints} object of a service holds: addresses, grouped by the ports that they offer. Pure. */
+/** Computes the subsets of a Service's {@code Endpoints}: addresses grouped by their ports. Pure. */
 final class Subsets {
-    /** How many addresses an object may hold; what is beyond is only in the slices. */
+    /** The address limit of an Endpoints object. Further addresses appear only in EndpointSlices. */
     static final int MOST_ADDRESSES = 1000;
 
     private static final Comparator<EndpointAddress> BY_ADDRESS = comparing(EndpointAddress::getIp)
@@ -48,7 +48,6 @@ final class Subsets {
 
     private Subsets() {}
 
-    /** The subsets of a service whose pods are these. */
     static Limited of(Service service, List<Pod> pods) {
         boolean publish = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
         Map<List<EndpointPort>, Group> groups = new LinkedHashMap<>();
@@ -64,7 +63,7 @@ final class Subsets {
         return limited(groups);
     }
 
-    /** Ready addresses go first when there are too many. */
+    /** Truncates to the limit, preferring ready addresses. */
     private static Limited limited(Map<List<EndpointPort>, Group> groups) {
         int ready = groups.values().stream().mapToInt(group -> group.ready.size()).sum();
         int all = ready + groups.values().stream().mapToInt(group -> group.notReady.size()).sum();
@@ -81,7 +80,7 @@ final class Subsets {
                         .withPorts(entry.getKey()).build());
             }
         }
-        // The order of pods in a local copy is none: the same pods must give the same object.
+        // The cache is unordered, so sort to make the result deterministic.
         subsets.sort(comparing(subset -> subset.getPorts().toString()));
         return new Limited(subsets, all > MOST_ADDRESSES);
     }

@@ -1,8 +1,8 @@
 /**
- * Where the pods of a service are: endpoint slices, the older endpoints, and slices for endpoints that somebody writes by hand.
+ * The EndpointSlice, Endpoints and EndpointSlice mirroring controllers.
  *
- * <p>In come services, pods and nodes, out go {@code Endpoints} and {@code EndpointSlice} objects. What they should hold is worked out by
- * pure functions; the three controllers only read, ask them, and write.
+ * <p>They derive a Service's endpoints from its pods and their nodes. Pure functions compute the desired objects, and
+ * the controllers only read and write.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.endpoint;

@@ -19,9 +19,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes events that have not happened for their life time. Reads them in pages, keeps none, and reads again when one can have expired. */
+/**
+ * Deletes Events whose TTL has expired. It lists them in pages without a cache, and lists again when the next one can
+ * have expired.
+ */
 public final class EventExpiry implements ControlLoop {
-    /** How long Kubernetes keeps an event. */
+    /** Kubernetes' default event TTL. */
     public static final Duration LIFE = Duration.ofHours(1);
     private static final Duration ROUND = Duration.ofMinutes(2);
     private static final long PAGE = 500;
@@ -33,10 +36,10 @@ public final class EventExpiry implements ControlLoop {
     private final Controller<String> controller;
 
     /**
-     * Wires the expiry; nothing happens before {@link #start}.
+     * Creates the controller without starting it.
      *
-     * @param life how long an event is kept after it last happened
-     * @param clock the time of day, which is compared with the times that events bear
+     * @param life the TTL, counted from an event's last occurrence
+     * @param clock the wall clock, which is compared with the events' timestamps
      */
     public EventExpiry(KubernetesClient client, Duration life, TimeSource time, InstantSource clock) {
         this.client = client;
@@ -76,13 +79,18 @@ public final class EventExpiry implements ControlLoop {
         return Outcome.again(untilNextRound(oldestKept.plus(life), clock.instant()));
     }
 
-    /** An event that is created after a round has begun expires later than any that the round saw, as its creation time counts. */
+    /**
+     * Returns the delay until the next scan. Events created meanwhile expire later than any already seen, because their
+     * creation time counts too.
+     */
     static Duration untilNextRound(Instant firstExpiry, Instant now) {
         Duration left = Duration.between(now, firstExpiry);
         return left.compareTo(ROUND) > 0 ? left : ROUND;
     }
 
-    /** When the event last happened; empty when it bears no time that can be read, which keeps it for ever. */
+    /**
+     * Returns the event's latest timestamp. If it has no valid one, the result is empty and the event never expires.
+     */
     static Optional<Instant> last(Event event) {
         return Stream
                 .of(event.getSeries() == null || event.getSeries().getLastObservedTime() == null
@@ -104,7 +112,7 @@ public final class EventExpiry implements ControlLoop {
     private void delete(Event event) {
         var meta = event.getMetadata();
         try {
-            // The version: an event that happens again at this very moment is not old.
+            // The resourceVersion precondition protects an event that has just recurred.
             client.raw("/api/v1/namespaces/" + meta.getNamespace() + "/events/" + meta.getName(), "DELETE",
                     new DeleteOptionsBuilder().withNewPreconditions().withUid(meta.getUid())
                             .withResourceVersion(meta.getResourceVersion())

@@ -1,8 +1,4 @@
-/**
- * The end of Events: they are deleted an hour after they last happened.
- *
- * <p>In: events, page by page. Out: deletions. For API servers that do not let events expire by themselves.
- */
+/** Deletes Events an hour after their last occurrence, for API servers whose storage has no TTL. */
 @NullMarked
 package dev.highlander.controlplane.controllers.event;
 

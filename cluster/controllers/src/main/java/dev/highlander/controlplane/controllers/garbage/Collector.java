@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads and writes of garbage collection. Every write carries the uid and the resourceVersion that were decided upon, so that it is
- * refused (409) if anything has changed since; the change itself makes the item be decided upon again.
+ * The garbage collector's API calls. Every write has UID and resourceVersion preconditions, so it conflicts if the
+ * object has changed. That change then requeues the object.
  */
 final class Collector {
     private final MetadataClient metadata;
@@ -26,14 +26,14 @@ final class Collector {
         this.metadata = metadata;
     }
 
-    /** Reads an object as the API server holds it now; null when there is none. */
+    /** Reads an object from the API server; null if it does not exist. */
     @Nullable
     Item read(ApiResource resource, NamespacedName name) {
         GenericKubernetesResource found = operation(resource, name).get();
         return found == null ? null : Item.of(resource, found);
     }
 
-    /** Deletes; an object that is gone or replaced already is as good as deleted. */
+    /** Deletes an object, ignoring one that is already gone. */
     void delete(Item item, String policy) {
         var options = new DeleteOptionsBuilder().withPropagationPolicy(policy).withNewPreconditions()
                 .withUid(item.uid())
@@ -59,7 +59,7 @@ final class Collector {
         Map<String, @Nullable Object> meta = new LinkedHashMap<>();
         meta.put("uid", item.uid());
         meta.put("resourceVersion", item.version());
-        // An empty list is none at all.
+        // Remove the field instead of writing an empty list.
         meta.put(field, values.isEmpty() ? null : values);
         try {
             operation(item.resource(), item.name()).patch(PatchContext.of(PatchType.JSON_MERGE),
@@ -88,7 +88,7 @@ final class Collector {
         reference.put("kind", owner.kind());
         reference.put("name", owner.name());
         reference.put("uid", owner.uid());
-        // Left out when false, as nobody can tell whether it was.
+        // Omit false flags: false and unset were not distinguished when reading.
         if (owner.controller()) {
             reference.put("controller", true);
         }

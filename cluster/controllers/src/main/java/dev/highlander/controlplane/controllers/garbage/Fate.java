@@ -5,52 +5,53 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** What is to be done about an item: decided from what is known, without I/O. */
+/** The garbage collector's decision for one object, made without I/O. */
 sealed interface Fate {
-    /** Nothing. */
+    /** Do nothing. */
     record Keep() implements Fate {}
 
-    /** Its owner references are to become these; what they no longer name is gone or going. */
+    /** Replace the owner references, dropping those to deleted or terminating owners. */
     record Reown(Item item, List<Item.Owner> owners) implements Fate {}
 
     /**
-     * It is to be deleted.
+     * Delete the object.
      *
-     * @param item the item
-     * @param policy {@code Background}, {@code Foreground} or {@code Orphan}
-     * @param unblock dependents that must first stop blocking, or a circle would wait for itself
+     * @param policy the propagation policy: {@code Background}, {@code Foreground} or {@code Orphan}
+     * @param unblock dependents whose blockOwnerDeletion must be cleared first, to break a cycle
      */
     record Delete(Item item, String policy, List<Item> unblock) implements Fate {}
 
-    /** Its dependents are to lose their reference to it; then it is to lose the finalizer {@code orphan}. */
+    /** Remove the dependents' owner references, then the {@code orphan} finalizer. */
     record LetGo(Item item, List<Item> dependents) implements Fate {}
 
-    /** It has waited for all that block it: it is to lose the finalizer {@code foregroundDeletion}. */
+    /** Remove the {@code foregroundDeletion} finalizer, because no dependent blocks any more. */
     record Release(Item item) implements Fate {}
 
-    /** It waits for these dependents, whose own fates are to be decided. */
+    /** Wait for the blocking dependents, and enqueue them. */
     record Await(Item item, List<Item> blocking) implements Fate {}
 
-    /** How an owner stands. */
+    /** The state of a referenced owner. */
     enum Standing {
-        /** It exists and keeps its dependents. */
+        /** The owner exists. */
         SOLID,
-        /** It exists and waits for its dependents to go. */
+        /** The owner is in foreground deletion. */
         WAITING,
-        /** It is gone. */
+        /** The owner no longer exists. */
         ABSENT,
-        /** It cannot be: a namespaced owner of an object without or in another namespace. Keeps its dependents, to be safe. */
+        /**
+         * The reference is invalid, because the owner is namespaced and the dependent is not in its namespace. The
+         * dependent is kept, to be safe.
+         */
         IMPOSSIBLE
     }
 
     /**
-     * Decides.
+     * Decides what to do with an object.
      *
-     * @param item the item
-     * @param dependents the items that name it as an owner
-     * @param circle whether a dependent that blocks the item itself waits, if through others, for the item: such two would wait for each
-     *            other for ever, so neither need wait
-     * @param standing how each owner of the item stands; asked only if that matters
+     * @param dependents the objects that name it as an owner
+     * @param circle whether a blocking dependent transitively waits for this object; such a dependent is ignored, to
+     *     avoid a deadlock
+     * @param standing looks up an owner's state; called only if needed
      */
     static Fate decide(Item item, List<Item> dependents, Predicate<Item> circle,
             Function<Item.Owner, Standing> standing) {
@@ -79,7 +80,7 @@ sealed interface Fate {
             return solid.size() == item.owners().size() ? new Keep() : new Reown(item, List.copyOf(solid));
         }
         if (!waiting.isEmpty() && !dependents.isEmpty()) {
-            // In a circle each would wait for the next for ever; a dependent that itself waits stops blocking.
+            // An ownership cycle would deadlock, so unblock dependents that are themselves in foreground deletion.
             List<Item> unblock = dependents.stream().filter(Item::waitsForDependents)
                     .filter(one -> one.blocks(item.uid())).toList();
             return new Delete(item, "Foreground", unblock);
@@ -87,7 +88,7 @@ sealed interface Fate {
         return new Delete(item, policy(item), List.of());
     }
 
-    /** As its finalizers demand, which may have been set before the deletion. */
+    /** Derives the propagation policy from finalizers that were set before the deletion. */
     private static String policy(Item item) {
         if (item.finalizers().contains(Item.ORPHAN)) {
             return "Orphan";

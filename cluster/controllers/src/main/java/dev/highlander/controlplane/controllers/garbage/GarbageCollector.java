@@ -29,16 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches every resource that can be deleted and carries out the fate of each object.
+ * The garbage collector: watches every deletable resource and acts on owner references.
  *
- * <p>Custom resources come and go with their definitions. An owner that is not in view is asked of the API server before anything is
- * deleted for its absence; decisions that need <em>all</em> dependents of an object wait until every resource is in view.
+ * <p>Informers for custom resources follow their CRDs. An owner that is missing from the cache is looked up on the API
+ * server before its dependents are deleted. Orphaning and foreground deletion need <em>all</em> dependents, so they
+ * wait until every informer has synced.
  */
 public final class GarbageCollector implements ControlLoop {
     private static final Logger log = LoggerFactory.getLogger(GarbageCollector.class);
-    /** Events own nothing and belong to nobody, and there are many. */
+    /** Events are numerous and take no part in ownership. */
     private static final Set<String> IGNORED = Set.of("events");
-    /** Nothing of these says anything about ownership. */
+    /** Fields that are irrelevant to ownership. */
     private static final Omissions UNREAD = Omissions.NONE.and(ObjectMeta.class, "labels", "annotations")
             .and(GenericKubernetesResource.class, "spec", "status", "data", "stringData", "binaryData");
     private static final Duration REDISCOVER = Duration.ofSeconds(30);
@@ -53,14 +54,14 @@ public final class GarbageCollector implements ControlLoop {
     private final Informers informers;
     private final Controller<String> fates;
     private final Controller<String> resources;
-    /** Touched by the resources controller alone, whose one key is never in two hands. */
+    /** Used only by the {@link #resources} controller, whose single key is never processed concurrently. */
     private final Map<ApiResource, Informer<?>> watched = new HashMap<>();
-    /** What the API server serves; replaced as a whole. */
+    /** The latest discovery result. */
     private volatile Discovery.Found served = new Discovery.Found(List.of(), Map.of());
-    /** Whether every served resource was in view once. */
+    /** Whether the latest discovery succeeded for every API group. */
     private volatile boolean complete;
 
-    /** Wires the collector; nothing happens before {@link #start}. */
+    /** Creates the collector without starting it. */
     public GarbageCollector(KubernetesClient client, MetadataClient metadata,
             Informer<CustomResourceDefinition> definitions,
             TimeSource time, int workers) {
@@ -84,12 +85,12 @@ public final class GarbageCollector implements ControlLoop {
         resources.enqueue(DISCOVER);
     }
 
-    /** How many objects are in view. */
+    /** Returns the number of objects in the owner graph. */
     public int size() {
         return graph.size();
     }
 
-    /** Whether every resource that the API server serves is in view. */
+    /** Whether discovery succeeded and every informer has synced. */
     public boolean complete() {
         return complete && informers.synced();
     }
@@ -101,7 +102,7 @@ public final class GarbageCollector implements ControlLoop {
         informers.close();
     }
 
-    /** Follows what the API server serves: begins to watch what came, stops watching what went. */
+    /** Runs discovery, and starts or stops informers to match. */
     private Outcome discover(String once) {
         Discovery.Found found = discovery.ask();
         Set<ApiResource> wanted = new HashSet<>();
@@ -113,7 +114,7 @@ public final class GarbageCollector implements ControlLoop {
         }
         Set<ApiResource> obsolete = new HashSet<>(watched.keySet());
         obsolete.removeAll(wanted);
-        // A group that did not answer keeps its informers: its objects are not gone.
+        // Keep the informers of a group whose discovery failed: its objects still exist.
         obsolete.removeIf(resource -> found.failures().containsKey(resource.apiVersion()));
         for (ApiResource resource : obsolete) {
             Informer<?> informer = watched.remove(resource);
@@ -149,7 +150,7 @@ public final class GarbageCollector implements ControlLoop {
             return Outcome.done();
         } catch (KubernetesClientException e) {
             if (e.getCode() == 409) {
-                // Decided on an old picture; the newer one is on its way here.
+                // The cache was stale; retry once it has caught up.
                 return Outcome.again(NOT_SYNCED);
             }
             throw e;
@@ -164,7 +165,7 @@ public final class GarbageCollector implements ControlLoop {
         if (owner == null) {
             ApiResource resource = served.find(reference.apiVersion(), reference.kind()).orElse(null);
             if (resource == null) {
-                // Its definition may come back, or may not have come yet: never a reason to delete.
+                // The CRD may be installed later, so an unknown kind never justifies a deletion.
                 throw new IllegalStateException("owner " + reference.kind() + " " + reference.name() + " of "
                         + item.resource().kind() + " "
                         + item.name() + " has the unknown kind " + reference.apiVersion() + " " + reference.kind());
@@ -224,7 +225,7 @@ public final class GarbageCollector implements ControlLoop {
         uids.forEach(fates::enqueue);
     }
 
-    /** Tells the graph of one resource's objects. */
+    /** Applies one resource's watch events to the owner graph. */
     private final class View implements ResourceEventHandler<GenericKubernetesResource> {
         private final ApiResource resource;
 
@@ -240,7 +241,7 @@ public final class GarbageCollector implements ControlLoop {
         @Override
         public void onUpdate(GenericKubernetesResource before, GenericKubernetesResource after) {
             if (!before.getMetadata().getUid().equals(after.getMetadata().getUid())) {
-                // Deleted and made anew between two lists: two different objects by one name.
+                // The object was deleted and recreated between two lists.
                 enqueue(graph.remove(before.getMetadata().getUid()));
             }
             enqueue(graph.put(Item.of(resource, after)));

@@ -9,33 +9,25 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.List;
 
 /**
- * An object, as far as garbage collection cares.
+ * A node of the owner graph: the metadata that garbage collection needs.
  *
- * @param uid its identity
- * @param resource what it is
- * @param name its name
- * @param version its resourceVersion
- * @param owners its owner references
- * @param finalizers what holds it back from going
- * @param deleting whether it is being deleted
+ * @param version the resourceVersion
+ * @param owners the owner references
+ * @param deleting whether it has a deletionTimestamp
  */
 record Item(String uid, ApiResource resource, NamespacedName name, String version, List<Owner> owners,
         List<String> finalizers,
         boolean deleting) {
-    /** Held by an object that waits for its dependents to go first. */
+    /** The finalizer of an object that waits for its dependents to be deleted. */
     static final String FOREGROUND = "foregroundDeletion";
-    /** Held by an object whose dependents are to be let go before it goes. */
+    /** The finalizer of an object whose dependents are orphaned before it is deleted. */
     static final String ORPHAN = "orphan";
 
     /**
-     * A reference to an owner.
+     * An owner reference.
      *
-     * @param apiVersion the owner's group and version
-     * @param kind the owner's kind
-     * @param name the owner's name, in the dependent's namespace or in none
-     * @param uid the owner's identity
-     * @param controller whether it manages the dependent
-     * @param blocks whether it waits for the dependent when deleted in the foreground
+     * @param name the owner's name, in the dependent's namespace or cluster-scoped
+     * @param blocks {@code blockOwnerDeletion}
      */
     record Owner(String apiVersion, String kind, String name, String uid, boolean controller, boolean blocks) {}
 
@@ -51,22 +43,22 @@ record Item(String uid, ApiResource resource, NamespacedName name, String versio
                 meta.getDeletionTimestamp() != null);
     }
 
-    /** Whether it waits for its dependents to go first. */
+    /** Whether the object is in foreground deletion. */
     boolean waitsForDependents() {
         return deleting && finalizers.contains(FOREGROUND);
     }
 
-    /** Whether its dependents are to be let go. */
+    /** Whether the object is being deleted with the Orphan policy. */
     boolean orphansDependents() {
         return deleting && finalizers.contains(ORPHAN);
     }
 
-    /** Whether its going waits for this item, should it wait for dependents at all. */
+    /** Whether this object blocks the owner's foreground deletion. */
     boolean blocks(String ownerUid) {
         return owners.stream().anyMatch(owner -> owner.blocks() && owner.uid().equals(ownerUid));
     }
 
-    /** Whether nothing that garbage collection cares for differs. */
+    /** Whether the fields that affect garbage collection are equal. */
     boolean sameAs(Item other) {
         return owners.equals(other.owners) && finalizers.equals(other.finalizers) && deleting == other.deleting;
     }

@@ -11,17 +11,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All items by uid, and who depends on whom. Every change returns the uids whose fate it may decide. Thread-safe: each call is one step.
+ * The graph of objects and their owner references, by UID. Each update returns the UIDs to requeue. Thread-safe; each
+ * call is atomic.
  *
- * <p>A uid is never given twice, so one that was seen to go is remembered as gone, which spares asking the API server for it.
+ * <p>UIDs are never reused, so deleted ones are cached to save lookups on the API server.
  */
 final class OwnerGraph {
     private static final int REMEMBERED = 10_000;
 
-    // All guarded by this.
+    // The fields below are guarded by this.
     private final Map<String, Item> items = new HashMap<>();
     private final Map<String, Set<String>> dependents = new HashMap<>();
-    /** Those that wait for their dependents. */
+    /** The objects in foreground deletion. */
     private final Set<String> waiting = new HashSet<>();
     private final Map<String, Boolean> gone = new LinkedHashMap<>() {
         @Override
@@ -30,7 +31,7 @@ final class OwnerGraph {
         }
     };
 
-    /** An item is there, or has changed. */
+    /** Adds or updates an object. */
     synchronized Set<String> put(Item item) {
         Item before = items.put(item.uid(), item);
         if (item.waitsForDependents()) {
@@ -53,13 +54,13 @@ final class OwnerGraph {
         }
         if (item.waitsForDependents() && (before == null || !before.waitsForDependents())) {
             concerned.addAll(dependents.getOrDefault(item.uid(), Set.of()));
-            // It may have closed a circle of such, any of which may now go.
+            // This may have closed a cycle of foreground deletions, so recheck them all.
             concerned.addAll(waiting);
         }
         return concerned;
     }
 
-    /** An item is no more. */
+    /** Removes a deleted object. */
     synchronized Set<String> remove(String uid) {
         Item before = items.remove(uid);
         waiting.remove(uid);
@@ -70,7 +71,7 @@ final class OwnerGraph {
         return concerned;
     }
 
-    /** All items of a resource are out of sight, which does not mean that they are gone. */
+    /** Drops the objects of a resource that is no longer watched, without marking them as deleted. */
     synchronized void forget(ApiResource resource) {
         List<Item> forgotten = items.values().stream().filter(item -> item.resource().equals(resource)).toList();
         for (Item item : forgotten) {
@@ -84,7 +85,7 @@ final class OwnerGraph {
         return items.get(uid);
     }
 
-    /** Whether the uid was seen to go, or was found to be gone. */
+    /** Whether the UID is known to be deleted. */
     synchronized boolean isGone(String uid) {
         return gone.containsKey(uid);
     }
@@ -100,7 +101,7 @@ final class OwnerGraph {
         return dependents.getOrDefault(uid, Set.of()).stream().map(items::get).filter(item -> item != null).toList();
     }
 
-    /** Whether an item waits, if through others that wait as well, for the dependents of which {@code uid} is one. */
+    /** Whether {@code item}'s foreground deletion is blocked, directly or transitively, by the object {@code uid}. */
     synchronized boolean waitsFor(Item item, String uid) {
         Set<String> visited = new HashSet<>();
         ArrayDeque<Item> open = new ArrayDeque<>(List.of(item));

@@ -1,9 +1,8 @@
 /**
- * Garbage collection: what belongs to owners that are all gone is deleted; what is deleted with its dependents waits for them; what is
- * deleted without them lets them go.
+ * The garbage collector: background, foreground and orphan deletion by owner references.
  *
- * <p>In: the metadata of every object of every resource that can be deleted. Out: deletions and patches of {@code ownerReferences} and
- * finalizers, each with uid and resourceVersion as preconditions, so that a decision on an old picture is refused.
+ * <p>It watches the metadata of every deletable resource. Its deletions and patches have UID and resourceVersion
+ * preconditions, so decisions based on a stale cache are rejected.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.garbage;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes jobs, and their pods before them, {@code ttlSecondsAfterFinished} after they were over. */
+/** The TTL-after-finished controller: deletes a finished Job, its pods first, after {@code ttlSecondsAfterFinished}. */
 public final class ExpiredJobs implements ControlLoop {
     private static final Logger log = LoggerFactory.getLogger(ExpiredJobs.class);
     private static final int WORKERS = 4;
@@ -26,7 +26,7 @@ public final class ExpiredJobs implements ControlLoop {
     private final Informer<Job> jobs;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public ExpiredJobs(ClusterView view) {
         this.view = view;
         this.jobs = view.all(Job.class);
@@ -60,7 +60,7 @@ public final class ExpiredJobs implements ControlLoop {
         return Outcome.done();
     }
 
-    /** When a job is to go; null while it is not over, without a wish for that, and when it is going already. */
+    /** Returns when a Job expires; null if it is unfinished, has no TTL, or is already being deleted. */
     static @Nullable Instant end(Job job) {
         JobCondition conclusion = JobConditions.conclusion(job);
         Integer seconds = job.getSpec().getTtlSecondsAfterFinished();
@@ -70,7 +70,7 @@ public final class ExpiredJobs implements ControlLoop {
                         : Instant.parse(conclusion.getLastTransitionTime()).plusSeconds(seconds);
     }
 
-    /** Only the version that was looked at: somebody may just have given it more time. */
+    /** Deletes only the observed version, because the TTL may have just been extended. */
     private void delete(NamespacedName name, Job job) {
         try {
             view.client().raw("/apis/batch/v1/namespaces/" + name.namespace() + "/jobs/" + name.name(), "DELETE",

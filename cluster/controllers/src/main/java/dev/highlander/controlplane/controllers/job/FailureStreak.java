@@ -18,10 +18,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Failures in a row, and how long a job waits after them before it makes another pod: 10 s, doubling to 6 min, as in Kubernetes.
+ * A Job's pod failure backoff: the delay before the next pod starts at 10 s and doubles up to 6 min, as in Kubernetes.
  *
- * @param failures how many pods have failed since the last one that succeeded
- * @param last when the last of them ended
+ * @param failures the number of failed pods since the last success
+ * @param last when the latest of them finished
  */
 record FailureStreak(int failures, Instant last) {
     static final FailureStreak NONE = new FailureStreak(0, Instant.EPOCH);
@@ -44,8 +44,8 @@ record FailureStreak(int failures, Instant last) {
     }
 
     /**
-     * How much longer to wait; zero when it is time. Never longer than the whole pause: the time of the failure is that of a node's clock,
-     * which may be ahead.
+     * Returns the remaining backoff. It is capped at the full delay, because the failure time comes from a node's
+     * clock, which may be ahead.
      */
     Duration left(Instant now) {
         if (failures == 0) {
@@ -57,8 +57,8 @@ record FailureStreak(int failures, Instant last) {
     }
 
     /**
-     * When a pod ended: with its last container; if that is not known, when it stopped being ready, or when it was told to go, or at least
-     * not before it was made.
+     * Returns a pod's finish time: that of its last container, else when it became unready, else when its deletion was
+     * requested, else its creation time.
      */
     static Instant ended(Pod pod) {
         Instant byContainers = lastContainer(pod);
@@ -78,7 +78,7 @@ record FailureStreak(int failures, Instant last) {
         return created == null ? Instant.EPOCH : Instant.parse(created);
     }
 
-    /** Null while one of them runs. Sidecars are init containers that end last. */
+    /** Returns the latest finish time of the containers and sidecars; null while an app container is running. */
     private static @Nullable Instant lastContainer(Pod pod) {
         if (pod.getStatus() == null) {
             return null;

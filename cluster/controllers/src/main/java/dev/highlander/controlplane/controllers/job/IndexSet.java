@@ -7,9 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of completion indexes, kept as ranges as the status of a job writes it: {@code 0,2-5,7}. A job may have a hundred thousand.
+ * A set of completion indexes, stored as ranges like a Job's status ({@code 0,2-5,7}), because a Job may have a hundred
+ * thousand.
  *
- * @param ranges in rising order, with a gap between any two
+ * @param ranges ascending and non-adjacent
  */
 record IndexSet(List<Range> ranges) {
     static final IndexSet NONE = new IndexSet(List.of());
@@ -17,15 +18,14 @@ record IndexSet(List<Range> ranges) {
     /** The indexes from {@code first} to {@code last}, both included. */
     record Range(int first, int last) {}
 
-    /** Copies the list. */
     IndexSet {
         ranges = List.copyOf(ranges);
     }
 
     /**
-     * Reads a text. What is no number or range in it is left out, as somebody else has written it.
+     * Parses the status format, skipping malformed parts, which another client may have written.
      *
-     * @param below the first index that is none any more
+     * @param below the exclusive upper bound of valid indexes
      */
     static IndexSet parse(@Nullable String text, int below) {
         List<Range> read = new ArrayList<>();
@@ -38,18 +38,17 @@ record IndexSet(List<Range> ranges) {
                     read.add(new Range(first, Math.min(last, below - 1)));
                 }
             } catch (NumberFormatException _) {
-                // The rest may still be true.
+                // The other parts may still be valid.
             }
         }
         return joined(read);
     }
 
-    /** The set of these indexes. */
     static IndexSet of(Collection<Integer> indexes) {
         return joined(indexes.stream().map(index -> new Range(index, index)).toList());
     }
 
-    /** These and those. */
+    /** Returns the union. */
     IndexSet plus(IndexSet others) {
         if (others.ranges.isEmpty()) {
             return this;
@@ -118,7 +117,7 @@ record IndexSet(List<Range> ranges) {
         return missing;
     }
 
-    /** As in a status: two neighbours are written one by one, more as a range. */
+    /** Formats the set as in a Job's status: two consecutive indexes are listed, and three or more form a range. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

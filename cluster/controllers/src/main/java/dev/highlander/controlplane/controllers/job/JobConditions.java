@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The conditions of a job, in the order in which they came about. */
+/** Reads and updates a Job's conditions, which are kept in order of appearance. */
 public final class JobConditions {
     private JobConditions() {}
 
-    /** The condition that says that the job is over, {@code Complete} or {@code Failed}, or null while it is not. */
+    /** Returns the terminal condition, {@code Complete} or {@code Failed}, or null if the Job is unfinished. */
     public static @Nullable JobCondition conclusion(Job job) {
         List<JobCondition> conditions = job.getStatus() == null ? List.of() : job.getStatus().getConditions();
         for (JobCondition condition : requireNonNullElse(conditions, List.<JobCondition>of())) {
@@ -37,13 +37,13 @@ public final class JobConditions {
         return null;
     }
 
-    /** Whether they say that the job is suspended. */
+    /** Whether the Suspended condition is true. */
     static boolean suspended(@Nullable List<JobCondition> conditions) {
         JobCondition found = find(conditions, "Suspended");
         return found != null && "True".equals(found.getStatus());
     }
 
-    /** The conditions with this one; unchanged if they say so already. */
+    /** Returns the conditions with one added or replaced; unchanged if it is already set. */
     static List<JobCondition> with(List<JobCondition> conditions, String type, boolean holds, String reason,
             String message, Instant now) {
         JobCondition before = find(conditions, type);
@@ -63,7 +63,7 @@ public final class JobConditions {
         return all;
     }
 
-    /** A time as statuses hold it: whole seconds. */
+    /** Formats a status timestamp, in whole seconds. */
     static String time(Instant instant) {
         return instant.truncatedTo(ChronoUnit.SECONDS).toString();
     }

@@ -28,16 +28,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the pods of jobs until these are complete or have failed.
+ * The Job controller: runs a Job's pods until it completes or fails.
  *
- * <p>A turn sees everything that the turns before have written, and does what {@link JobPlan} says. Its local copies must have been made after
- * whoever ran jobs before had stopped: what that one wrote last is not known otherwise.
+ * <p>A reconciliation waits until the caches reflect all earlier writes, then applies a {@link JobPlan}. The informers
+ * must be started after any previous Job controller has stopped, or they could miss its last writes.
  */
 public final class JobController implements ControlLoop {
     private static final int WORKERS = 16;
     /** How long nodes get after a restart to report what happened meanwhile. */
     private static final Duration NODE_REPORTS = Duration.ofSeconds(20);
-    /** When events for what was written do not come, which nobody has seen yet. */
+    /** Waits for the watch events of our own writes. The requeue is only a fallback in case they are lost. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
 
     private final ClusterView view;
@@ -49,13 +49,13 @@ public final class JobController implements ControlLoop {
     private final Expectations<NamespacedName> statuses;
     private final Pace pace;
     private final Instant startedAt;
-    /** Of jobs that are not over. */
+    /** The in-memory state of unfinished Jobs. */
     private final ConcurrentHashMap<NamespacedName, Remembered> memories = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
 
     private record Remembered(String uid, JobMemory memory) {}
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public JobController(ClusterView view) {
         this.view = view;
         this.startedAt = view.clock().instant();
@@ -83,7 +83,7 @@ public final class JobController implements ControlLoop {
         controller.close();
     }
 
-    /** Whether a job is left to a controller of somebody else's, who keeps its status as well. */
+    /** Whether {@code spec.managedBy} delegates the Job, including its status, to another controller. */
     static boolean managedElsewhere(Job job) {
         String manager = job.getSpec().getManagedBy();
         return manager != null && !manager.equals("kubernetes.io/job-controller");
@@ -123,13 +123,13 @@ public final class JobController implements ControlLoop {
         }
         List<JobPod> released = plan.released();
         SlowStart.together(released.size(), number -> finalizer.remove(released.get(number).pod()));
-        // Before the status says so: whether that write arrives is not certain.
+        // Remember this before the status write, whose outcome may be unknown.
         memory = memory.released(picture, plan);
         remember(name, job, memory);
         report(name, picture, plan.status());
         remember(name, job, memory.reported(picture));
         if (refusal != null && !PodWriter.isLeaving(refusal)) {
-            // Tried again after a back-off.
+            // Retried with backoff.
             throw refusal;
         }
         pace.looked(name, own.size());
@@ -145,7 +145,7 @@ public final class JobController implements ControlLoop {
                 && Instant.parse(picture.status().getStartTime()).plusSeconds(1).isBefore(startedAt);
     }
 
-    /** Returns what the API server refused, or null. */
+    /** Creates and deletes pods. Returns the API error, or null. */
     private @Nullable KubernetesClientException staff(JobPicture picture, Staffing staffing)
             throws InterruptedException {
         Job job = picture.job();
@@ -154,7 +154,7 @@ public final class JobController implements ControlLoop {
             List<JobPod> surplus = staffing.surplus();
             SlowStart.together(surplus.size(), number -> {
                 Pod pod = surplus.get(number).pod();
-                // One that has just ended is not surplus: its end counts.
+                // Conflicts if the pod has just finished, because its result must then be counted.
                 finalizer.removeIfUnchanged(pod);
                 pods.delete(job, pod);
             });
@@ -176,7 +176,7 @@ public final class JobController implements ControlLoop {
                 .forEach(news -> events.record(Events.reference(job), news.type(), news.reason(), news.message()));
     }
 
-    /** Another job by that name begins anew. */
+    /** Returns the Job's in-memory state. A recreated Job starts with none. */
     private JobMemory memory(NamespacedName name, Job job) {
         Remembered known = memories.get(name);
         return known == null || !known.uid.equals(job.getMetadata().getUid()) ? JobMemory.NONE : known.memory;

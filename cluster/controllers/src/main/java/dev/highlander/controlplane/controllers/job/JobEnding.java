@@ -15,30 +15,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a job ends.
+ * A Job's outcome.
  *
- * <p>It is said twice: at first as {@code SuccessCriteriaMet} or {@code FailureTarget}, after which nothing can change it and the pods
- * that are left go; then, when all are gone and counted, as {@code Complete} or {@code Failed}.
- *
- * @param success whether it is a good one
- * @param reason a word for programs
- * @param message a sentence for people
+ * <p>It is reported in two steps. The interim condition {@code SuccessCriteriaMet} or {@code FailureTarget} makes it
+ * final, and the remaining pods are deleted. {@code Complete} or {@code Failed} follows once all pods have terminated
+ * and been counted.
  */
 record JobEnding(boolean success, String reason, String message) {
     static final JobEnding COMPLETIONS_REACHED = new JobEnding(true, "CompletionsReached",
             "Reached expected number of succeeded pods");
 
-    /** The condition that announces it. */
+    /** Returns the type of the interim condition. */
     String announcement() {
         return success ? "SuccessCriteriaMet" : "FailureTarget";
     }
 
-    /** The condition that ends it. */
+    /** Returns the type of the terminal condition. */
     String conclusion() {
         return success ? "Complete" : "Failed";
     }
 
-    /** The ending that a job has been given already, or null. */
+    /** Returns the outcome recorded in an interim condition, or null. */
     static @Nullable JobEnding announced(List<JobCondition> conditions) {
         for (boolean success : new boolean[]{true, false}) {
             JobCondition found = JobConditions.find(conditions, success ? "SuccessCriteriaMet" : "FailureTarget");
@@ -51,10 +48,11 @@ record JobEnding(boolean success, String reason, String message) {
     }
 
     /**
-     * Whether a job has to end, but for one that has all its completions: that depends on its active pods, too.
+     * Decides whether the Job must end. Reaching its completions is handled elsewhere, because that also depends on the
+     * active pods.
      *
-     * <p>The order is Kubernetes', as several reasons may hold at once: a pod whose failure fails the job, the limits of failures and of
-     * time, failed indexes, success by policy.
+     * <p>The checks are in Kubernetes' order: pod failure policy, backoff limit, active deadline, failed indexes,
+     * success policy.
      */
     static @Nullable JobEnding decide(JobPicture picture) {
         JobTerms terms = picture.terms();
@@ -85,8 +83,8 @@ record JobEnding(boolean success, String reason, String message) {
     }
 
     /**
-     * How much longer the job may be active; null without a deadline, and while it is suspended, when its time does not run. A job that goes on
-     * after a suspension begins anew.
+     * Returns the time until activeDeadlineSeconds expires; null without a deadline or while suspended. Resuming
+     * restarts the timer.
      */
     static @Nullable Duration timeLeft(JobPicture picture) {
         Long seconds = picture.job().getSpec().getActiveDeadlineSeconds();
@@ -104,7 +102,7 @@ record JobEnding(boolean success, String reason, String message) {
         return new JobEnding(false, reason, message);
     }
 
-    /** Where nodes restart containers in place, no pod fails; its restarts are what is limited. */
+    /** With restartPolicy OnFailure, container restarts count against the backoff limit. */
     private static boolean restartsExceed(JobPicture picture) {
         if (!picture.terms().restartsInPlace()) {
             return false;

@@ -6,22 +6,22 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
 
-/** What the pods of jobs bear, by Kubernetes' names. */
+/** Kubernetes' finalizer, labels and annotations on a Job's pods. */
 final class JobMarks {
-    /** The finalizer of a pod that its job has not settled yet. */
+    /** The finalizer that keeps a pod until its Job has counted it. */
     static final String TRACKING = "batch.kubernetes.io/job-tracking";
     /** The completion index, as annotation and label. */
     static final String INDEX = "batch.kubernetes.io/job-completion-index";
-    /** An annotation: how many pods of the same index have failed before. */
+    /** The annotation with the number of earlier failures of the same index. */
     static final String FAILURES = "batch.kubernetes.io/job-index-failure-count";
-    /** An annotation: how many pods of the same index have failed before in a way that does not count. */
+    /** The annotation with the number of earlier failures of the same index that the pod failure policy ignored. */
     static final String IGNORED_FAILURES = "batch.kubernetes.io/job-index-ignored-failure-count";
-    /** Says that a pod has no valid number. */
+    /** The sentinel for a missing or invalid number. */
     static final int NONE = -1;
 
     private JobMarks() {}
 
-    /** Whether the pod bears the finalizer. */
+    /** Whether the pod has the tracking finalizer. */
     static boolean tracked(Pod pod) {
         return requireNonNullElse(pod.getMetadata().getFinalizers(), List.<String>of()).contains(TRACKING);
     }

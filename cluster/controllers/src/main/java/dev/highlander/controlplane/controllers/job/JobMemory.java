@@ -5,22 +5,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is remembered of a job from turn to turn. Whoever has forgotten it, as after a restart, begins with {@link #NONE} and with new copies of
- * the jobs and pods.
+ * A Job's in-memory state between reconciliations. After a restart it begins as {@link #NONE}, which requires fresh
+ * informer caches.
  *
- * @param streak the failures in a row; null when not known: then they are read from the pods that are still there
- * @param released uids of pods that have lost their finalizer, though a copy that lags may still show it; without them a pod could be counted
- *        twice
+ * @param streak the consecutive failures; if null, they are derived from the remaining pods
+ * @param released the UIDs of pods whose finalizer was removed but may still appear in the cache; prevents double
+ *     counting
  */
 record JobMemory(@Nullable FailureStreak streak, Set<String> released) {
     static final JobMemory NONE = new JobMemory(null, Set.of());
 
-    /** Copies the set. */
     JobMemory {
         released = Set.copyOf(released);
     }
 
-    /** This, once a plan's pods have been released. What the picture no longer shows with a finalizer is forgotten. */
+    /** Adds the pods that a plan released, and drops those that the cache already shows without the finalizer. */
     JobMemory released(JobPicture picture, JobPlan plan) {
         Set<String> uids = new HashSet<>(released);
         plan.released().forEach(pod -> uids.add(pod.uid()));
@@ -30,7 +29,7 @@ record JobMemory(@Nullable FailureStreak streak, Set<String> released) {
         return new JobMemory(streak, uids);
     }
 
-    /** This with the failures that the picture shows. */
+    /** Returns a copy with the snapshot's failure streak. */
     JobMemory reported(JobPicture picture) {
         return new JobMemory(picture.streak(), released);
     }

@@ -9,14 +9,9 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * What an event tells when a job's status changes, in Kubernetes' words.
- *
- * @param reason a word for programs
- * @param message a sentence for people
- */
+/** An event for a change of a Job's status, with Kubernetes' reason and message. */
 record JobNews(Events.Type type, String reason, String message) {
-    /** The news between two statuses of a job. */
+    /** Returns the events for a status transition. */
     static List<JobNews> between(JobStatus before, JobStatus after, JobTerms terms) {
         List<JobNews> news = new ArrayList<>();
         for (JobCondition condition : requireNonNullElse(after.getConditions(), List.<JobCondition>of())) {
@@ -37,7 +32,7 @@ record JobNews(Events.Type type, String reason, String message) {
                 case "Failed" ->
                     news.add(new JobNews(Events.Type.WARNING, condition.getReason(), condition.getMessage()));
                 default -> {
-                    // The announcement of an end is no news to people: the end follows at once.
+                    // Interim conditions get no event, because the terminal one follows shortly.
                 }
             }
         }

@@ -20,10 +20,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job and its pods at one moment, and what they add up to. It must show everything that was written for the job before.
+ * A snapshot of a Job and its pods, with derived counts. It must reflect all earlier writes for the Job.
  *
- * <p>The <em>books</em> are the part of the status that says which ended pods are being counted: their uids or, for successes of an indexed
- * job, their indexes.
+ * <p>A finished pod is <em>recorded</em> once the status has its UID in {@code uncountedTerminatedPods} or, for a
+ * success in an Indexed Job, its index in {@code completedIndexes}.
  */
 final class JobPicture {
     private final Job job;
@@ -40,10 +40,10 @@ final class JobPicture {
     private final FailureStreak streak;
 
     /**
-     * Looks.
+     * Takes a snapshot.
      *
-     * @param pods all that belong to the job
-     * @param memory of the last turn
+     * @param pods all of the Job's pods
+     * @param memory the state from the last reconciliation
      */
     JobPicture(Job job, Collection<Pod> pods, JobMemory memory, Instant now) {
         this.job = job;
@@ -75,7 +75,7 @@ final class JobPicture {
         return terms;
     }
 
-    /** The job's status as it stands; empty for a new job. */
+    /** The stored status; empty for a new Job. */
     JobStatus status() {
         return status;
     }
@@ -88,7 +88,7 @@ final class JobPicture {
         return job.getMetadata().getDeletionTimestamp() != null;
     }
 
-    /** By index. */
+    /** All pods, sorted by completion index. */
     List<JobPod> pods() {
         return pods;
     }
@@ -105,7 +105,7 @@ final class JobPicture {
         return count(JobPod::ready);
     }
 
-    /** How many completions there are, those that are not on the books yet included. */
+    /** The number of completions, including those not recorded yet. */
     int succeeded() {
         return terms.indexed()
                 ? succeededIndexes.size()
@@ -113,7 +113,7 @@ final class JobPicture {
                         + count(pod -> isNew(pod) && pod.succeeded());
     }
 
-    /** How many pods have failed and count, those that are not on the books yet included. */
+    /** The number of counted failures, including those not recorded yet. */
     int failed() {
         return Counts.of(status.getFailed()) + bookedFailures.size()
                 + count(pod -> isNew(pod) && pod.failed() && pod.judgement().counts());
@@ -124,22 +124,22 @@ final class JobPicture {
         return succeededIndexes;
     }
 
-    /** The indexes that will not be tried again; none unless the job has a limit for each. */
+    /** The indexes that will not be retried; empty without backoffLimitPerIndex. */
     IndexSet failedIndexes() {
         return failedIndexes;
     }
 
-    /** The uids on the books as succeeded, of a job without indexes. */
+    /** The UIDs in {@code uncountedTerminatedPods.succeeded}, which only non-indexed Jobs use. */
     Set<String> bookedSuccesses() {
         return bookedSuccesses;
     }
 
-    /** The uids on the books as failed. */
+    /** The UIDs in {@code uncountedTerminatedPods.failed}. */
     Set<String> bookedFailures() {
         return bookedFailures;
     }
 
-    /** Whether the books say what became of a pod, so that it may be forgotten. */
+    /** Whether the pod's result is recorded, so that its finalizer may be removed. */
     boolean booked(JobPod pod) {
         return pod.succeeded()
                 ? terms.indexed() ? bookedIndexes.contains(pod.index()) : bookedSuccesses.contains(pod.uid())
@@ -147,19 +147,19 @@ final class JobPicture {
     }
 
     /**
-     * The last failed pod of each index that will be tried again: its successor learns from it how many there were before, so it must stay
-     * until that one is there. Only jobs with a limit for each index count so.
+     * With backoffLimitPerIndex, the last failed pod of each index that will be retried. It must remain until its
+     * replacement exists, which inherits its failure count.
      */
     Map<Integer, JobPod> awaitingSuccessor() {
         return awaitingSuccessors;
     }
 
-    /** The failures in a row, the new ones included. */
+    /** The consecutive failures, including new ones. */
     FailureStreak streak() {
         return streak;
     }
 
-    /** Whether a pod has ended, or passes for it, and nothing has been written about that. */
+    /** Whether a pod counts as finished but is not recorded yet. */
     private boolean isNew(JobPod pod) {
         return pod.tracked() && pod.counts() && (pod.succeeded() || pod.failed()) && !booked(pod);
     }

@@ -17,31 +17,31 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one turn does for a job, in this order: pods are created and deleted, settled ones lose their finalizer, the status is written.
+ * The plan of one Job reconciliation, applied in this order: create and delete pods, remove finalizers, write the
+ * status.
  *
- * <p>A turn may stop anywhere. What was not done is planned again, as the next picture shows what was.
+ * <p>It is safe to stop at any point, because the next snapshot shows what remains to be done.
  *
- * @param staffing the pods to create and to delete
- * @param released the pods to take the finalizer off: the books say what became of them, or there is nothing to say
- * @param status the status once all that is done
- * @param again when to look again though nothing has changed, or null
+ * @param staffing the pods to create and delete
+ * @param released the pods whose finalizer to remove, because their result is recorded or irrelevant
+ * @param status the resulting status
+ * @param again the requeue delay, or null
  */
 record JobPlan(Staffing staffing, List<JobPod> released, JobStatus status, @Nullable Duration again) {
-    /** So many uids stand on the books at the most, so that a status stays small (20 kB), as in Kubernetes. */
+    /** The limit on UIDs in uncountedTerminatedPods, which keeps the status at about 20 kB, as in Kubernetes. */
     private static final int MOST_BOOKED = 500;
 
-    /** Decides. */
     static JobPlan of(JobPicture picture) {
         JobEnding announced = JobEnding.announced(picture.status().getConditions());
         JobEnding ending = announced != null ? announced : JobEnding.decide(picture);
-        // An ending is announced before anything is done about it, so that it holds whatever the next picture shows.
+        // Store the interim condition before deleting pods, so that the outcome cannot change afterwards.
         Staffing staffing = ending != null && announced == null
                 ? Staffing.UNCHANGED
                 : Staffing.decide(picture, ending);
         return of(picture, ending, staffing);
     }
 
-    /** Decides when pods cannot be created or deleted just now: the books are kept all the same. */
+    /** Plans only the pod accounting, for when creating or deleting pods has failed. */
     static JobPlan withoutStaffing(JobPicture picture) {
         JobEnding announced = JobEnding.announced(picture.status().getConditions());
         return of(picture, announced != null ? announced : JobEnding.decide(picture), Staffing.UNCHANGED);
@@ -50,7 +50,7 @@ record JobPlan(Staffing staffing, List<JobPod> released, JobStatus status, @Null
     private static JobPlan of(JobPicture picture, @Nullable JobEnding decided, Staffing staffing) {
         Staffing.Headcount after = staffing.after(picture);
         JobEnding ending = decided == null && enough(picture, after.active()) ? JobEnding.COMPLETIONS_REACHED : decided;
-        // Pods are told apart by their uids: to compare them whole would cost more than all the rest.
+        // Compare by UID: deep equality of pods would dominate the cost.
         Set<String> gone = uids(staffing.surplus());
         Set<String> dismissed = uids(staffing.dismissed());
         List<JobPod> released = new ArrayList<>();
@@ -68,7 +68,7 @@ record JobPlan(Staffing staffing, List<JobPod> released, JobStatus status, @Null
         return new JobPlan(staffing, released, status, over ? null : again(picture, ending, staffing));
     }
 
-    /** Whether the job has all its completions and no pod is left; one that takes any success waits for its other pods. */
+    /** Whether the Job has enough successes and no active pod. Without {@code completions}, one success is enough. */
     private static boolean enough(JobPicture picture, int active) {
         Integer completions = picture.terms().completions();
         return active == 0 && (completions == null ? picture.succeeded() > 0 : picture.succeeded() >= completions);
@@ -84,8 +84,8 @@ record JobPlan(Staffing staffing, List<JobPod> released, JobStatus status, @Null
     }
 
     /**
-     * Whether there is something to say about a settled pod. What has not ended when a job fails has failed with it; when a job succeeds, it
-     * is not needed any more.
+     * Whether a pod's result must be recorded. An unfinished pod counts as failed if the Job fails, and is ignored if
+     * it succeeds.
      */
     private static boolean says(@Nullable JobEnding ending, JobPod pod) {
         boolean ended = pod.stage() == JobPod.Stage.ENDED;
@@ -113,7 +113,7 @@ record JobPlan(Staffing staffing, List<JobPod> released, JobStatus status, @Null
                 .forEach(tracked::add);
         Set<String> successes = new LinkedHashSet<>(picture.bookedSuccesses());
         Set<String> failures = new LinkedHashSet<>(picture.bookedFailures());
-        // Who is on the books and has lost the finalizer is counted now, and never again.
+        // Move recorded pods whose finalizer is gone into the counters, exactly once.
         successes.retainAll(tracked);
         failures.retainAll(tracked);
         int succeeded = Counts.of(before.getSucceeded()) + picture.bookedSuccesses().size() - successes.size();
@@ -162,7 +162,7 @@ record JobPlan(Staffing staffing, List<JobPod> released, JobStatus status, @Null
             } else if (JobConditions.suspended(conditions)) {
                 conditions = JobConditions.with(conditions, "Suspended", false, "JobResumed", "Job resumed",
                         picture.now());
-                // Its time runs anew.
+                // Resuming restarts the active deadline.
                 status.withStartTime(now);
             }
         }

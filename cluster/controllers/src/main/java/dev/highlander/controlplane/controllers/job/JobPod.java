@@ -5,35 +5,33 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Set;
 
 /**
- * A pod as its job sees it.
+ * A pod's state for Job accounting.
  *
- * @param index its completion index, {@link JobMarks#NONE} without one
- * @param counts whether its end counts for the job: false for a pod of an indexed job whose index is none of the job's
- * @param tracked whether it bears the finalizer, that is, whether the job has yet to settle it
- * @param stage how far it is
- * @param succeeded whether it has succeeded
- * @param failed whether it has failed, or passes for it: a pod that is being deleted does in some jobs, and one that is on the books as
- *        failed stays so, whatever became of it
+ * @param index the completion index, or {@link JobMarks#NONE}
+ * @param counts whether its result counts; false for an invalid index in an Indexed Job
+ * @param tracked whether it still has the tracking finalizer
+ * @param failed whether it counts as failed, which includes a pod that was recorded as failed and, depending on the
+ *     replacement policy, a terminating one
  * @param ready whether it is active and ready
- * @param judgement what its failure means, if it has failed
+ * @param judgement the pod failure policy's result, if it has failed
  */
 record JobPod(Pod pod, int index, boolean counts, boolean tracked, Stage stage, boolean succeeded, boolean failed,
         boolean ready, Judgement judgement) {
 
     enum Stage {
-        /** It runs or may yet run. */
+        /** Pending or running. */
         ACTIVE,
-        /** It is told to go and has not ended. */
+        /** Being deleted, but not finished. */
         TERMINATING,
-        /** It has ended. */
+        /** Succeeded or failed. */
         ENDED
     }
 
     /**
-     * Looks at a pod.
+     * Classifies a pod.
      *
-     * @param booked the uids of those that are on the books as failed
-     * @param released the uids of those that have lost their finalizer, whatever they show
+     * @param booked the UIDs that are recorded as failed
+     * @param released the UIDs whose finalizer was removed, even if the cache still shows it
      */
     static JobPod of(Pod pod, JobTerms terms, Judgement judgement, Set<String> booked, Set<String> released) {
         int index = terms.indexed() ? JobMarks.number(pod, JobMarks.INDEX) : JobMarks.NONE;
@@ -54,7 +52,7 @@ record JobPod(Pod pod, int index, boolean counts, boolean tracked, Stage stage, 
         return pod.getMetadata().getUid();
     }
 
-    /** How many pods of its index have failed before it, counted or not. */
+    /** The number of earlier failures of its index, including ignored ones. */
     int predecessors() {
         return JobMarks.failuresBefore(pod) + JobMarks.ignoredBefore(pod);
     }

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the pods of a job from its template. */
+/** Builds a Job's pods from its template. */
 final class JobPods {
     private static final String VARIABLE = "JOB_COMPLETION_INDEX";
     /** A generated name has 63 characters, five of which the API server adds. */
@@ -25,7 +25,7 @@ final class JobPods {
 
     private JobPods() {}
 
-    /** A pod that the job is going to create for a completion index, or {@link JobMarks#NONE}. */
+    /** Builds the pod for a completion index, which may be {@link JobMarks#NONE}. */
     static Pod create(JobPicture picture, int index) {
         Job job = picture.job();
         Pod pod = PodWriter.from(job.getSpec().getTemplate(), job);
@@ -58,7 +58,7 @@ final class JobPods {
         return job.substring(0, Math.min(job.length(), LONGEST_PREFIX - end.length())) + end;
     }
 
-    /** What a pod inherits from the last failed one of its index. */
+    /** Returns the failure count annotations, continuing from the index's last failed pod. */
     private static Map<String, String> failures(JobPicture picture, @Nullable JobPod before) {
         if (picture.terms().backoffLimitPerIndex() == null) {
             return Map.of();
@@ -78,7 +78,7 @@ final class JobPods {
         return annotations;
     }
 
-    /** The containers, each told its index unless it says itself what the variable is. */
+    /** Adds JOB_COMPLETION_INDEX to each container that does not define it. */
     private static List<Container> informed(@Nullable List<Container> containers) {
         return requireNonNullElse(containers, List.<Container>of()).stream().map(JobPods::informed).toList();
     }

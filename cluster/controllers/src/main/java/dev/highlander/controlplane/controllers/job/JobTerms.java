@@ -7,17 +7,15 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers and choices of a job's spec, with the API server's defaults for what it leaves open.
+ * A Job's spec, with the API server's defaults applied.
  *
- * @param indexed whether each completion has an index of its own
- * @param completions how many successes make it complete; null: any success does, and the pods agree among themselves when that is
- * @param parallelism how many pods may be active at once
- * @param backoffLimit how many failures are borne
- * @param backoffLimitPerIndex how many failures of one index are borne; null: only their sum matters
- * @param maxFailedIndexes how many failed indexes are borne; null: all
- * @param suspended whether it shall have no pods for now
- * @param restartsInPlace whether nodes restart failed containers themselves
- * @param replacesEndedOnly whether a pod that is being deleted keeps its place until it has ended; else it counts as failed at once
+ * @param indexed whether the completion mode is Indexed
+ * @param completions the required successes; null for a work queue, where one success is enough
+ * @param backoffLimitPerIndex the tolerated failures per index; null if only the total is limited
+ * @param maxFailedIndexes the tolerated failed indexes; null for no limit
+ * @param restartsInPlace whether the restart policy is OnFailure
+ * @param replacesEndedOnly whether a terminating pod is replaced only once it has finished; otherwise it counts as
+ *     failed at once
  */
 record JobTerms(boolean indexed, @Nullable Integer completions, int parallelism, int backoffLimit,
         @Nullable Integer backoffLimitPerIndex, @Nullable Integer maxFailedIndexes, boolean suspended,

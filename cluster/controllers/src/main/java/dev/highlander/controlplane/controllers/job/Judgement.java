@@ -16,25 +16,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the failure of a pod means to its job, by the job's {@code podFailurePolicy}: the first rule that matches decides.
+ * The result of matching a pod against a Job's {@code podFailurePolicy}. The first matching rule applies.
  *
- * @param why for people, when the whole job fails
+ * @param why the condition message if the Job fails
  */
 record Judgement(Action action, String why) {
     private static final Judgement COUNTS = new Judgement(Action.COUNT, "");
 
     enum Action {
-        /** It counts towards the limits. */
+        /** The failure counts towards the backoff limits. */
         COUNT,
-        /** It does not count. */
+        /** The failure is ignored. */
         IGNORE,
-        /** Its index fails, however many failures are allowed. */
+        /** The pod's index fails without retries. */
         FAIL_INDEX,
         /** The job fails. */
         FAIL_JOB
     }
 
-    /** Judges a pod as if it had failed. */
+    /** Evaluates the policy as if the pod had failed. */
     static Judgement of(@Nullable PodFailurePolicy policy, Pod pod) {
         List<PodFailurePolicyRule> rules = policy == null
                 ? List.of()
@@ -65,7 +65,7 @@ record Judgement(Action action, String why) {
         };
     }
 
-    /** What a rule finds on a pod, as a sentence that goes on; null when it does not match. */
+    /** Returns the start of the message for a matching rule, or null if it does not match. */
     private static @Nullable String found(PodFailurePolicyRule rule, Pod pod) {
         PodStatus status = requireNonNullElse(pod.getStatus(), new PodStatus());
         String name = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
@@ -93,7 +93,7 @@ record Judgement(Action action, String why) {
         return null;
     }
 
-    /** 0 while it runs, too: neither is a failure. */
+    /** Returns the exit code, or 0 if the container has not terminated. */
     private static int exitCode(ContainerStatus container) {
         ContainerStateTerminated ended = container.getState() == null ? null : container.getState().getTerminated();
         return ended == null ? 0 : requireNonNullElse(ended.getExitCode(), 0);

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets pods go that no job will settle any more: those of a job that is deleted or over, and those that were taken from theirs. Their finalizer
- * would keep them for ever.
+ * Removes the tracking finalizer from orphaned pods and from the pods of deleted or finished Jobs, which it would
+ * otherwise keep forever.
  */
 public final class LeftPods implements ControlLoop {
     private static final int WORKERS = 8;
@@ -25,7 +25,7 @@ public final class LeftPods implements ControlLoop {
     private final TrackingFinalizer finalizer;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public LeftPods(ClusterView view) {
         this.view = view;
         this.jobs = view.all(Job.class);
@@ -47,7 +47,10 @@ public final class LeftPods implements ControlLoop {
         controller.close();
     }
 
-    /** The pods of a job that is gone, as the copy shows before anybody hears of it, or over; none while there is somebody to settle them. */
+    /**
+     * Returns the tracked pods of a deleted or finished Job. The cache is updated before handlers run, so it already
+     * shows a deletion.
+     */
     private List<NamespacedName> podsOf(Job job) {
         return settles(jobs.get(NamespacedName.of(job).toString()), job.getMetadata().getUid())
                 ? List.of()
@@ -61,18 +64,18 @@ public final class LeftPods implements ControlLoop {
         }
         OwnerReference owner = ClusterView.controllerOf(pod);
         if (owner != null && jobs.get(ownerOf(pod, owner)) == null) {
-            // A job that another controller manages may be so young that the copy does not show it yet.
+            // A Job that another controller manages may be too new to be in the cache.
             Job job = view.client().resources(Job.class).inNamespace(name.namespace()).withName(owner.getName()).get();
             if (settles(job, owner.getUid())) {
                 return Outcome.done();
             }
         }
-        // Who adopts it meanwhile puts the finalizer on again: then this version is not the newest, and the next turn sees it.
+        // A concurrent adoption causes a conflict, and the retry sees the new owner.
         finalizer.removeIfUnchanged(pod);
         return Outcome.done();
     }
 
-    /** Whether a pod bears the finalizer, and no job is known that will take it off. */
+    /** Whether the pod has the finalizer but no known Job that will remove it. */
     private boolean left(Pod pod) {
         if (!JobMarks.tracked(pod)) {
             return false;
@@ -86,7 +89,10 @@ public final class LeftPods implements ControlLoop {
         return NamespacedName.of(pod.getMetadata().getNamespace(), owner.getName()).toString();
     }
 
-    /** Whether that is the job of that uid, and it, or the controller that manages it, has yet to settle its pods. */
+    /**
+     * Whether the Job has this UID and is unfinished or externally managed, so that its controller will remove the
+     * finalizers.
+     */
     private static boolean settles(@Nullable Job job, String uid) {
         return job != null && job.getMetadata().getUid().equals(uid)
                 && (JobController.managedElsewhere(job) || JobConditions.conclusion(job) == null);

@@ -14,22 +14,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which pods a job needs more, and which less.
+ * The pods that a Job must create and delete.
  *
- * @param dismissed active pods to delete because the job has ended; the job still settles them
- * @param surplus active pods to delete as if they had never been: they count neither as succeeded nor as failed
- * @param created the completion index of each pod to create, {@link JobMarks#NONE} for one without
- * @param pause how long until more pods may be created, or null
+ * @param dismissed active pods to delete because the Job has ended; they are still accounted for
+ * @param surplus active pods to delete without counting them as succeeded or failed
+ * @param created the completion index of each pod to create, or {@link JobMarks#NONE}
+ * @param pause the remaining backoff before more pods may be created, or null
  */
 record Staffing(List<JobPod> dismissed, List<JobPod> surplus, List<Integer> created, @Nullable Duration pause) {
     static final Staffing UNCHANGED = new Staffing(List.of(), List.of(), List.of(), null);
 
-    /** So many pods are created or deleted in one turn at the most, so that a large job does not keep others waiting. */
+    /** The limit on creations or deletions per reconciliation, so that a large Job does not delay others. */
     private static final int AT_ONCE = 500;
 
     private static final List<String> PHASES = List.of("Pending", "Unknown", "Running");
 
-    /** The least is lost with a pod that has no node yet, then with one that does not run, that is not ready, that is young. */
+    /** The deletion order, which loses the least work: unscheduled first, then not running, not ready, newest. */
     private static final Comparator<JobPod> FIRST_TO_GO = Comparator
             .comparing((JobPod pod) -> !requireNonNullElse(pod.pod().getSpec().getNodeName(), "").isEmpty())
             .thenComparingInt(pod -> pod.pod().getStatus() == null
@@ -41,13 +41,13 @@ record Staffing(List<JobPod> dismissed, List<JobPod> surplus, List<Integer> crea
                     Comparator.reverseOrder())
             .thenComparing(JobPod::uid);
 
-    /** How many pods were active, ready and terminating, or will be. */
+    /** The numbers of active, ready and terminating pods. */
     record Headcount(int active, int ready, int terminating) {}
 
     /**
-     * Decides.
+     * Decides which pods to create and delete.
      *
-     * @param ending how the job ends, if that was announced
+     * @param ending the Job's outcome, if its interim condition is stored
      */
     static Staffing decide(JobPicture picture, @Nullable JobEnding ending) {
         List<JobPod> active = picture.active();
@@ -63,7 +63,7 @@ record Staffing(List<JobPod> dismissed, List<JobPod> surplus, List<Integer> crea
         int wanted = wanted(picture, active.size());
         List<JobPod> surplus = surplus(picture, active, active.size() - wanted);
         if (!surplus.isEmpty()) {
-            // What is missing beside it is seen when these are gone.
+            // Missing pods are created in a later reconciliation.
             return new Staffing(List.of(), surplus, List.of(), null);
         }
         int keepingPlaces = picture.terms().replacesEndedOnly() ? picture.terminating() : 0;
@@ -71,7 +71,7 @@ record Staffing(List<JobPod> dismissed, List<JobPod> surplus, List<Integer> crea
         return missing <= 0 ? UNCHANGED : create(picture, Math.min(missing, AT_ONCE));
     }
 
-    /** The headcount once this is done. */
+    /** Returns the pod counts after these changes. */
     Headcount after(JobPicture picture) {
         int gone = dismissed.size() + surplus.size();
         int ready = (int) (dismissed.stream().filter(JobPod::ready).count()
@@ -80,7 +80,10 @@ record Staffing(List<JobPod> dismissed, List<JobPod> surplus, List<Integer> crea
                 picture.terminating() + gone);
     }
 
-    /** Never more pods than completions that are missing; if any success will do, none in addition after the first. */
+    /**
+     * Returns the desired active pods: at most the remaining completions. A work queue gets no new pod after its first
+     * success.
+     */
     private static int wanted(JobPicture picture, int active) {
         JobTerms terms = picture.terms();
         if (terms.completions() == null) {
@@ -91,14 +94,14 @@ record Staffing(List<JobPod> dismissed, List<JobPod> surplus, List<Integer> crea
 
     private static List<JobPod> surplus(JobPicture picture, List<JobPod> active, int tooMany) {
         boolean indexed = picture.terms().indexed();
-        // Of two pods of one index the one that is further stays.
+        // Of two pods with the same index, keep the more advanced.
         Map<Integer, String> holders = new HashMap<>();
         active.stream().filter(pod -> indexed && pod.tracked()).sorted(FIRST_TO_GO)
                 .forEach(pod -> holders.put(pod.index(), pod.uid()));
         List<JobPod> surplus = new ArrayList<>();
         List<JobPod> left = new ArrayList<>();
         for (JobPod pod : active) {
-            // An active pod without the finalizer was about to be deleted when a turn broke off: its end could not be counted.
+            // An active pod without the finalizer is left from an interrupted deletion, and could not be counted.
             boolean stays = pod.tracked() && pod.counts()
                     && (!indexed || pod.uid().equals(holders.get(pod.index())));
             (stays ? left : surplus).add(pod);
@@ -145,7 +148,7 @@ record Staffing(List<JobPod> dismissed, List<JobPod> surplus, List<Integer> crea
         return picture.succeededIndexes().plus(picture.failedIndexes()).plus(IndexSet.of(taken));
     }
 
-    /** With a limit for each index, each has a pause of its own, which its failed pods tell. */
+    /** Returns the remaining per-index backoff, derived from the index's last failed pod. */
     private static Duration left(JobPicture picture, int index) {
         JobPod last = picture.awaitingSuccessor().get(index);
         return last == null

@@ -11,18 +11,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Takes the finalizer {@link JobMarks#TRACKING} off pods. */
+/** Removes the finalizer {@link JobMarks#TRACKING} from pods. */
 record TrackingFinalizer(KubernetesClient client) {
 
-    /** Takes it off, whatever else has changed. */
+    /** Removes the finalizer, regardless of the resourceVersion. */
     void remove(Pod pod) {
         patch(pod, Map.of());
     }
 
     /**
-     * Takes it off a pod that is as it was seen.
+     * Removes the finalizer only from the observed version.
      *
-     * @throws KubernetesClientException with code 409: it has changed
+     * @throws KubernetesClientException with code 409 if the pod has changed
      */
     void removeIfUnchanged(Pod pod) {
         patch(pod, Map.of("resourceVersion", pod.getMetadata().getResourceVersion()));

@@ -1,12 +1,12 @@
 /**
- * Jobs: pods that run until enough of them have succeeded, each counted once.
+ * The Job controller.
  *
- * <p>In come a job and its pods ({@link dev.highlander.controlplane.controllers.job.JobPicture}); a pure function makes a
- * {@link dev.highlander.controlplane.controllers.job.JobPlan} of them: pods to create, to delete and to let go, and the status that is true
- * then. Every turn begins from what the last one left, so it does not matter where that one stopped.
+ * <p>From a snapshot of a Job and its pods, {@link dev.highlander.controlplane.controllers.job.JobPlan} computes the
+ * pod changes and the new status, without I/O. A reconciliation may be interrupted at any point.
  *
- * <p>How a pod is counted once: it is born with a finalizer. When it has ended, its uid (or its completion index) is written to the status;
- * a later turn takes the finalizer off; the next status counts it. Whoever reads the status and the pods knows how far that went.
+ * <p>Each pod is counted exactly once, using a tracking finalizer. When the pod finishes, its UID or completion index
+ * is recorded in the status. A later reconciliation removes the finalizer, and then adds the pod to the counters. The
+ * stored status and pods always show how far that has got.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.job;

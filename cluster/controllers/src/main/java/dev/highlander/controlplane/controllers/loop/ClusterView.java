@@ -23,18 +23,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all control loops share: one local copy of each kind of object, one recorder of events for each component, the client and the clocks.
+ * The context that all controllers share: one informer per kind, one event recorder per component, the client and the
+ * clocks.
  *
- * <p>Ask for a kind while a loop is being made, not later: loops start when the copies that were asked for are complete. Thread-safe.
+ * <p>Request informers in a controller's constructor, because controllers start once the informers requested so far
+ * have synced. Thread-safe.
  */
 public final class ClusterView implements AutoCloseable {
-    /** An index of pods: those bound to the node of that name. */
+    /** The index of pods by node name. */
     public static final String BY_NODE = "node";
-    /** An index of pods and of volumes: those that use a claim, or are kept for it, by its {@code namespace/name}. */
+    /**
+     * The index of pods and PersistentVolumes by the {@code namespace/name} of the claims that they use or are reserved
+     * for.
+     */
     public static final String BY_CLAIM = "claim";
-    /** The value in {@link #BY_CLAIM} of volumes that are kept for no claim. */
+    /** The {@link #BY_CLAIM} value of volumes without a claimRef. */
     public static final String UNCLAIMED = "";
-    /** An index of all kinds: by what {@link #ownerKey} gives. */
+    /** The index of every kind by {@link #ownerKey}. */
     private static final String BY_OWNER = "owner";
     private static final String BY_NAMESPACE = "namespace";
 
@@ -47,12 +52,12 @@ public final class ClusterView implements AutoCloseable {
     private final Map<String, Events> events = new HashMap<>();
 
     /**
-     * An empty view; copies begin to fill when they are first asked for.
+     * Creates the context. Each informer starts when it is first requested.
      *
-     * @param client stays the caller's
-     * @param informers stay the caller's
-     * @param time the clock for everything that waits
-     * @param clock the time of day for statuses and events
+     * @param client the caller closes it
+     * @param informers the caller closes them
+     * @param time the monotonic clock for delays
+     * @param clock the wall clock for statuses and events
      */
     public ClusterView(KubernetesClient client, Informers informers, TimeSource time, InstantSource clock) {
         this.client = client;
@@ -61,28 +66,27 @@ public final class ClusterView implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Reaches the API server. */
     public KubernetesClient client() {
         return client;
     }
 
-    /** The clock for everything that waits. */
+    /** The monotonic clock for delays. */
     public TimeSource time() {
         return time;
     }
 
-    /** The time of day for statuses and events. */
+    /** The wall clock for statuses and events. */
     public InstantSource clock() {
         return clock;
     }
 
-    /** The local copy of all objects of a kind. Pods come without what only their node needs ({@link Omissions#POD_COMMANDS}). */
+    /** Returns the shared informer for a kind. Pods omit the fields in {@link Omissions#POD_COMMANDS}. */
     @SuppressWarnings("unchecked")
     public synchronized <T extends HasMetadata> Informer<T> all(Class<T> type) {
         return (Informer<T>) copies.computeIfAbsent(type, _ -> start(type));
     }
 
-    /** What an owner may have to do with: the objects that it controls, and those of its namespace that nobody controls. */
+    /** Returns the objects that an owner controls, and the orphans in its namespace that it might adopt. */
     public <T extends HasMetadata> List<T> candidates(Class<T> type, HasMetadata owner) {
         Informer<T> copy = all(type);
         List<T> found = new ArrayList<>(copy.byIndex(BY_OWNER, owner.getMetadata().getUid()));
@@ -100,7 +104,7 @@ public final class ClusterView implements AutoCloseable {
         return all(type).byIndex(BY_OWNER, owner);
     }
 
-    /** The objects of a namespace. Pods may be many: who looks through them all after each change shall keep a pace. */
+    /** Returns a namespace's objects. A controller that scans all pods after each change should throttle itself. */
     public <T extends HasMetadata> List<T> inNamespace(Class<T> type, String namespace) {
         return all(type).byIndex(BY_NAMESPACE, namespace);
     }
@@ -110,7 +114,7 @@ public final class ClusterView implements AutoCloseable {
         return events.computeIfAbsent(component, name -> new Events(client, name, null, clock, time));
     }
 
-    /** Writes the events that wait. Client and informers stay open. */
+    /** Flushes pending events. The client and informers stay open. */
     @Override
     public void close() {
         List<Events> recorders;
@@ -141,12 +145,12 @@ public final class ClusterView implements AutoCloseable {
                 : requireNonNullElse(controller.getUid(), "");
     }
 
-    /** No uid looks like this. */
+    /** Returns the index value for a namespace's orphans, which cannot collide with a UID. */
     private static String orphansOf(@Nullable String namespace) {
         return "orphans of " + requireNonNullElse(namespace, "");
     }
 
-    /** The reference to the one owner that controls an object, or null. */
+    /** Returns an object's controller reference, or null. */
     public static @Nullable OwnerReference controllerOf(HasMetadata object) {
         for (OwnerReference owner : requireNonNullElse(object.getMetadata().getOwnerReferences(),
                 List.<OwnerReference>of())) {
@@ -162,7 +166,7 @@ public final class ClusterView implements AutoCloseable {
         return node == null || node.isEmpty() ? List.of() : List.of(node);
     }
 
-    /** The claims that a pod uses; one that was made for a volume of its own is called after both. */
+    /** Returns the claims that a pod uses. An ephemeral volume's claim is named after the pod and the volume. */
     public static List<NamespacedName> claimsOf(Pod pod) {
         List<NamespacedName> claims = new ArrayList<>();
         for (Volume volume : requireNonNullElse(pod.getSpec().getVolumes(), List.<Volume>of())) {
@@ -177,7 +181,7 @@ public final class ClusterView implements AutoCloseable {
         return claims;
     }
 
-    /** The claim that a volume is kept for, if any. */
+    /** Returns the claim in a volume's claimRef, if any. */
     public static List<NamespacedName> claimOf(PersistentVolume volume) {
         ObjectReference claim = volume.getSpec().getClaimRef();
         return claim == null || claim.getName() == null

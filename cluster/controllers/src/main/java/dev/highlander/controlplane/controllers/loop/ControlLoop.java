@@ -1,11 +1,11 @@
 package dev.highlander.controlplane.controllers.loop;
 
-/** A controller of the cluster: wired when it is made, so that its informers exist, and acting from {@link #start} on. */
+/** A built-in controller. Its constructor registers its informers, and it begins reconciling at {@link #start}. */
 public interface ControlLoop extends AutoCloseable {
-    /** Begins to act. The informers hold the cluster by then. */
+    /** Starts reconciling. The informer caches have synced by then. */
     void start();
 
-    /** Ends what is being done, within a bound, and does nothing more. Idempotent. */
+    /** Stops the controller, waiting a bounded time for running reconciliations. Idempotent. */
     @Override
     void close();
 }

@@ -31,17 +31,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Empties and lets go of namespaces that are being deleted.
+ * Empties and finalizes terminating namespaces.
+ * <ol>
+ * <li>Discover all resources.
+ * <li>Delete the pods, and only when they are gone everything else, so that no pod outlives its Secrets or policies.
+ * <li>Report the remaining content in the conditions.
+ * <li>If nothing remains and nothing failed, remove the {@code kubernetes} finalizer.
+ * </ol>
  *
- * <p>One round: (1) ask which resources there are; (2) delete all pods, and once none is left all objects of every other resource, so
- * that no pod outlives its secrets or policies; (3) count what is left and write it into the conditions; (4) if nothing is left and
- * nothing failed, take the finalizer {@code kubernetes} away. Every step can be repeated, so a crash anywhere costs one more round.
+ * <p>Every step is idempotent, so a crash only costs another round.
  */
 public final class NamespaceController implements ControlLoop {
     private static final Logger log = LoggerFactory.getLogger(NamespaceController.class);
     private static final String FINALIZER = "kubernetes";
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), 2, Duration.ofSeconds(15), 0.1);
-    /** How soon to look again at a namespace whose content is on its way out. */
+    /** The requeue delay while content is being deleted. */
     private static final Duration SOON = Duration.ofMillis(200);
     private static final Duration LATER = Duration.ofSeconds(5);
     private static final int PAGE_SIZE = 500;
@@ -53,7 +57,7 @@ public final class NamespaceController implements ControlLoop {
     private final InstantSource clock;
     private final Controller<String> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public NamespaceController(KubernetesClient client, MetadataClient metadata,
             Informer<Namespace> namespaces,
             TimeSource time, InstantSource clock) {
@@ -85,7 +89,7 @@ public final class NamespaceController implements ControlLoop {
         if (cached == null || !terminating(cached)) {
             return Outcome.done();
         }
-        // Conditions are written on top of the newest ones, so the live object is read; a namespace ends once.
+        // Read the live object, because the new conditions build on the latest ones.
         Namespace namespace = client.namespaces().withName(name).get();
         if (namespace == null || !terminating(namespace) || !holdsFinalizer(namespace)) {
             return Outcome.done();
@@ -102,7 +106,7 @@ public final class NamespaceController implements ControlLoop {
                     "namespace " + name + " cannot be emptied: undiscovered " + remains.undiscovered()
                             + ", undeleted " + remains.undeleted());
         }
-        // What waits for a finalizer or for its node may take long; what was deleted just now may be gone already.
+        // Finalizers and pod termination can be slow; other objects may be gone already.
         return Outcome.again(
                 remains.finalizers().isEmpty() && !remains.objects().containsKey("pods.") ? SOON : pace(remains));
     }
@@ -151,7 +155,7 @@ public final class NamespaceController implements ControlLoop {
         List<NamespaceCondition> after = TerminationConditions.of(remains, namespace.getStatus(), now);
         boolean silent = remains.none() && before.isEmpty();
         if (silent || before.equals(after)) {
-            // A namespace that was empty from the start goes without a word.
+            // A namespace that is empty after the first round needs no conditions.
             return;
         }
         Map<String, Object> status = new LinkedHashMap<>();
@@ -166,7 +170,7 @@ public final class NamespaceController implements ControlLoop {
     private void finish(Namespace namespace) {
         List<String> others = namespace.getSpec().getFinalizers().stream().filter(one -> !FINALIZER.equals(one))
                 .toList();
-        // No resourceVersion, so that a status written meanwhile does not matter; the uid keeps a successor of the name safe.
+        // Omit the resourceVersion to avoid conflicts with status writes. The UID protects a recreated namespace.
         Namespace let = new NamespaceBuilder(namespace).editMetadata().withResourceVersion(null).endMetadata()
                 .editSpec()
                 .withFinalizers(others).endSpec().build();

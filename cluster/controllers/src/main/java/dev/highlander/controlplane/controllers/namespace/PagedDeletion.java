@@ -21,8 +21,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the objects of one resource in one namespace a page at a time, so that no request takes long or much memory, however many
- * objects there are and however much the server makes them yield.
+ * Deletes one resource's objects in one namespace page by page. That bounds each request's time and memory, even with
+ * many objects or at low priority.
  */
 final class PagedDeletion {
     private static final DeleteOptions OPTIONS = new DeleteOptionsBuilder().withPropagationPolicy("Background").build();

@@ -4,16 +4,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What was found in a terminating namespace after one round of deletions.
+ * The content left in a terminating namespace after one round of deletions.
  *
- * @param undiscovered group versions that could not be asked what they serve, with the reason
- * @param undeleted resources whose deletion failed, with the reason
- * @param objects how many objects are left, by resource
- * @param finalizers how many objects are left with a finalizer, by finalizer
+ * @param undiscovered the errors of group versions whose discovery failed
+ * @param undeleted the errors of resources whose deletion failed
+ * @param objects the number of remaining objects, by resource
+ * @param finalizers the number of remaining objects, by finalizer
  */
 record Remains(Map<String, String> undiscovered, Map<String, String> undeleted, Map<String, Integer> objects,
         Map<String, Integer> finalizers) {
-    /** Keeps the maps from changing, in an order that makes the same state read the same. */
+    /** Sorts the maps, so that messages are stable. */
     Remains {
         undiscovered = new TreeMap<>(undiscovered);
         undeleted = new TreeMap<>(undeleted);

@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Words what is left of a terminating namespace as Kubernetes does. */
+/** Builds a terminating namespace's conditions, with Kubernetes' reasons and messages. */
 final class TerminationConditions {
     private TerminationConditions() {}
 
     private record Wanted(String type, boolean status, String reason, String message) {}
 
     /**
-     * The conditions that a namespace should have.
+     * Returns the desired conditions.
      *
-     * @param before its status so far, null when it has none
-     * @param now the time of day, for conditions that change
+     * @param before the current status, or null
+     * @param now the timestamp for changed conditions
      */
     static List<NamespaceCondition> of(Remains remains, @Nullable NamespaceStatus before, String now) {
         List<NamespaceCondition> known = before == null

@@ -1,7 +1,6 @@
 /**
- * The end of a namespace: everything in it is deleted, of whatever kind, then the namespace itself is let go.
- *
- * <p>In: namespaces that terminate. Out: deletions, conditions that say what is left, and the finalization.
+ * The namespace controller: deletes all content of a terminating namespace, reports what remains in its conditions, and
+ * then finalizes it.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.namespace;

@@ -7,11 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Says how fast nodes in trouble may be cleared of their pods, as Kubernetes does: the more nodes are in trouble, the likelier it is that
- * the trouble is ours. Thread-safe.
+ * Rate-limits evictions from unhealthy nodes by zone, as Kubernetes does: the more nodes are unhealthy, the more likely
+ * the control plane is at fault. Thread-safe.
  *
- * <p>One node every 10 s in a zone where few nodes are in trouble. Where more than half are (55 %, and at least three): one every 100 s
- * in a zone of more than 50 nodes, none in a smaller one. Where every node of every zone is: none, and clearing that has begun ends.
+ * <p>The normal rate is one node per 10 s. If at least three nodes and 55% of a zone are unhealthy, it is one per 100 s
+ * in a zone of more than 50 nodes, and zero in a smaller one. If all nodes of all zones are unhealthy, evictions stop,
+ * including those in progress.
  */
 final class ClearingPace {
     private static final Duration NORMAL = Duration.ofSeconds(10);
@@ -19,14 +20,14 @@ final class ClearingPace {
     private static final int LARGE = 50;
     private static final double PARTIAL = 0.55;
 
-    /** When the last node of each zone began to be cleared. Guarded by this. */
+    /** When eviction last began in each zone. Guarded by this. */
     private final Map<String, Long> begun = new HashMap<>();
 
     /**
-     * How a zone stands.
+     * A zone's health.
      *
-     * @param ready nodes that are ready
-     * @param troubled nodes that are not
+     * @param ready the number of ready nodes
+     * @param troubled the number of other nodes
      */
     record Zone(int ready, int troubled) {
         boolean dark() {
@@ -43,7 +44,7 @@ final class ClearingPace {
         }
     }
 
-    /** Whether a troubled node of {@code zone} may begin to be cleared now; if so, this is noted. */
+    /** Decides whether eviction from an unhealthy node in {@code zone} may begin now, and records it if so. */
     synchronized Clearing ask(String zone, Map<String, Zone> zones, long now) {
         Collection<Zone> all = zones.values();
         if (all.stream().allMatch(Zone::dark)) {

@@ -10,15 +10,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Works out for how long a pod bears the taints of its node that drive pods out. */
+/** Computes how long a pod tolerates its node's NoExecute taints. */
 final class Eviction {
     private Eviction() {}
 
     /**
-     * How long the pod may stay after the taints came.
+     * Returns how long the pod may stay once the taints are present.
      *
-     * @param taints those of its node; only the effect {@code NoExecute} counts
-     * @return zero if it bears one of them not at all; the shortest of the tolerated times; empty if it may stay for ever
+     * @param taints the node's taints; only {@code NoExecute} counts
+     * @return zero if one is not tolerated; else the shortest tolerationSeconds; empty if unlimited
      */
     static Optional<Duration> stay(Pod pod, List<Taint> taints) {
         List<Toleration> tolerations = requireNonNullElse(pod.getSpec().getTolerations(), List.<Toleration>of());

@@ -34,14 +34,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches over nodes.
+ * The node lifecycle controller.
  *
- * <p>A turn for one node: (1) note whether it has moved; (2) if it has been silent past its grace, write its conditions as unknown; (3)
- * bring its taints in line with its conditions; (4) if it is not ready, mark its pods as not ready. Each is a write of its own that is
- * left out when the node already says so, and a crash between any two is mended by the next turn.
+ * <p>For each node it (1) checks for a new heartbeat, (2) sets the conditions to Unknown once the grace period has
+ * passed, (3) syncs the taints with the conditions, and (4) marks the pods of an unready node as not ready. Each write
+ * is separate and skipped if already applied, so the next reconciliation recovers from a crash in between.
  */
 public final class NodeController implements ControlLoop {
-    /** The namespace of the leases by which nodes show that they live. */
+    /** The namespace of the nodes' heartbeat Leases. */
     public static final String LEASES = "kube-node-lease";
 
     private static final Logger log = LoggerFactory.getLogger(NodeController.class);
@@ -59,10 +59,10 @@ public final class NodeController implements ControlLoop {
     private final Controller<String> controller;
 
     /**
-     * Wires the controller; nothing happens before {@link #start}.
+     * Creates the controller without starting it.
      *
-     * @param leases those in {@link #LEASES}
-     * @param pods with the index {@link ClusterView#BY_NODE}
+     * @param leases the Leases in {@link #LEASES}
+     * @param pods must have the index {@link ClusterView#BY_NODE}
      */
     public NodeController(KubernetesClient client, Informer<Node> nodes, Informer<Lease> leases,
             Informer<Pod> pods, TimeSource time, InstantSource clock) {
@@ -90,7 +90,7 @@ public final class NodeController implements ControlLoop {
         events.close();
     }
 
-    /** The node of a pod that says it is ready: a claim to be doubted if the node is not. */
+    /** Returns the node of a ready pod, which must be marked as not ready if the node is unready. */
     private static List<String> readyOn(Pod pod) {
         String node = pod.getSpec().getNodeName();
         return node != null && isReady(pod) ? List.of(node) : List.of();
@@ -142,7 +142,7 @@ public final class NodeController implements ControlLoop {
     }
 
     private void writeConditions(Node node, List<NodeCondition> conditions) {
-        // The version: a heartbeat written at this very moment must win.
+        // The resourceVersion precondition lets a concurrent heartbeat win.
         Map<String, Object> meta = Map.of("uid", node.getMetadata().getUid(), "resourceVersion",
                 node.getMetadata().getResourceVersion());
         client.nodes().withName(node.getMetadata().getName()).subresource("status").patch(
@@ -150,7 +150,7 @@ public final class NodeController implements ControlLoop {
                 Serialization.asJson(Map.of("metadata", meta, "status", Map.of("conditions", conditions))));
     }
 
-    /** Returns whether clearing the node has to be asked for again. */
+    /** Syncs the taints. Returns whether the NoExecute taint was rate-limited and must be retried. */
     private boolean bringTaintsInLine(Node node, List<NodeCondition> conditions, boolean ready, long now) {
         List<Taint> current = node.getSpec() == null
                 ? List.of()
@@ -171,12 +171,12 @@ public final class NodeController implements ControlLoop {
         if (!begun) {
             return pace.ask(zone(node), zones, now);
         }
-        // A node that is being cleared does not use up the pace again.
+        // A node that is already tainted does not count against the rate limit again.
         return zones.values().stream().allMatch(ClearingPace.Zone::dark) ? Clearing.STOP : Clearing.HOLD;
     }
 
     private void writeTaints(Node node, List<Taint> taints) {
-        // Read and written as a whole, so the version must be that of the read. A status written just now makes this 409: next turn.
+        // The list is replaced as a whole, so patch at the version just read. A concurrent status write causes a retry.
         Map<String, @Nullable Object> spec = new LinkedHashMap<>();
         spec.put("taints", taints.isEmpty() ? null : taints);
         Node live = client.nodes().withName(node.getMetadata().getName()).get();
@@ -198,7 +198,7 @@ public final class NodeController implements ControlLoop {
                 && (NodeTaints.NOT_READY.equals(taint.getKey()) || NodeTaints.UNREACHABLE.equals(taint.getKey()));
     }
 
-    /** How the zones stand, this node counted as it is now. */
+    /** Returns each zone's health, using the given readiness for this node. */
     private Map<String, ClearingPace.Zone> zones(Node node, boolean ready) {
         Map<String, ClearingPace.Zone> zones = new HashMap<>();
         for (Node one : nodes.list()) {

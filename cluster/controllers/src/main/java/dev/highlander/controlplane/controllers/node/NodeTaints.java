@@ -8,7 +8,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Turns conditions into taints: no new pods where something is wrong, and no pods at all where nobody answers. */
+/**
+ * Derives a node's taints from its conditions: NoSchedule for any problem, and also NoExecute if it is not ready or
+ * unreachable.
+ */
 final class NodeTaints {
     static final String NOT_READY = "node.kubernetes.io/not-ready";
     static final String UNREACHABLE = "node.kubernetes.io/unreachable";
@@ -27,23 +30,22 @@ final class NodeTaints {
 
     private record Mark(String key, String effect) {}
 
-    /** Whether a node in trouble may be cleared of its pods. */
+    /** Whether an unhealthy node gets the NoExecute taint. */
     enum Clearing {
-        /** Yes. */
+        /** Add the taint. */
         BEGIN,
-        /** Not yet; but where it has begun it goes on. */
+        /** Keep an existing taint, but add none. */
         HOLD,
-        /** No, and where it has begun it ends. */
+        /** Remove the taint. */
         STOP
     }
 
     /**
-     * The taints a node should have.
+     * Returns the desired taints.
      *
-     * @param conditions the node's conditions
-     * @param cordoned whether it takes no new pods
-     * @param current the taints it has; those that are nobody's business here stay as they are
-     * @param now the time of day for taints that are added
+     * @param cordoned {@code spec.unschedulable}
+     * @param current the current taints; those that this controller does not manage are kept
+     * @param now the timeAdded of new taints
      */
     static List<Taint> of(List<NodeCondition> conditions, boolean cordoned, List<Taint> current, Clearing clearing,
             String now) {

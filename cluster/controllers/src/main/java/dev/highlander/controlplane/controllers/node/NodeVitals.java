@@ -12,28 +12,28 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a node was last seen to move.
+ * A node's last observed heartbeat.
  *
- * @param sign the times that the node itself writes into its lease and its status, compared and never read as times
+ * @param sign the timestamps in its Lease and status, compared only for equality and never interpreted as times
  */
 record NodeVitals(Observation<String> sign) {
-    /** A node that has not moved for so long is unreachable. */
+    /** The node monitor grace period: a node without a heartbeat for this long is unreachable. */
     static final Duration GRACE = Duration.ofSeconds(40);
-    /** The same for a node that has never reported. */
+    /** The grace period for a node that has never posted its status. */
     static final Duration STARTUP_GRACE = Duration.ofSeconds(60);
 
-    /** What is known after another look. */
+    /** Updates the observation from the current Node and Lease. */
     static NodeVitals observe(@Nullable NodeVitals before, Node node, @Nullable Lease lease, long now) {
         String renewed = lease == null || lease.getSpec() == null || lease.getSpec().getRenewTime() == null
                 ? ""
                 : lease.getSpec().getRenewTime().toString();
         String heartbeat = ready(node).map(NodeCondition::getLastHeartbeatTime).orElse("");
-        // The uid: a node deleted and made anew is another.
+        // Include the UID, so that a recreated node starts afresh.
         String sign = node.getMetadata().getUid() + " " + renewed + " " + heartbeat;
         return new NodeVitals(Observation.of(sign, before == null ? null : before.sign, now));
     }
 
-    /** For how much longer the node counts as alive; zero if it does not. */
+    /** Returns the remaining grace period; zero once it has expired. */
     Duration left(Node node, long now) {
         Duration grace = ready(node).isPresent() ? GRACE : STARTUP_GRACE;
         return sign.remaining(grace, now);

@@ -8,13 +8,13 @@ import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is to be believed of a node that has fallen silent: nothing. */
+/** Sets the conditions of a node without heartbeats to Unknown. */
 final class SilentConditions {
     private static final List<String> TYPES = List.of("Ready", "MemoryPressure", "DiskPressure", "PIDPressure");
 
     private SilentConditions() {}
 
-    /** The conditions such a node should have; equal to those it has if nothing is to be written. */
+    /** Returns the desired conditions, which equal the current ones if no write is needed. */
     static List<NodeCondition> of(Node node, String now) {
         List<NodeCondition> before = NodeVitals.conditions(node);
         List<NodeCondition> after = new ArrayList<>();

@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the pods that do not, or no longer, bear the taints of their node that drive pods out.
+ * Evicts pods that do not, or no longer, tolerate their node's NoExecute taints.
  *
- * <p>The time a pod bears them runs from when this controller first saw them together, by its own clock; after a restart it runs anew,
- * which can only make a pod stay longer.
+ * <p>tolerationSeconds counts from when this controller first saw the pod on the tainted node, on its own clock. A
+ * restart resets the timer, which can only delay an eviction.
  */
 public final class TaintEvictionController implements ControlLoop {
     private static final Logger log = LoggerFactory.getLogger(TaintEvictionController.class);
@@ -45,16 +45,16 @@ public final class TaintEvictionController implements ControlLoop {
     private final TimeSource time;
     private final InstantSource clock;
     private final Events events;
-    /** Since when each pod has borne taints. */
+    /** When each pod's toleration timer started. */
     private final ConcurrentHashMap<NamespacedName, Bearing> bearing = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
 
     private record Bearing(String uid, long since) {}
 
     /**
-     * Wires the controller; nothing happens before {@link #start}.
+     * Creates the controller without starting it.
      *
-     * @param pods with the index {@link ClusterView#BY_NODE}
+     * @param pods must have the index {@link ClusterView#BY_NODE}
      */
     public TaintEvictionController(KubernetesClient client, Informer<Node> nodes,
             Informer<Pod> pods,
@@ -81,7 +81,7 @@ public final class TaintEvictionController implements ControlLoop {
         events.close();
     }
 
-    /** A node's pods if it drives any out, or did and some wait for their time. */
+    /** Returns the node's pods if it has NoExecute taints, or if pending evictions may need to be cancelled. */
     private List<NamespacedName> podsToCheck(Node node) {
         if (driving(node).isEmpty() && bearing.isEmpty()) {
             return List.of();
@@ -92,7 +92,7 @@ public final class TaintEvictionController implements ControlLoop {
         return names;
     }
 
-    /** Pods change often and nodes are seldom tainted: most are not worth a turn. */
+    /** Filters pod events, which are frequent, while tainted nodes are rare. */
     private void podSeen(NamespacedName name) {
         Pod pod = pods.get(name.toString());
         String on = pod == null ? null : pod.getSpec().getNodeName();
@@ -148,7 +148,7 @@ public final class TaintEvictionController implements ControlLoop {
             log.info("pod={} uid={} node={} evicted: it no longer tolerates the node's taints", name, uid,
                     pod.getSpec().getNodeName());
         } catch (KubernetesClientException e) {
-            // Gone, or another pod by that name.
+            // The pod was deleted or recreated.
             if (e.getCode() != 404 && e.getCode() != 409) {
                 throw e;
             }

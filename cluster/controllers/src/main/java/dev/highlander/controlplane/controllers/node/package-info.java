@@ -1,8 +1,9 @@
 /**
- * The life of nodes: one that falls silent is marked, tainted, and in time cleared of its pods.
+ * The node lifecycle and taint eviction controllers: a node without heartbeats is marked Unknown and tainted, and its
+ * pods are eventually evicted.
  *
- * <p>In: nodes, their leases in {@code kube-node-lease}, and the pods on them. Out: conditions, taints, deletions of pods. A node's clock
- * is never read: what counts is how long ago, by our own clock, something of it was last seen to move.
+ * <p>Heartbeats are the Node's status and its Lease in {@code kube-node-lease}. Their age is measured on the local
+ * clock from when a change was observed, so a node's own clock does not matter.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.node;

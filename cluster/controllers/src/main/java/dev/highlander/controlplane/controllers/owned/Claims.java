@@ -17,40 +17,39 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an owner's objects and its selector in agreement: what matches and belongs to nobody is adopted, what is owned and matches no longer
- * is let go.
+ * Adopts matching orphans and releases owned objects that no longer match the selector, like Kubernetes'
+ * {@code ControllerRefManager}.
  *
- * <p>Before the first adoption the owner is read from the API server itself: a copy that lags must not let a deleted owner, or an earlier one
- * of the same name, take what its successor will need.
+ * <p>Before the first adoption it reads the owner from the API server, so that a stale cache cannot make a deleted or
+ * replaced owner adopt objects.
  */
 public final class Claims {
     private final KubernetesClient client;
     private final List<String> finalizers;
 
-    /** What an object is to an owner. */
+    /** An object's relation to an owner. */
     public enum Relation {
-        /** It belongs to the owner. */
+        /** The owner controls the object, which matches its selector. */
         OWNED,
-        /** It belongs to nobody and should belong to the owner. */
+        /** The object is an orphan that the owner should adopt. */
         ADOPTABLE,
-        /** It belongs to the owner and should not. */
+        /** The owner controls the object, but it no longer matches. */
         RELEASABLE,
-        /** It is none of the owner's business. */
+        /** The owner should ignore the object. */
         FOREIGN
     }
 
-    /** Claims by that client. */
     public Claims(KubernetesClient client) {
         this(client, List.of());
     }
 
-    /** Claims whose objects also get these finalizers when they are adopted, and lose them when they are let go. */
+    /** Also adds the given finalizers on adoption, and removes them on release. */
     public Claims(KubernetesClient client, List<String> finalizers) {
         this.client = client;
         this.finalizers = List.copyOf(finalizers);
     }
 
-    /** What {@code object} is to {@code owner}, whose selector is given. */
+    /** Classifies an object for an owner with the given selector. */
     public static Relation relation(HasMetadata owner, LabelQuery selector, HasMetadata object) {
         boolean matches = selector.matches(requireNonNullElse(object.getMetadata().getLabels(), Map.of()));
         boolean ownerLeaves = owner.getMetadata().getDeletionTimestamp() != null;
@@ -68,11 +67,11 @@ public final class Claims {
     }
 
     /**
-     * Adopts and releases.
+     * Adopts and releases objects as needed.
      *
-     * @param candidates the objects that may concern the owner, see {@link ClusterView#candidates}
-     * @return those that belong to the owner now
-     * @throws KubernetesClientException a write failed for another reason than that the object is gone
+     * @param candidates see {@link ClusterView#candidates}
+     * @return the objects that the owner now controls
+     * @throws KubernetesClientException if a write fails, unless the object is gone
      */
     public <T extends HasMetadata> List<T> claim(HasMetadata owner, LabelQuery selector, Collection<T> candidates) {
         List<T> owned = new ArrayList<>();
@@ -112,7 +111,7 @@ public final class Claims {
         return patch(object, metadata);
     }
 
-    /** Takes the owner off an object, if it is still there. */
+    /** Removes the owner reference from an object, if the object still exists. */
     public void release(HasMetadata owner, HasMetadata object) {
         patch(object, Map.of("uid", object.getMetadata().getUid(), "ownerReferences",
                 List.of(Map.of("$patch", "delete", "uid", owner.getMetadata().getUid())),
@@ -124,7 +123,7 @@ public final class Claims {
             return client.resource(object).patch(PatchContext.of(PatchType.STRATEGIC_MERGE),
                     Serialization.asJson(Map.of("metadata", metadata)));
         } catch (KubernetesClientException e) {
-            // Gone meanwhile, or (422) somebody else has taken the owner off or put another on: its next event tells.
+            // The object was deleted (404), or its owners changed concurrently (422). A watch event follows.
             if (e.getCode() == 404 || e.getCode() == 422) {
                 return null;
             }

@@ -11,9 +11,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Names that follow from what something says: who makes them again, after a crash or on an old picture, makes the same. */
+/**
+ * Content hashes for deterministic object names, so that a retry after a crash or from a stale cache creates no
+ * duplicate.
+ */
 public final class ContentHash {
-    /** Letters and digits of which no words are made, those that Kubernetes takes for such names. */
+    /** Kubernetes' alphabet for generated names, which cannot spell words. */
     private static final String ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
     private static final int LENGTH = 10;
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -21,9 +24,9 @@ public final class ContentHash {
     private ContentHash() {}
 
     /**
-     * Ten characters that depend on nothing but the content, and on how often its name was found taken.
+     * Returns a ten-character hash of the content and the collision count.
      *
-     * @param content anything that has a JSON form; the order of its fields does not matter, nor do empty ones
+     * @param content any JSON-serializable value; field order and empty fields are ignored
      */
     public static String of(Object content, int collisions) {
         BigInteger rest = new BigInteger(1, sha256(canonical(tree(content)) + (collisions == 0 ? "" : collisions)));
@@ -54,7 +57,7 @@ public final class ContentHash {
         }
     }
 
-    /** The text of a value with its fields in order, and without empty ones, which mean the same as none. */
+    /** Returns a canonical string with sorted fields. Empty fields are dropped, because they equal absent ones. */
     private static String canonical(JsonNode value) {
         if (value.isObject()) {
             Map<String, String> fields = new TreeMap<>();

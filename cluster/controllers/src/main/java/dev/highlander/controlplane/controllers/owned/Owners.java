@@ -12,25 +12,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Who controls what. An object has many owners at the most, but one that controls it. */
+/** Builds and reads controller references. An object may have many owners, but at most one controller. */
 public final class Owners {
     private Owners() {}
 
-    /** The reference that makes {@code owner} the one that controls an object. */
+    /** Returns a controller reference to {@code owner}. */
     public static OwnerReference controlling(HasMetadata owner) {
         return new OwnerReferenceBuilder().withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
                 .withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid()).withController(true)
                 .withBlockOwnerDeletion(true).build();
     }
 
-    /** Whether {@code owner}, and no earlier object of its name, controls the object. */
+    /** Whether {@code owner}, compared by UID, is the object's controller. */
     public static boolean controls(HasMetadata owner, HasMetadata object) {
         OwnerReference reference = ClusterView.controllerOf(object);
         return reference != null && reference.getUid().equals(owner.getMetadata().getUid());
     }
 
     /**
-     * The name of the owner of that kind that controls an object, for {@code Informer.feed}: none when nobody does, or another kind.
+     * Maps an object to its controller's key, for {@code Informer.feed}; empty unless the controller has this kind.
      *
      * @param kind for example {@code ReplicaSet}
      */
@@ -42,11 +42,11 @@ public final class Owners {
     }
 
     /**
-     * Whom a change of an object concerns, for {@code Informer.feed}: the owner that controls it or, while nobody does, everybody in its
-     * namespace who would adopt it.
+     * Maps an object to the owners to enqueue, for {@code Informer.feed}: its controller or, for an orphan, all owners
+     * in its namespace whose selector matches.
      *
-     * @param type the kind of owner
-     * @param selector what an owner of that kind selects
+     * @param type the owners' kind
+     * @param selector returns an owner's selector
      */
     public static <O extends HasMetadata> Function<HasMetadata, List<NamespacedName>> concerned(ClusterView view,
             Class<O> type, Function<O, LabelQuery> selector) {

@@ -7,11 +7,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an owner of many objects from being looked at after each change of every one: a thousand pods that get ready would cost a thousand
- * looks at a thousand pods, and as many writes of a status.
+ * Throttles the reconciliation of owners with many objects. Otherwise a thousand pods becoming ready would cause a
+ * thousand scans of a thousand pods, and as many status writes.
  *
- * <p>After a look at n objects the next one comes n · 0.1 ms later, a quarter of a second at the most; small owners do not wait.
- * Thread-safe.
+ * <p>After a reconciliation of n objects, the next one waits n · 0.1 ms, at most 250 ms. Small owners are not
+ * throttled. Thread-safe.
  */
 public final class Pace {
     private static final int SMALL = 50;
@@ -19,17 +19,16 @@ public final class Pace {
     private static final Duration LONGEST = Duration.ofMillis(250);
 
     private final TimeSource time;
-    /** Only large owners, until their next look. */
+    /** Holds only large owners, until their next reconciliation. */
     private final ConcurrentHashMap<NamespacedName, Rest> resting = new ConcurrentHashMap<>();
 
     private record Rest(long since, Duration length) {}
 
-    /** Everybody may be looked at. */
     public Pace(TimeSource time) {
         this.time = time;
     }
 
-    /** How long to wait until the owner may be looked at again; null for not at all. */
+    /** Returns how long to delay the owner's next reconciliation, or null for no delay. */
     public @Nullable Duration rest(NamespacedName owner) {
         Rest rest = resting.get(owner);
         if (rest == null) {
@@ -43,7 +42,7 @@ public final class Pace {
         return null;
     }
 
-    /** Notes that an owner of so many objects has been looked at. */
+    /** Records a reconciliation that scanned this many objects. */
     public void looked(NamespacedName owner, int objects) {
         if (objects >= SMALL) {
             Duration length = PER_OBJECT.multipliedBy(objects);

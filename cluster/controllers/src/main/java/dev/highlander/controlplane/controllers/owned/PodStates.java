@@ -9,16 +9,16 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a pod's status means to those who own it. */
+/** Predicates on a pod's phase, readiness and availability. */
 public final class PodStates {
     private PodStates() {}
 
-    /** Whether it has ended, well or not. */
+    /** Whether the pod has succeeded or failed. */
     public static boolean ended(Pod pod) {
         return isIn(pod, "Succeeded") || isIn(pod, "Failed");
     }
 
-    /** Whether it runs or may yet run: neither ended nor told to go. */
+    /** Whether the pod is neither finished nor terminating. */
     public static boolean active(Pod pod) {
         return !ended(pod) && pod.getMetadata().getDeletionTimestamp() == null;
     }
@@ -29,17 +29,17 @@ public final class PodStates {
         return phase.equals(requireNonNullElse(found, "Pending"));
     }
 
-    /** Whether it may be sent requests. */
+    /** Whether the Ready condition is true. */
     public static boolean ready(Pod pod) {
         PodCondition condition = condition(pod, "Ready");
         return condition != null && "True".equals(condition.getStatus());
     }
 
     /**
-     * How much longer a pod has to stay ready to count as available.
+     * Returns how much longer a pod must stay ready to become available.
      *
-     * @param minReady how long in all
-     * @return zero when it is available, null when it is not even ready
+     * @param minReady the owner's minReadySeconds
+     * @return zero if it is available; null if it is not ready
      */
     public static @Nullable Duration untilAvailable(Pod pod, Duration minReady, Instant now) {
         PodCondition condition = condition(pod, "Ready");

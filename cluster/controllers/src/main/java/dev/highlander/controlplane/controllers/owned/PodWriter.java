@@ -25,12 +25,12 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and deletes the pods of an owner, records events on the owner, and remembers what the local copy of pods does not show yet.
+ * Creates and deletes an owner's pods, records events on the owner, and tracks expectations for those writes.
  *
- * <p>Ask {@link #upToDate} before deciding anything by counting pods: a copy that lags would have the same pod made twice. Thread-safe.
+ * <p>Check {@link #upToDate} before counting pods, because a stale cache would cause duplicates. Thread-safe.
  */
 public final class PodWriter {
-    /** How long a write may stay unseen before it is given up, as in Kubernetes. */
+    /** The expectations timeout, as in Kubernetes. */
     public static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private final KubernetesClient client;
@@ -39,9 +39,9 @@ public final class PodWriter {
     private final Wording wording;
     private final Expectations<NamespacedName> expectations;
 
-    /** How events speak of pods; programs and people look for the words that Kubernetes uses. */
+    /** The format of event messages. It follows Kubernetes, because tools and users search for those messages. */
     public enum Wording {
-        /** Of pods that are alike: {@code Created pod: web-x7k2p}. */
+        /** For interchangeable pods: {@code Created pod: web-x7k2p}. */
         OF_MANY {
             @Override
             String done(String verb, HasMetadata owner, String pod) {
@@ -53,7 +53,7 @@ public final class PodWriter {
                 return "Error " + verb.substring(0, verb.length() - 1) + "ing: " + reason;
             }
         },
-        /** Of pods with a name of their own: {@code create Pod web-0 in StatefulSet web successful}. */
+        /** For pods with a stable identity: {@code create Pod web-0 in StatefulSet web successful}. */
         OF_EACH {
             @Override
             String done(String verb, HasMetadata owner, String pod) {
@@ -76,19 +76,19 @@ public final class PodWriter {
     }
 
     /**
-     * A writer for one kind of owner whose pods are alike.
+     * Creates a writer for interchangeable pods.
      *
-     * @param events of the component that owns
+     * @param events the controller's event recorder
      */
     public PodWriter(ClusterView view, Events events) {
         this(view, events, Wording.OF_MANY);
     }
 
     /**
-     * A writer for one kind of owner.
+     * Creates a writer.
      *
-     * @param events of the component that owns
-     * @param wording what these events say
+     * @param events the controller's event recorder
+     * @param wording the format of event messages
      */
     public PodWriter(ClusterView view, Events events, Wording wording) {
         this.client = view.client();
@@ -100,7 +100,7 @@ public final class PodWriter {
                 PATIENCE);
     }
 
-    /** Whether the local copy shows every pod that was created and deleted for this owner. If not, an event will come. */
+    /** Whether the cache reflects all pod creations and deletions for this owner. If not, a watch event will follow. */
     public boolean upToDate(NamespacedName owner) {
         return expectations.met(owner);
     }
@@ -110,7 +110,7 @@ public final class PodWriter {
         expectations.forget(owner);
     }
 
-    /** A pod as the template says, controlled by the owner, with a name that the API server will complete. */
+    /** Builds a pod from a template, with a controller reference and a generateName. */
     public static Pod from(PodTemplateSpec template, HasMetadata owner) {
         ObjectMeta given = requireNonNullElse(template.getMetadata(), new ObjectMeta());
         return new PodBuilder().withNewMetadata()
@@ -128,7 +128,7 @@ public final class PodWriter {
     /**
      * Creates a pod.
      *
-     * @throws KubernetesClientException it was refused; an event on the owner says why
+     * @throws KubernetesClientException if it is rejected; an event on the owner records why
      */
     public void create(HasMetadata owner, Pod pod) {
         create(owner, pod, client.getKubernetesSerialization().asJson(pod));
@@ -140,7 +140,7 @@ public final class PodWriter {
         try {
             created = api.createOrFail("/api/v1/namespaces/" + namespace + "/pods", json);
         } catch (KubernetesClientException e) {
-            // A name that is taken (409) may be one of ours that the copy does not show yet.
+            // A name conflict may be our own pod, which is not cached yet.
             if (!isLeaving(e) && e.getCode() != 409) {
                 events.warning(owner, "FailedCreate",
                         wording.failed("create", owner, String.valueOf(pod.getMetadata().getName()), reason(e)));
@@ -153,22 +153,22 @@ public final class PodWriter {
     }
 
     /**
-     * Creates many pods at once, carefully: first one, then two, four and so on, so that a template that is refused costs few requests.
+     * Creates pods with slow start, in batches of 1, 2, 4 and so on, so that a rejected template costs few requests.
      *
-     * @param pod gives the pod of a number from 0 on
-     * @throws KubernetesClientException the first refusal; the pods of further batches were not tried
+     * @param pod builds the pod for a 0-based index
+     * @throws KubernetesClientException the first failure; later batches are skipped
      */
     public void createAll(HasMetadata owner, int count, IntFunction<Pod> pod) throws InterruptedException {
         SlowStart.run(count, number -> create(owner, pod.apply(number)));
     }
 
-    /** Likewise, of pods that differ only in the names which the API server gives them. */
+    /** Like {@link #createAll}, for pods that differ only in their generated names. */
     public void createAlike(HasMetadata owner, int count, Pod pod) throws InterruptedException {
         String json = client.getKubernetesSerialization().asJson(pod);
         SlowStart.run(count, _ -> create(owner, pod, json));
     }
 
-    /** Deletes a pod, and no later one of its name, within its own grace; one that is gone already is no fault. */
+    /** Deletes a pod gracefully, with a UID precondition. Ignores a pod that is already gone. */
     public void delete(HasMetadata owner, Pod pod) {
         delete(owner, pod, null);
     }
@@ -198,18 +198,18 @@ public final class PodWriter {
         events.normal(owner, "SuccessfulDelete", wording.done("delete", owner, name));
     }
 
-    /** Deletes many pods at once. */
+    /** Deletes pods concurrently. */
     public void deleteAll(HasMetadata owner, Collection<Pod> pods) throws InterruptedException {
         List<Pod> all = List.copyOf(pods);
         SlowStart.together(all.size(), number -> delete(owner, all.get(number)));
     }
 
-    /** Whether an object was refused because its namespace goes, which takes no new objects: nobody needs to be told. */
+    /** Whether a create was rejected because the namespace is terminating, which needs no report. */
     public static boolean isLeaving(KubernetesClientException e) {
         return Rejections.isNamespaceTerminating(e);
     }
 
-    /** What the API server said, without what the client adds. */
+    /** Returns the API server's message, without the client's additions. */
     public static String reason(KubernetesClientException e) {
         String said = e.getStatus() == null ? null : e.getStatus().getMessage();
         return requireNonNullElse(said, requireNonNullElse(e.getMessage(), e.toString()));

@@ -6,25 +6,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Does the same thing many times at once, and stops early when it does not work. */
+/** Runs many similar requests concurrently and stops early on failure, like Kubernetes' {@code slowStartBatch}. */
 public final class SlowStart {
-    /** Requests at a time: more would only wait for each other at the API server. */
+    /** The concurrency limit. More requests would only queue at the API server. */
     private static final int AT_ONCE = 64;
 
-    /** One of the things. */
     @FunctionalInterface
     public interface Task {
-        /** Does the thing of that number, from 0 on. */
+        /** Runs the task with this 0-based index. */
         void run(int number);
     }
 
     private SlowStart() {}
 
     /**
-     * Runs batches of 1, 2, 4, … 32 tasks, each batch at once, then all others, 64 at a time. No task begins after one has failed, but for
-     * those of the same batch.
+     * Runs concurrent batches of 1, 2, 4, … 32 tasks, then the rest 64 at a time. After a failure, no further batch
+     * starts.
      *
-     * @throws RuntimeException the first failure, when all that had begun have ended
+     * @throws RuntimeException the first failure, once all started tasks have ended
      */
     public static void run(int count, Task task) throws InterruptedException {
         int done = 0;

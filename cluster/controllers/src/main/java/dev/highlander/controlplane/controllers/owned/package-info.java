@@ -1,9 +1,9 @@
 /**
- * What controllers that own other objects have in common: whose an object is, how a pod comes from a template, how pods are told to come and
- * to go, and what their states mean.
+ * Shared code of the workload controllers: owner references and adoption, creating and deleting pods, and pod status
+ * predicates.
  *
- * <p>Decisions are pure functions; {@link dev.highlander.controlplane.controllers.owned.PodWriter} and
- * {@link dev.highlander.controlplane.controllers.owned.Claims} write.
+ * <p>Only {@link dev.highlander.controlplane.controllers.owned.PodWriter} and {@link
+ * dev.highlander.controlplane.controllers.owned.Claims} write to the API server.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.owned;

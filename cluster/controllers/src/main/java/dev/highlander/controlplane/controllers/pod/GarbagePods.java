@@ -24,11 +24,11 @@ final class GarbagePods {
     record Garbage(Pod pod, String reason, boolean lost) {}
 
     /**
-     * Decides.
+     * Selects the pods to delete.
      *
      * @param pods all pods
-     * @param lostNodes names of nodes that are gone for good
-     * @param endedAtMost how many ended pods may be kept; the oldest go first
+     * @param lostNodes the names of deleted nodes
+     * @param endedAtMost the number of terminated pods to keep; the oldest are deleted first
      */
     static List<Garbage> of(Collection<Pod> pods, Set<String> lostNodes, int endedAtMost) {
         List<Garbage> garbage = new ArrayList<>();

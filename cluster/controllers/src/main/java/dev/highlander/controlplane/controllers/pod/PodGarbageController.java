@@ -28,10 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes garbage pods, in rounds.
+ * The pod garbage collector, which runs periodically.
  *
- * <p>A node counts as gone for good when it has been missing for a quarantine of 40 s and the API server, asked directly, does not know
- * it: a cache that lags must not cost a pod.
+ * <p>A node counts as deleted once it has been missing for a quarantine of 40 s and the API server confirms that, so a
+ * stale cache cannot cause a pod's deletion.
  */
 public final class PodGarbageController implements ControlLoop {
     private static final Logger log = LoggerFactory.getLogger(PodGarbageController.class);
@@ -45,14 +45,14 @@ public final class PodGarbageController implements ControlLoop {
     private final int endedAtMost;
     private final TimeSource time;
     private final InstantSource clock;
-    /** Since when each missing node has been missed. Touched by the one turn at a time alone. */
+    /** When each node was first found missing. Used only by the single worker. */
     private final Map<String, Long> missing = new HashMap<>();
     private final Controller<String> controller;
 
     /**
-     * Wires the controller; nothing happens before {@link #start}.
+     * Creates the controller without starting it.
      *
-     * @param endedAtMost how many ended pods may be kept
+     * @param endedAtMost the number of terminated pods to keep
      */
     public PodGarbageController(KubernetesClient client, Informer<Pod> pods, Informer<Node> nodes,
             int endedAtMost, TimeSource time, InstantSource clock) {
@@ -118,7 +118,7 @@ public final class PodGarbageController implements ControlLoop {
             log.info("pod={}/{} uid={} deleted: {}", meta.getNamespace(), meta.getName(), meta.getUid(),
                     garbage.reason());
         } catch (KubernetesClientException e) {
-            // Gone, or another pod by that name.
+            // The pod was deleted or recreated.
             if (e.getCode() != 404 && e.getCode() != 409) {
                 throw e;
             }

@@ -1,7 +1,6 @@
 /**
- * Pods that nobody will clear away: on nodes that are gone, deleted before they had a node, or ended too many.
- *
- * <p>In: pods and nodes. Out: deletions without grace, as no node agent is left to confirm them.
+ * Pod garbage collection: removes pods on deleted nodes, unscheduled terminating pods, and terminated pods above a
+ * threshold. They are force-deleted, because no kubelet will confirm the deletion.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.pod;

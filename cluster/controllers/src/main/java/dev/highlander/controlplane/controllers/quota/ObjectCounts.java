@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the objects of any resource that a quota names, built in or custom. A resource is followed from the first time that somebody asks
- * for it; of its objects only their names are kept. Thread-safe.
+ * Counts objects of any built-in or custom resource for object count quotas. Starts a metadata-only informer when a
+ * resource is first requested. Thread-safe.
  */
 final class ObjectCounts implements AutoCloseable {
     private static final String BY_NAMESPACE = "namespace";
@@ -30,13 +30,13 @@ final class ObjectCounts implements AutoCloseable {
     private final Discovery discovery;
     private final Consumer<String> changed;
     private final Informers informers;
-    /** Guarded by this: by the resource's name with its group, as {@code deployments.apps}. */
+    /** The informers by qualified resource name, such as {@code deployments.apps}. Guarded by this. */
     private final Map<String, Informer<GenericKubernetesResource>> followed = new HashMap<>();
 
     /**
-     * Counts nothing yet.
+     * Creates a counter.
      *
-     * @param changed told of the namespace whenever an object that is counted came or went
+     * @param changed receives the namespace whenever a counted object changes
      */
     ObjectCounts(KubernetesClient client, Consumer<String> changed, TimeSource time) {
         this.informers = Informers.withResync(time);
@@ -46,10 +46,10 @@ final class ObjectCounts implements AutoCloseable {
     }
 
     /**
-     * How many objects of a resource a namespace has.
+     * Counts a resource's objects in a namespace.
      *
-     * @param resource its plural and, after a point, its group; the plural alone for the core group
-     * @return null if there is no such resource, or if they cannot be counted yet: ask again later
+     * @param resource {@code plural.group}, or the plural alone for the core group
+     * @return null if the resource is unknown or not synced yet; retry later
      */
     @Nullable
     Integer count(String namespace, String resource) throws InterruptedException {

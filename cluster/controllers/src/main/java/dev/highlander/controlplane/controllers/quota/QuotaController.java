@@ -29,17 +29,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the status of every quota: its bounds, and what the namespace uses of them.
+ * Maintains the hard limits and usage in each ResourceQuota's status.
  *
- * <p>The API server adds to a quota before the object that it lets pass is there to be counted. To count less than it did just then would let
- * a namespace grow beyond its bounds; so usage is only lowered when for a moment nothing was added.
+ * <p>Quota admission charges an object before it is stored. A recount at that moment would miss it and let the
+ * namespace exceed its quota, so usage is lowered only after a short period without new charges.
  */
 public final class QuotaController implements ControlLoop {
-    /** An admitted write is durable or has failed long before. */
+    /** An admitted write has committed or failed well within this time. */
     private static final Duration UNDER_WAY = Duration.ofSeconds(1);
-    /** A resource that is not served may be so later. */
+    /** The retry delay for a resource that is not served yet. */
     private static final Duration UNKNOWN = Duration.ofSeconds(30);
-    /** Ended pods of silent nodes stop to count with time alone. */
+    /** The resync period. A terminating pod on an unreachable node stops counting without any event. */
     private static final Duration RECOUNT = Duration.ofMinutes(5);
     private static final Set<String> KNOWN_BY_NAME = Set.of("configmaps", "replicationcontrollers", "resourcequotas",
             "secrets");
@@ -50,12 +50,12 @@ public final class QuotaController implements ControlLoop {
     private final ObjectCounts counts;
     private final Pace pace;
     private final Controller<NamespacedName> controller;
-    /** What each quota had counted when it was last seen, and since when. */
+    /** Each quota's last observed usage, and when it changed. */
     private final Map<NamespacedName, Seen> seen = new ConcurrentHashMap<>();
 
     private record Seen(Map<String, Quantity> used, long since) {}
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public QuotaController(ClusterView view) {
         this.view = view;
         this.quotas = view.all(ResourceQuota.class);
@@ -120,7 +120,7 @@ public final class QuotaController implements ControlLoop {
         return Outcome.again(RECOUNT);
     }
 
-    /** How long ago somebody else changed what the quota has counted. */
+    /** Returns the time since another writer last changed the quota's usage. */
     private Duration sinceLastAddition(NamespacedName name, Map<String, Quantity> used) {
         Seen last = seen.compute(name, (_, known) -> known != null && known.used.equals(used)
                 ? known
@@ -128,7 +128,7 @@ public final class QuotaController implements ControlLoop {
         return view.time().since(last.since);
     }
 
-    /** What is used of the bounded resources; those that nobody can count are left out. */
+    /** Computes the usage of the limited resources, omitting those that cannot be counted. */
     private Map<String, Quantity> used(ResourceQuota quota, Set<String> bounded) throws InterruptedException {
         String namespace = quota.getMetadata().getNamespace();
         Scopes scopes = Scopes.of(quota.getSpec());

@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which pods a quota with scopes is about; a quota with scopes is about pods only. Pure.
+ * Matches pods against a ResourceQuota's scopes. A scoped quota applies only to pods. Pure.
  *
- * @param all each must hold
+ * @param all the requirements, all of which must hold
  */
 record Scopes(List<ScopedResourceSelectorRequirement> all) {
     /** The scopes of a quota, which may have none. */
@@ -34,12 +34,12 @@ record Scopes(List<ScopedResourceSelectorRequirement> all) {
         return new Scopes(all);
     }
 
-    /** Whether the quota is about all objects of its namespace. */
+    /** Whether the quota is unscoped, and so applies to all objects in its namespace. */
     boolean none() {
         return all.isEmpty();
     }
 
-    /** Whether the quota is about a pod. */
+    /** Whether the quota applies to the pod. */
     boolean match(Pod pod) {
         return all.stream().allMatch(scope -> holds(scope, pod.getSpec()));
     }

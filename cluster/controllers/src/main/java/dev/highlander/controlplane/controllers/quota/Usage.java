@@ -19,9 +19,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What objects use of what quotas may bound, by the names that quotas know it by; other objects only count. Pure.
+ * Computes the quota usage of pods, Services and PVCs, by quota resource name. Other objects are only counted. Pure.
  *
- * <p>The API server works out the same for one object that is being written. Here as well as there it is Kubernetes' rules that decide.
+ * <p>The API server's quota admission computes the same for a single object. Both follow Kubernetes' rules.
  */
 final class Usage {
     private static final Quantity ONE = new Quantity("1");
@@ -29,7 +29,7 @@ final class Usage {
 
     private Usage() {}
 
-    /** What a pod uses. One that has ended, or should be gone by now, is only one more object. */
+    /** Returns a pod's usage. A finished or overdue pod counts only towards {@code count/pods}. */
     static Map<String, Quantity> of(Pod pod, Instant now) {
         Map<String, Quantity> used = new HashMap<>();
         used.put("count/pods", ONE);
@@ -54,7 +54,6 @@ final class Usage {
         return used;
     }
 
-    /** What a service uses. */
     static Map<String, Quantity> of(Service service) {
         Map<String, Quantity> used = new HashMap<>(Map.of("count/services", ONE, "services", ONE));
         String type = service.getSpec().getType();
@@ -72,7 +71,7 @@ final class Usage {
         return used;
     }
 
-    /** What a claim uses, under its own name and under that of its storage class. */
+    /** Returns a claim's usage, both overall and for its storage class. */
     static Map<String, Quantity> of(PersistentVolumeClaim claim) {
         Map<String, Quantity> used = new HashMap<>(
                 Map.of("count/persistentvolumeclaims", ONE, "persistentvolumeclaims", ONE));
@@ -101,14 +100,14 @@ final class Usage {
         return used;
     }
 
-    /** Its node has not said that it is gone, although its grace is over: perhaps it never will. */
+    /** Whether the pod's deletion grace period has passed without confirmation from its node, which may never come. */
     private static boolean isOverdue(Pod pod, Instant now) {
         String end = pod.getMetadata().getDeletionTimestamp();
         return end != null && pod.getMetadata().getDeletionGracePeriodSeconds() != null
                 && now.isAfter(Instant.parse(end).plusSeconds(pod.getMetadata().getDeletionGracePeriodSeconds()));
     }
 
-    /** The containers' sum, or what the init containers need at some moment if that is more; sidecars count from their start on. */
+    /** Returns the larger of the containers' sum and the init containers' peak. Sidecars count from their start. */
     private static Map<String, Quantity> sum(Pod pod,
             Function<ResourceRequirements, @Nullable Map<String, Quantity>> side, Map<String, Quantity> overhead) {
         Map<String, Quantity> together = new HashMap<>();

@@ -1,8 +1,6 @@
 /**
- * Counts what each namespace uses of its quotas.
- *
- * <p>In come quotas and the objects that they bound, out go the quotas' statuses. The API server adds to them what it lets pass; this puts
- * right what was added for nothing, and gives back what was deleted.
+ * The ResourceQuota controller. Quota admission only adds usage; this controller recounts it, to release the charges of
+ * deleted objects and failed writes.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.quota;

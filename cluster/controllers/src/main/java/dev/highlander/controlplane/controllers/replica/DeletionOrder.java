@@ -20,14 +20,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which pods go first when there are too many, in Kubernetes' order: those that are of least use, and among equals those whose node has most
- * of their like, then the younger.
+ * Ranks pods for a scale-down in Kubernetes' order: the least useful first, then those on nodes with the most replicas,
+ * then the newest.
  *
- * <p>Times count by their magnitude only (the logarithm of the age): among pods of about the same age chance decides, here the uid, so that
- * pods of one roll-out do not all go from the nodes that started them last.
+ * <p>Ages are compared on a logarithmic scale, with the UID as a pseudo-random tie-breaker. This avoids always removing
+ * a rollout's pods from the nodes that started them last.
  */
 final class DeletionOrder {
-    /** The annotation by which users say what a pod is worth: a whole number, 0 unless told. */
+    /** The annotation with a pod's deletion cost: an integer that defaults to 0. */
     static final String COST = "controller.kubernetes.io/pod-deletion-cost";
 
     private static final List<String> PHASES = List.of("Pending", "Unknown", "Running");
@@ -46,21 +46,21 @@ final class DeletionOrder {
     private DeletionOrder() {}
 
     /**
-     * What the order looks at, read once a pod.
+     * A pod's precomputed sort keys.
      *
-     * @param neighbours how many related pods its node has
-     * @param readyFor the magnitude of the time that it has been ready
-     * @param age the magnitude of its age
+     * @param neighbours the number of related pods on its node
+     * @param readyFor the log₂ of the time that it has been ready
+     * @param age the log₂ of its age
      */
     private record Standing(Pod pod, boolean assigned, int phase, boolean ready, int cost, int neighbours, int readyFor,
             int restarts, int sidecarRestarts, int age, String uid) {}
 
     /**
-     * The pods to delete.
+     * Selects the pods to delete.
      *
-     * @param pods active ones of one owner
-     * @param related active pods that do the same work, these among them: those of all replica sets of a deployment
-     * @param count how many shall go, at most as many as there are
+     * @param pods one owner's active pods
+     * @param related the active pods of all ReplicaSets of the same Deployment, including {@code pods}
+     * @param count how many to delete
      */
     static List<Pod> first(List<Pod> pods, Collection<Pod> related, int count, Instant now) {
         if (count >= pods.size()) {
@@ -107,7 +107,7 @@ final class DeletionOrder {
         }
     }
 
-    /** The most restarts of one container, among those named if names are given. */
+    /** Returns the highest restart count among the containers, optionally restricted by name. */
     private static int restarts(@Nullable List<ContainerStatus> statuses, @Nullable Set<String> names) {
         int most = 0;
         for (ContainerStatus status : requireNonNullElse(statuses, List.<ContainerStatus>of())) {
@@ -118,7 +118,7 @@ final class DeletionOrder {
         return most;
     }
 
-    /** The binary logarithm of the nanoseconds since then, whole; -1 when there are none, or when it is not known. */
+    /** Returns ⌊log₂⌋ of the age in nanoseconds, or -1 if the age is unknown or not positive. */
     private static int magnitude(@Nullable String since, Instant now) {
         if (since == null) {
             return -1;

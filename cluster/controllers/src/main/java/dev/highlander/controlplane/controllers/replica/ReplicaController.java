@@ -27,16 +27,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps as many pods as each owner of one kind asks for.
+ * The controller for ReplicaSets and ReplicationControllers: maintains the desired number of pods.
  *
- * <p>A turn either changes pods or writes the status: what it did to pods is seen in the next one, which their events bring. So a status
- * whose {@code observedGeneration} is the owner's counts the pods as they are after what the owner asked for was done.
+ * <p>A reconciliation changes either pods or the status, and the pods' watch events trigger the next one. A status with
+ * the current {@code observedGeneration} therefore counts the pods after that generation's scaling.
  *
- * @param <T> the kind of owner
+ * @param <T> the owner's kind
  */
 public final class ReplicaController<T extends HasMetadata> implements ControlLoop {
     private static final int WORKERS = 16;
-    /** When events for what was written do not come, which nobody has seen yet. */
+    /** Waits for the watch events of our own writes. The requeue is only a fallback in case they are lost. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
 
     private final ReplicaKind<T> kind;
@@ -48,12 +48,12 @@ public final class ReplicaController<T extends HasMetadata> implements ControlLo
     private final Pace pace;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller of replica sets; nothing happens before {@link #start}. */
+    /** Creates the ReplicaSet controller without starting it. */
     public static ReplicaController<ReplicaSet> ofReplicaSets(ClusterView view) {
         return new ReplicaController<>(new ReplicaSets(), view);
     }
 
-    /** Wires the controller of replication controllers; nothing happens before {@link #start}. */
+    /** Creates the ReplicationController controller without starting it. */
     public static ReplicaController<ReplicationController> ofReplicationControllers(ClusterView view) {
         return new ReplicaController<>(new ReplicationControllers(), view);
     }
@@ -95,7 +95,7 @@ public final class ReplicaController<T extends HasMetadata> implements ControlLo
             return AWAIT_EVENTS;
         }
         WantedReplicas wanted = kind.read(owner);
-        // What pods do may be looked at together, what somebody asks for is done at once.
+        // Pod changes are throttled, but a spec change is handled at once.
         Duration rest = wanted.generation() == wanted.status().observedGeneration() ? pace.rest(name) : null;
         return rest == null ? turn(name, owner, wanted) : Outcome.again(rest);
     }
@@ -114,7 +114,7 @@ public final class ReplicaController<T extends HasMetadata> implements ControlLo
         report(name, owner, wanted, ReplicaDecisions.status(wanted, own,
                 refusal == null ? null : PodWriter.reason(refusal), now));
         if (refusal != null) {
-            // Tried again after a back-off.
+            // Retried with backoff.
             throw refusal;
         }
         pace.looked(name, own.size());
@@ -122,7 +122,7 @@ public final class ReplicaController<T extends HasMetadata> implements ControlLo
         return next.map(Outcome::again).orElse(Outcome.done());
     }
 
-    /** Returns what the API server refused, or null. */
+    /** Applies a step. Returns the API error, or null. */
     private @Nullable KubernetesClientException carryOut(WantedReplicas wanted, Step step) throws InterruptedException {
         try {
             switch (step) {
@@ -147,14 +147,14 @@ public final class ReplicaController<T extends HasMetadata> implements ControlLo
         try {
             statuses.written(name, view.client().resource(kind.with(owner, status)).updateStatus());
         } catch (KubernetesClientException e) {
-            // One that is gone meanwhile needs no status.
+            // A deleted owner needs no status.
             if (e.getCode() != 404) {
                 throw e;
             }
         }
     }
 
-    /** The pods that do the same work: those of all owners that have the same owner as this one. */
+    /** Returns the active pods of all owners with the same controller, such as a Deployment's ReplicaSets. */
     private List<Pod> related(T owner, List<Pod> own) {
         OwnerReference above = ClusterView.controllerOf(owner);
         if (above == null) {

@@ -17,32 +17,32 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What is to be done about the pods of a replica set or a replication controller, and what its status says. */
+/** Computes the pod changes and the status of a ReplicaSet or ReplicationController. */
 final class ReplicaDecisions {
-    /** How many pods one turn creates or deletes: about a second's work, so that what is asked for meanwhile is heard. */
+    /**
+     * The limit on creations or deletions per reconciliation: about a second's work, so that spec changes are noticed
+     * promptly.
+     */
     static final int AT_ONCE = 2000;
 
     private static final String FAILURE = "ReplicaFailure";
 
     private ReplicaDecisions() {}
 
-    /** What is to be done about the pods. */
+    /** The next change to the pods. */
     sealed interface Step {
-        /** Nothing: there are as many as there shall be. */
         record Keep() implements Step {}
 
-        /** So many have to come. */
         record Create(int count) implements Step {}
 
-        /** These have to go. */
         record Delete(List<Pod> pods) implements Step {}
     }
 
     /**
-     * What is to be done.
+     * Decides the next step.
      *
-     * @param pods the active pods that belong to the owner
-     * @param related active pods that do the same work, see {@link DeletionOrder#first}
+     * @param pods the owner's active pods
+     * @param related see {@link DeletionOrder#first}
      */
     static Step step(WantedReplicas wanted, List<Pod> pods, Supplier<? extends Collection<Pod>> related, Instant now) {
         int missing = wanted.replicas() - pods.size();
@@ -57,9 +57,9 @@ final class ReplicaDecisions {
     }
 
     /**
-     * What the status says.
+     * Computes the status.
      *
-     * @param refusal why a step did not succeed, in the API server's words; null if all went well
+     * @param refusal the API server's message if the step failed; otherwise null
      */
     static ReplicaStatus status(WantedReplicas wanted, List<Pod> pods, @Nullable String refusal, Instant now) {
         Map<String, String> labels = wanted.template().getMetadata() == null
@@ -85,7 +85,7 @@ final class ReplicaDecisions {
                 conditions(wanted, pods.size(), refusal, now));
     }
 
-    /** After how long the next pod becomes available by mere waiting; empty if none will. */
+    /** Returns the time until the next pod reaches minReadySeconds, if any. */
     static Optional<Duration> nextAvailable(WantedReplicas wanted, List<Pod> pods, Instant now) {
         if (wanted.minReady().isZero()) {
             return Optional.empty();
@@ -100,7 +100,7 @@ final class ReplicaDecisions {
         return Optional.ofNullable(soonest);
     }
 
-    /** A failure is noted when it begins and taken away when it ends; others' conditions stay. */
+    /** Adds or removes the ReplicaFailure condition, and keeps all others. */
     private static List<ReplicaSetCondition> conditions(WantedReplicas wanted, int pods, @Nullable String refusal,
             Instant now) {
         List<ReplicaSetCondition> before = wanted.status().conditions();

@@ -4,23 +4,21 @@ import dev.highlander.reconcile.select.LabelQuery;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 
 /**
- * Where replica sets and replication controllers differ: in the places where the same things stand.
+ * Adapts ReplicaSets and ReplicationControllers to one controller.
  *
- * @param <T> the kind of object
+ * @param <T> the object type
  */
 interface ReplicaKind<T extends HasMetadata> {
-    /** The class of the objects. */
     Class<T> type();
 
     /** The name under which events are recorded. */
     String component();
 
-    /** Which pods an object selects. */
     LabelQuery selector(T owner);
 
-    /** What an object asks for. */
+    /** Extracts the spec and status in a common form. */
     WantedReplicas read(T owner);
 
-    /** The object with another status. */
+    /** Returns a copy with the given status. */
     T with(T owner, ReplicaStatus status);
 }

@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetStatus;
 import java.time.Duration;
 
-/** Replica sets of {@code apps/v1}. */
+/** The adapter for {@code apps/v1} ReplicaSets. */
 final class ReplicaSets implements ReplicaKind<ReplicaSet> {
     @Override
     public Class<ReplicaSet> type() {

@@ -15,7 +15,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSetConditionBuilder;
 import java.time.Duration;
 import java.util.Map;
 
-/** Replication controllers of {@code v1}, the elder kind, whose selector is a map of labels. */
+/** The adapter for legacy {@code v1} ReplicationControllers, whose selector is a label map. */
 final class ReplicationControllers implements ReplicaKind<ReplicationController> {
     @Override
     public Class<ReplicationController> type() {

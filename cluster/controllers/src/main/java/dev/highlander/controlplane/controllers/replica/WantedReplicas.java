@@ -6,24 +6,19 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.time.Duration;
 
 /**
- * What a replica set or a replication controller asks for, and what its status says so far.
+ * The spec and stored status of a ReplicaSet or ReplicationController, in a common form.
  *
  * @param owner the object itself
- * @param replicas how many pods there shall be
- * @param minReady how long a pod has to be ready to count as available
- * @param selector which pods may be its own
- * @param template what a new pod is like
- * @param status what was last written
+ * @param minReady how long a pod must be ready to count as available
  */
 record WantedReplicas(HasMetadata owner, int replicas, Duration minReady, LabelQuery selector, PodTemplateSpec template,
         ReplicaStatus status) {
-    /** Which version of the owner's specification this is. */
     long generation() {
         Long generation = owner.getMetadata().getGeneration();
         return generation == null ? 0 : generation;
     }
 
-    /** Whether the owner waits for its own end, and does nothing about its pods any more. */
+    /** Whether the owner is being deleted, and so no longer manages its pods. */
     boolean leaving() {
         return owner.getMetadata().getDeletionTimestamp() != null;
     }

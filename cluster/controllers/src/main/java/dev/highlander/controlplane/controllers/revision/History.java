@@ -7,11 +7,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The revisions of one owner.
+ * One owner's ControllerRevisions.
  *
- * @param latest the one that holds the owner's template now
- * @param earlier all others, the oldest first
- * @param collisions how many names were found taken since the owner was made
+ * @param latest the revision with the owner's current template
+ * @param earlier all others, oldest first
+ * @param collisions the owner's collisionCount
  */
 public record History(ControllerRevision latest, List<ControllerRevision> earlier, int collisions) {
     private static final Comparator<ControllerRevision> BY_NUMBER = Comparator.comparingLong(History::number)
@@ -25,14 +25,14 @@ public record History(ControllerRevision latest, List<ControllerRevision> earlie
     }
 
     /**
-     * What must be done so that a template has the latest revision.
+     * What is needed to make a template the latest revision.
      *
-     * @param held the revision that holds it already, if any
-     * @param number the number that its revision must have: the highest of all
+     * @param held an existing revision with that template, if any
+     * @param number the revision number that it must have, which is the highest
      */
     record Next(Optional<ControllerRevision> held, long number) {}
 
-    /** Decides: a template that comes back gets its old revision with a new number, so that its pods need not be replaced. */
+    /** Plans the latest revision. A rollback renumbers the old revision, so that its pods need not be replaced. */
     static Next next(List<ControllerRevision> known, Template template) {
         Optional<ControllerRevision> newest = known.stream().max(BY_NUMBER);
         Optional<ControllerRevision> held = known.stream().filter(one -> Template.held(one.getData()).equals(template))

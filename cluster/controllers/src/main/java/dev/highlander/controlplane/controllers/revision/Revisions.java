@@ -25,9 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps the revisions of all owners of one kind.
+ * Manages the ControllerRevisions of one kind of owner.
  *
- * <p>A revision is named after its content, so that making it twice, after a crash or on an old picture, finds the first. Thread-safe.
+ * <p>A revision's name contains its content hash, so a retry after a crash or from a stale cache finds the existing
+ * one. Thread-safe.
  */
 public final class Revisions {
     /** Names of revisions leave room for a hash. */
@@ -40,9 +41,9 @@ public final class Revisions {
     private final Expectations<NamespacedName> expectations;
 
     /**
-     * Revisions of one kind of owner.
+     * Creates the manager for one kind of owner.
      *
-     * @param label the label of a revision that holds its hash
+     * @param label the label that holds a revision's hash
      */
     public Revisions(ClusterView view, String label) {
         this.client = view.client();
@@ -54,7 +55,7 @@ public final class Revisions {
                 PodWriter.PATIENCE);
     }
 
-    /** Whether the local copy shows every revision that was written for this owner. If not, an event will come. */
+    /** Whether the cache reflects all revision writes for this owner. If not, a watch event will follow. */
     public boolean upToDate(NamespacedName owner) {
         return expectations.met(owner);
     }
@@ -65,11 +66,11 @@ public final class Revisions {
     }
 
     /**
-     * Sees to it that the owner's template has the latest revision.
+     * Ensures that the owner's template is its latest revision.
      *
-     * @param selector which orphaned revisions the owner may adopt
-     * @param collisions how many names were found taken so far, from the owner's status
-     * @throws KubernetesClientException a write was refused
+     * @param selector selects the orphaned revisions to adopt
+     * @param collisions the collisionCount in the owner's status
+     * @throws KubernetesClientException if a write is rejected
      */
     public History settle(HasMetadata owner, LabelQuery selector, Template template, int collisions) {
         List<ControllerRevision> known = claims.claim(owner, selector,
@@ -83,7 +84,7 @@ public final class Revisions {
                 collisions);
     }
 
-    /** Deletes revisions that nobody needs. */
+    /** Deletes the given revisions, ignoring those that are already gone. */
     public void delete(HasMetadata owner, List<ControllerRevision> revisions) {
         for (ControllerRevision revision : revisions) {
             var meta = revision.getMetadata();
@@ -93,7 +94,7 @@ public final class Revisions {
                                 .endPreconditions().build());
                 expectations.deleted(NamespacedName.of(owner), revision);
             } catch (KubernetesClientException e) {
-                // Gone, or another one by that name.
+                // Already deleted or recreated.
                 if (e.getCode() != 404 && e.getCode() != 409) {
                     throw e;
                 }
@@ -114,7 +115,7 @@ public final class Revisions {
                 }
                 found = client.resource(wanted).get();
                 if (found == null) {
-                    throw e; // it has gone since: the next turn makes it
+                    throw e; // deleted meanwhile; the retry creates it
                 }
             }
             if (Template.held(found.getData()).equals(template)) {

@@ -12,15 +12,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A template of pods as a revision keeps it: a strategic merge patch that would put it back, for that is what {@code kubectl rollout undo}
- * sends.
+ * A pod template as a ControllerRevision stores it: a strategic merge patch that restores the template, which
+ * {@code kubectl rollout undo} sends.
  *
- * <p>Two are equal when they say the same, in whatever order.
+ * <p>Equality ignores field order.
  *
  * @param data the patch
  */
 public record Template(ObjectNode data) {
-    /** The template that an owner has now. */
+    /** Converts an owner's pod template. */
     public static Template of(PodTemplateSpec template) {
         ObjectNode content = (ObjectNode) ContentHash.tree(template);
         content.put("$patch", "replace");
@@ -29,7 +29,7 @@ public record Template(ObjectNode data) {
         return new Template(data);
     }
 
-    /** The template that a revision holds; what others wrote into a revision may be anything, and equals no template then. */
+    /** Reads a revision's data. Unexpected data from another client equals no real template. */
     public static Template held(@Nullable Object data) {
         return new Template(data != null && ContentHash.tree(data) instanceof ObjectNode read
                 ? withoutCreationTimes(read)
@@ -73,7 +73,7 @@ public record Template(ObjectNode data) {
         return sorted;
     }
 
-    /** The template in the form that pods are made of. */
+    /** Converts the patch back to a pod template. */
     public PodTemplateSpec pods() {
         ObjectNode content = data.at("/spec/template") instanceof ObjectNode held
                 ? held.deepCopy()
@@ -83,9 +83,9 @@ public record Template(ObjectNode data) {
     }
 
     /**
-     * A short name of the content.
+     * Returns a short content hash.
      *
-     * @param collisions how many names were found taken by another content; each number gives another name
+     * @param collisions the collisionCount; each value gives a different hash
      */
     public String hash(int collisions) {
         return ContentHash.of(data, collisions);

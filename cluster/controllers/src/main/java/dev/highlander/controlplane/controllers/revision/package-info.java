@@ -1,9 +1,9 @@
 /**
- * The history of a template: stateful sets and daemon sets keep each version of their pods' template as a {@code ControllerRevision}, so that
- * one can go back, and so that pods of two versions can stand side by side.
+ * ControllerRevisions, in which StatefulSets and DaemonSets keep each version of their pod template, for rollbacks and
+ * rolling updates.
  *
- * <p>In come an owner and its template, out comes the revision that holds it now. {@link dev.highlander.controlplane.controllers.revision.Template}
- * reads and compares, {@link dev.highlander.controlplane.controllers.revision.Revisions} writes.
+ * <p>{@link dev.highlander.controlplane.controllers.revision.Template} converts and compares them, and {@link
+ * dev.highlander.controlplane.controllers.revision.Revisions} writes them.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.revision;

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Writes the rules of cluster roles that gather those of others by label, so that people can read them. (The API server knows what they
- * allow without that.)
+ * The ClusterRole aggregation controller: fills in the rules of roles with an aggregationRule. This is only for
+ * readers; the API server's authorizer aggregates by itself.
  */
 public final class AggregatedRoles implements ControlLoop {
     private static final String ONLY = "roles";
@@ -30,12 +30,12 @@ public final class AggregatedRoles implements ControlLoop {
     private final Informer<ClusterRole> roles;
     private final Controller<String> controller;
 
-    /** Wires the loop. */
+    /** Creates the controller without starting it. */
     public AggregatedRoles(ClusterView view) {
         this.view = view;
         this.roles = view.all(ClusterRole.class);
         this.controller = Controller.named("aggregated-roles").reconciler(this::reconcile).time(view.time()).build();
-        // Any role may be gathered by any other; there are few, and they change seldom.
+        // One key for all roles: any may be aggregated into any other, and they are few and rarely change.
         roles.feed((ClusterRole _) -> List.of(ONLY), controller::enqueue);
     }
 

@@ -1,4 +1,4 @@
-/** Roles that are made of others: {@code admin}, {@code edit}, {@code view} and those of users. In come cluster roles, out go their rules. */
+/** ClusterRole aggregation, for {@code admin}, {@code edit}, {@code view} and user-defined roles. */
 @NullMarked
 package dev.highlander.controlplane.controllers.role;
 

@@ -19,25 +19,24 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What belongs to a number of a stateful set: the name of its pod, the pod's labels and host name, and its claims. */
+/** The stable identity of a StatefulSet ordinal: its pod's name, labels and hostname, and its claims. */
 final class Identity {
     static final String POD_NAME = "statefulset.kubernetes.io/pod-name";
     static final String POD_INDEX = "apps.kubernetes.io/pod-index";
-    /** The label by which a pod names the revision it was made of. */
+    /** The label that names a pod's revision. */
     static final String REVISION = "controller-revision-hash";
 
     private Identity() {}
 
-    /** The name of a number's pod. */
     static String podName(StatefulSet set, int ordinal) {
         return set.getMetadata().getName() + "-" + ordinal;
     }
 
-    /** The number that a name stands for; empty when no pod of the set could be called so. */
+    /** Parses the ordinal from a pod name; empty if the name does not belong to the set. */
     static OptionalInt ordinal(StatefulSet set, String name) {
         String prefix = set.getMetadata().getName() + "-";
         String digits = name.startsWith(prefix) ? name.substring(prefix.length()) : "";
-        // Up to nine digits fit; a leading zero would make two names of one number.
+        // Nine digits fit into an int. A leading zero would give one ordinal two names.
         if (digits.isEmpty() || digits.length() > 9 || !digits.chars().allMatch(c -> c >= '0' && c <= '9')
                 || (digits.length() > 1 && digits.startsWith("0"))) {
             return OptionalInt.empty();
@@ -45,26 +44,26 @@ final class Identity {
         return OptionalInt.of(Integer.parseInt(digits));
     }
 
-    /** The revision that a pod was made of; empty when it does not say. */
+    /** Returns a pod's revision; empty if it lacks the label. */
     static String revision(Pod pod) {
         return requireNonNullElse(labels(pod).get(REVISION), "");
     }
 
-    /** The labels that tell a pod's place in its set. */
+    /** Returns the pod-name and pod-index labels. */
     static Map<String, String> placeLabels(StatefulSet set, int ordinal) {
         return Map.of(POD_NAME, podName(set, ordinal), POD_INDEX, Integer.toString(ordinal));
     }
 
-    /** Whether a pod has the labels that tell its place. */
+    /** Whether a pod has its identity labels. */
     static boolean isLabelled(StatefulSet set, int ordinal, Pod pod) {
         return labels(pod).entrySet().containsAll(placeLabels(set, ordinal).entrySet());
     }
 
     /**
-     * A number's pod.
+     * Builds the pod for an ordinal.
      *
-     * @param template what it is made of, which need not be the set's newest
-     * @param revision the name of that version
+     * @param template the pod template, which need not be the latest
+     * @param revision the name of that template's revision
      */
     static Pod pod(StatefulSet set, PodTemplateSpec template, String revision, int ordinal) {
         String name = podName(set, ordinal);
@@ -82,7 +81,7 @@ final class Identity {
                 .build();
     }
 
-    /** The claims of a number, as the set's templates say, without owners. */
+    /** Builds an ordinal's claims from the volumeClaimTemplates, without owner references. */
     static List<PersistentVolumeClaim> claims(StatefulSet set, int ordinal) {
         List<PersistentVolumeClaim> claims = new ArrayList<>();
         for (PersistentVolumeClaim template : templates(set)) {
@@ -101,7 +100,7 @@ final class Identity {
         return claims;
     }
 
-    /** A template's claim takes the place of a volume of the same name. */
+    /** Adds the claims as volumes, replacing template volumes of the same name. */
     private static List<Volume> volumes(StatefulSet set, Pod pod, int ordinal) {
         List<Volume> volumes = new ArrayList<>();
         for (PersistentVolumeClaim template : templates(set)) {

@@ -12,16 +12,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the claims of a set go: never, unless the set says so.
+ * A StatefulSet's {@code persistentVolumeClaimRetentionPolicy}.
  *
- * <p>Nobody here deletes a claim. One that shall go with the set has the set for an owner, one that shall go with a pod that is scaled away
- * has that pod, and the garbage collector does the rest.
+ * <p>The controller never deletes claims. It makes the set or the scaled-down pod their owner, and the garbage
+ * collector deletes them.
  *
- * @param withSet whether claims go when the set is deleted
- * @param withPod whether claims go when their pod is scaled away
+ * @param withSet whether {@code whenDeleted} is Delete
+ * @param withPod whether {@code whenScaled} is Delete
  */
 record Retention(boolean withSet, boolean withPod) {
-    /** What the set says; without a word all claims stay. */
+    /** Reads the policy. The default retains all claims. */
     static Retention of(StatefulSet set) {
         var policy = set.getSpec().getPersistentVolumeClaimRetentionPolicy();
         return policy == null
@@ -30,10 +30,10 @@ record Retention(boolean withSet, boolean withPod) {
     }
 
     /**
-     * The owners that a claim shall have. References to others stay; if one of them controls the claim, it is not ours to give away.
+     * Returns a claim's desired owner references. Foreign references are kept; if one is a controller, none is added.
      *
-     * @param pod the pod that uses it; null when there is none now
-     * @param wanted whether the set still wants that pod
+     * @param pod the pod that uses the claim, or null
+     * @param wanted whether the pod's ordinal is still within the replica range
      */
     List<OwnerReference> owners(PersistentVolumeClaim claim, StatefulSet set, @Nullable Pod pod, boolean wanted,
             String podName) {
@@ -51,8 +51,8 @@ record Retention(boolean withSet, boolean withPod) {
     }
 
     /**
-     * Whether a claim is about to go, whatever the set says by now: it is being deleted, or belongs to a set or a pod of the same name that
-     * is gone, so that the garbage collector will come for it. A new pod must not get hold of it.
+     * Whether a claim is terminating, or awaits garbage collection because an earlier set or pod of the same name owns
+     * it. A new pod must not use it.
      */
     static boolean isCondemned(PersistentVolumeClaim claim, StatefulSet set, String podName) {
         return claim.getMetadata().getDeletionTimestamp() != null || references(claim).stream().anyMatch(

@@ -10,18 +10,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a stateful set needs next, as Kubernetes' controller does.
- *
+ * Plans a StatefulSet's next writes, as Kubernetes' controller does.
  * <ol>
- * <li>From the lowest number up: a missing pod is created, one that has ended is deleted, to be created anew. In order means: nothing is done
- * for a pod before all below it are available.
- * <li>Then, from the highest number down, pods that are too many go; in order: one after the other.
- * <li>Then, from the highest number down to the partition, pods of another revision go, to be created of the new one: as many at once as may
- * be unavailable, where all count that are, for whatever reason. Those that do not work are replaced at once.
+ * <li>In ascending ordinal order, create missing pods and delete finished ones, to be recreated. With OrderedReady,
+ *     each pod waits until all lower ones are available.
+ * <li>In descending order, delete surplus pods; with OrderedReady, one at a time.
+ * <li>In descending order down to the partition, delete outdated pods within maxUnavailable, which counts all
+ *     unavailable pods. Outdated pods that are unavailable are deleted at once.
  * </ol>
  *
- * <p>No name is ever used by two pods, since a pod is created only when none of its name is there; the API server sees to that even for a
- * controller with an old picture.
+ * <p>An ordinal never has two pods, even with a stale cache, because the API server enforces unique names.
  */
 final class SetPlan {
     private final SetView view;
@@ -33,7 +31,7 @@ final class SetPlan {
         this.retention = Retention.of(view.set());
     }
 
-    /** The next writes; none when all is as it should be, or something has to happen first. */
+    /** Returns the next writes; none if the set is up to date or must wait. */
     static List<Step> of(SetView view) {
         SetPlan plan = new SetPlan(view);
         if (view.set().getMetadata().getDeletionTimestamp() == null && plan.fill() && plan.shrink() && view.rolling()) {
@@ -42,7 +40,7 @@ final class SetPlan {
         return List.copyOf(plan.steps);
     }
 
-    /** Whether the turn may go on to other pods. */
+    /** Step 1. Returns whether planning may continue. */
     private boolean fill() {
         boolean ordered = view.ordered();
         for (int ordinal = view.start(); view.wants(ordinal); ordinal++) {
@@ -67,7 +65,7 @@ final class SetPlan {
         for (PersistentVolumeClaim claim : claims) {
             PersistentVolumeClaim known = view.claims().apply(claim.getMetadata().getName());
             if (known != null && Retention.isCondemned(known, view.set(), name)) {
-                return; // until it is gone, and can be made anew
+                return; // wait until the claim is gone and can be recreated
             }
         }
         claims(ordinal, null, claims);
@@ -79,7 +77,7 @@ final class SetPlan {
             return;
         }
         List<PersistentVolumeClaim> claims = Identity.claims(view.set(), ordinal);
-        // A pod that runs has all its claims; one that was deleted under its hands comes back with the next pod.
+        // Recreate missing claims only for a pending pod. Otherwise they are recreated with the next pod.
         claims(ordinal, pod, PodStates.isIn(pod, "Pending")
                 ? claims
                 : claims.stream().filter(one -> view.claims().apply(one.getMetadata().getName()) != null).toList());
@@ -88,7 +86,7 @@ final class SetPlan {
         }
     }
 
-    /** Makes the claims that are missing and sees to it that all have the right owners. */
+    /** Creates missing claims and corrects the owner references of existing ones. */
     private void claims(int ordinal, @Nullable Pod pod, List<PersistentVolumeClaim> claims) {
         String name = Identity.podName(view.set(), ordinal);
         for (PersistentVolumeClaim claim : claims) {
@@ -105,7 +103,7 @@ final class SetPlan {
         }
     }
 
-    /** Whether nothing is left that is too much, or need not be waited for. */
+    /** Step 2. Returns whether planning may continue. */
     private boolean shrink() {
         List<Map.Entry<Integer, Pod>> surplus = view.pods().entrySet().stream()
                 .filter(entry -> !view.wants(entry.getKey())).toList();
@@ -120,8 +118,8 @@ final class SetPlan {
         if (surplus.isEmpty()) {
             return true;
         }
-        // All that shall stay are up. One that is not may only go when none below it is in the same state: whoever scales down while pods
-        // are in trouble keeps them until they are well, lowest first.
+        // All desired pods are available. An unavailable surplus pod is deleted only if it is the lowest unavailable
+        // one, so a scale-down waits for lower pods to recover.
         Map.Entry<Integer, Pod> highest = surplus.getLast();
         Pod lowestDown = surplus.stream().map(Map.Entry::getValue).filter(pod -> !view.isUp(pod)).findFirst()
                 .orElse(null);
@@ -143,7 +141,7 @@ final class SetPlan {
                 if (up) {
                     candidates.add(Map.entry(ordinal, pod));
                 } else {
-                    delete(ordinal, pod); // nobody misses it, and the new revision may be what mends it
+                    delete(ordinal, pod); // already unavailable, and the new revision may fix it
                 }
             }
         }

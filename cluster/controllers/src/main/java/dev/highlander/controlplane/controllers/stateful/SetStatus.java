@@ -9,14 +9,14 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatusBuilder;
 
-/** Works out what the status of a stateful set says. */
+/** Computes a StatefulSet's status. */
 final class SetStatus {
     private SetStatus() {}
 
     /**
-     * The status.
+     * Computes the status.
      *
-     * @param collisions how many names of revisions were found taken
+     * @param collisions the collisionCount of revision names
      */
     static StatefulSetStatus of(SetView view, int collisions) {
         int ready = 0;
@@ -35,7 +35,7 @@ final class SetStatus {
         }
         int all = view.pods().size();
         int wanted = view.replicas();
-        // An update ends when every pod is of the new revision and ready: from here on the set comes from there.
+        // Once all pods are updated and ready, the update revision becomes the current one.
         boolean complete = view.rolling() && all == wanted && ready == wanted && updated == wanted;
         return new StatefulSetStatusBuilder(known(view.set()))
                 .withObservedGeneration(view.set().getMetadata().getGeneration())
@@ -50,7 +50,7 @@ final class SetStatus {
                 .build();
     }
 
-    /** What was last written. */
+    /** Returns the stored status, never null. */
     static StatefulSetStatus known(StatefulSet set) {
         return requireNonNullElse(set.getStatus(), new StatefulSetStatus());
     }

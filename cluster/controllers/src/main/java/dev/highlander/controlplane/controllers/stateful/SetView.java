@@ -16,52 +16,50 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stateful set and all that belongs to it, as one turn sees them.
+ * A snapshot of a StatefulSet, its pods and claims for one reconciliation.
  *
- * @param set the set
- * @param pods its pods by their number
- * @param claims finds a claim of its namespace by name
- * @param current the name of the revision that the set comes from
- * @param update the name of the revision that it goes to; the same when no update is under way
- * @param now the time of day
+ * @param pods its pods by ordinal
+ * @param claims looks up a claim in its namespace by name
+ * @param current the name of the current revision
+ * @param update the name of the update revision; equal to {@code current} outside a rollout
+ * @param now the wall clock time
  */
 record SetView(StatefulSet set, SortedMap<Integer, Pod> pods, Function<String, @Nullable PersistentVolumeClaim> claims,
         String current, String update, Instant now) {
 
-    /** The lowest number. */
+    /** The start ordinal. */
     int start() {
         var ordinals = set.getSpec().getOrdinals();
         return ordinals == null ? 0 : Counts.of(ordinals.getStart());
     }
 
-    /** How many pods there shall be. */
     int replicas() {
         return requireNonNullElse(set.getSpec().getReplicas(), 1);
     }
 
-    /** Whether there shall be a pod of that number. */
+    /** Whether the ordinal is within the replica range. */
     boolean wants(int ordinal) {
         return ordinal >= start() && ordinal - start() < replicas();
     }
 
-    /** Whether each pod waits for the one before it. */
+    /** Whether the pod management policy is OrderedReady. */
     boolean ordered() {
         return !"Parallel".equals(set.getSpec().getPodManagementPolicy());
     }
 
-    /** Whether pods of an old revision are replaced without being asked. */
+    /** Whether the update strategy is RollingUpdate. */
     boolean rolling() {
         var strategy = set.getSpec().getUpdateStrategy();
         return strategy == null || !"OnDelete".equals(strategy.getType());
     }
 
-    /** The lowest number that an update reaches. */
+    /** The lowest ordinal that a rolling update replaces. */
     int partition() {
         RollingUpdateStatefulSetStrategy rules = rules();
         return start() + (rules == null ? 0 : Counts.of(rules.getPartition()));
     }
 
-    /** How many pods an update may take away at once: a number, or a percentage rounded down; at least one. */
+    /** Resolves maxUnavailable. A percentage rounds down, and the minimum is 1. */
     int maxUnavailable() {
         RollingUpdateStatefulSetStrategy rules = rules();
         IntOrString given = rules == null ? null : rules.getMaxUnavailable();
@@ -78,17 +76,17 @@ record SetView(StatefulSet set, SortedMap<Integer, Pod> pods, Function<String, @
         return Duration.ofSeconds(Counts.of(set.getSpec().getMinReadySeconds()));
     }
 
-    /** The revision that a new pod of that number is made of. */
+    /** Returns the revision for a new pod with this ordinal. */
     String revisionFor(int ordinal) {
         return rolling() && ordinal < partition() ? current : update;
     }
 
-    /** Whether the pod is there, stays, and has been ready for long enough. */
+    /** Whether the pod exists, is available and is not terminating. */
     boolean isUp(@Nullable Pod pod) {
         return pod != null && pod.getMetadata().getDeletionTimestamp() == null && isAvailable(pod);
     }
 
-    /** Whether the pod has been ready for long enough, though it may have been told to go. */
+    /** Whether the pod has been ready for minReadySeconds, even if it is terminating. */
     boolean isAvailable(Pod pod) {
         return PodStates.isIn(pod, "Running") && PodStates.available(pod, minReady(), now);
     }

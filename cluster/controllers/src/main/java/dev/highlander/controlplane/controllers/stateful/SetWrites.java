@@ -10,11 +10,11 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import java.util.Map;
 
-/** Changes of single fields, each refused (409) when the object is another by now. */
+/** Patches to a StatefulSet's pods and claims. Each conflicts if the object was recreated. */
 final class SetWrites {
     private SetWrites() {}
 
-    /** Gives a claim these owners. The list is written whole, so only onto the version that was looked at. */
+    /** Replaces a claim's owner references, conditional on the observed resourceVersion. */
     static PersistentVolumeClaim own(KubernetesClient client, PersistentVolumeClaim claim,
             List<OwnerReference> owners) {
         return client.resource(claim).patch(PatchContext.of(PatchType.JSON_MERGE), metadata(Map.of("uid",

@@ -41,16 +41,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the pods of each stateful set, in their order, with their names and claims.
+ * The StatefulSet controller: maintains ordered pods with stable names and claims.
  *
- * <p>A turn either writes pods and claims or the status: what it did to pods is seen in the next one, which their events bring.
+ * <p>A reconciliation writes either pods and claims or the status. The resulting watch events trigger the next one.
  */
 public final class StatefulSetController implements ControlLoop {
     private static final int WORKERS = 8;
     private static final String COMPONENT = "statefulset-controller";
     private static final String REVISION_HASH = "controller.kubernetes.io/hash";
     private static final int KEPT_REVISIONS = 10;
-    /** When events for what was written do not come, which nobody has seen yet. */
+    /** Waits for the watch events of our own writes. The requeue is only a fallback in case they are lost. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
 
     private final ClusterView view;
@@ -64,7 +64,7 @@ public final class StatefulSetController implements ControlLoop {
     private final Expectations<NamespacedName> claimed;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public StatefulSetController(ClusterView view) {
         this.view = view;
         this.sets = view.all(StatefulSet.class);
@@ -96,7 +96,7 @@ public final class StatefulSetController implements ControlLoop {
         controller.close();
     }
 
-    /** A pod's owner; of one that nobody owns, the set that its name belongs to. */
+    /** Returns a pod's StatefulSet: by its controller reference or, for an orphan, by its name. */
     private List<NamespacedName> setOf(Pod pod) {
         String name = pod.getMetadata().getName();
         int dash = name.lastIndexOf('-');
@@ -106,7 +106,9 @@ public final class StatefulSetController implements ControlLoop {
         return known(pod.getMetadata().getNamespace(), name.substring(0, dash));
     }
 
-    /** A claim is called after its template, its set and its number, and both names may have dashes. */
+    /**
+     * Returns the sets that a claim named {@code template-set-ordinal} may belong to. Both names may contain dashes.
+     */
     private List<NamespacedName> setsOf(PersistentVolumeClaim claim) {
         String name = claim.getMetadata().getName();
         List<NamespacedName> found = new ArrayList<>();
@@ -162,13 +164,13 @@ public final class StatefulSetController implements ControlLoop {
         }
         report(name, seen, history.collisions());
         if (refusal != null) {
-            throw refusal; // tried again after a back-off
+            throw refusal; // retried with backoff
         }
         trim(seen, history);
         return again(seen);
     }
 
-    /** Returns what the API server refused, or null. */
+    /** Applies the steps. Returns the API error, or null. */
     private @Nullable KubernetesClientException carryOut(SetView seen, List<Step> steps, History history)
             throws InterruptedException {
         Map<Integer, List<Step>> byNumber = new LinkedHashMap<>();
@@ -221,7 +223,7 @@ public final class StatefulSetController implements ControlLoop {
         }
     }
 
-    /** Deletes the oldest revisions that no pod is made of, when there are more than the set wants to keep. */
+    /** Deletes the oldest unused revisions beyond revisionHistoryLimit. */
     private void trim(SetView seen, History history) {
         Set<String> alive = new HashSet<>(List.of(seen.current(), seen.update()));
         seen.pods().values().forEach(pod -> alive.add(Identity.revision(pod)));
@@ -231,7 +233,7 @@ public final class StatefulSetController implements ControlLoop {
         revisions.delete(seen.set(), dead.subList(0, Math.max(0, dead.size() - kept)));
     }
 
-    /** Nothing tells that a pod has been ready for long enough, but the clock. */
+    /** Requeues for when a pod reaches minReadySeconds, which causes no event. */
     private static Outcome again(SetView seen) {
         return seen.pods().values().stream().map(pod -> PodStates.untilAvailable(pod, seen.minReady(), seen.now()))
                 .filter(Objects::nonNull).filter(Duration::isPositive).min(Duration::compareTo)

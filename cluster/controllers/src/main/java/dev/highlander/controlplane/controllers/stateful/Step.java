@@ -5,23 +5,22 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 
-/** One write for a stateful set. Those of one number are done in their order, as long as none fails. */
+/** One API write for a StatefulSet. The steps of one ordinal run in order until one fails. */
 sealed interface Step {
-    /** Whose pod this is about. */
     int ordinal();
 
     /** Create a claim. */
     record MakeClaim(int ordinal, PersistentVolumeClaim claim) implements Step {}
 
-    /** Give a claim these owners and no others. */
+    /** Replace a claim's owner references. */
     record OwnClaim(int ordinal, PersistentVolumeClaim claim, List<OwnerReference> owners) implements Step {}
 
-    /** Create the pod of a number, made of a revision. */
+    /** Create an ordinal's pod from a revision. */
     record MakePod(int ordinal, String revision) implements Step {}
 
-    /** Give an adopted pod the labels that tell its place. */
+    /** Add the identity labels to an adopted pod. */
     record LabelPod(int ordinal, Pod pod) implements Step {}
 
-    /** Delete a pod, within its grace. */
+    /** Delete a pod gracefully. */
     record DeletePod(int ordinal, Pod pod) implements Step {}
 }

@@ -1,8 +1,9 @@
 /**
- * Stateful sets: pods that each have a number, a name and volumes of their own, and of which no two ever have the same.
+ * The StatefulSet controller.
  *
- * <p>In come a set, its pods and their claims, out come the next writes: {@link dev.highlander.controlplane.controllers.stateful.SetPlan}
- * decides, by a pure function, and {@link dev.highlander.controlplane.controllers.stateful.StatefulSetController} carries out.
+ * <p>{@link dev.highlander.controlplane.controllers.stateful.SetPlan} computes the next writes from a set, its pods and
+ * their claims, without I/O, and {@link dev.highlander.controlplane.controllers.stateful.StatefulSetController} applies
+ * them.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.stateful;

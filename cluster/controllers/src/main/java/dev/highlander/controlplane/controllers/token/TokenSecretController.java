@@ -26,12 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts a token into every secret that asks for one by its type and the name of an account, and takes such secrets away with their account.
+ * Populates service account token Secrets, and deletes them when their ServiceAccount is gone.
  *
- * <p>The tokens are bound to their secret: who deletes it ends the token.
+ * <p>Each token is bound to its Secret, so deleting the Secret revokes it.
  */
 public final class TokenSecretController implements ControlLoop {
-    /** The type of the secrets that this is about. */
+    /** The Secret type that this controller handles. */
     public static final String TYPE = "kubernetes.io/service-account-token";
     private static final Logger log = LoggerFactory.getLogger(TokenSecretController.class);
     private static final String ACCOUNT = "kubernetes.io/service-account.name";
@@ -39,7 +39,7 @@ public final class TokenSecretController implements ControlLoop {
     private static final String TOKEN = "token";
     private static final String CA = "ca.crt";
     private static final String NAMESPACE = "namespace";
-    /** The longest life that an API server gives: these tokens end with their secret. */
+    /** The longest expiration that an API server allows. In practice a token lasts as long as its Secret. */
     private static final long SECONDS = 1L << 32;
 
     private final ClusterView view;
@@ -49,10 +49,10 @@ public final class TokenSecretController implements ControlLoop {
     private final Controller<NamespacedName> controller;
 
     /**
-     * Wires the controller; nothing happens before {@link #start}.
+     * Creates the controller without starting it.
      *
-     * @param secrets at least those of the type {@link #TYPE}
-     * @param rootCa the cluster's CA certificate, PEM; without it the secrets get none
+     * @param secrets must include those of type {@link #TYPE}
+     * @param rootCa the cluster's CA certificate in PEM; if empty, the Secrets get none
      */
     public TokenSecretController(ClusterView view, Informer<Secret> secrets, Optional<String> rootCa) {
         this.view = view;
@@ -98,13 +98,13 @@ public final class TokenSecretController implements ControlLoop {
         return Outcome.done();
     }
 
-    /** A copy that lags must not cost a secret: who is missing is asked for. */
+    /** Falls back to the API server, so that a stale cache cannot cause a Secret's deletion. */
     private @Nullable ServiceAccount account(String namespace, String name) {
         ServiceAccount known = accounts.get(namespace + "/" + name);
         return known != null ? known : view.client().serviceAccounts().inNamespace(namespace).withName(name).get();
     }
 
-    /** What the secret should hold; a token that is there already stays. */
+    /** Returns the Secret's desired data, keeping an existing token. */
     private Map<String, String> wanted(Secret secret, ServiceAccount account) {
         Map<String, String> wanted = new HashMap<>(data(secret));
         wanted.put(NAMESPACE, encoded(account.getMetadata().getNamespace()));

@@ -1,7 +1,6 @@
 /**
- * Tokens of service accounts that stand in secrets, for who cannot ask for one.
- *
- * <p>In come secrets of the type {@code kubernetes.io/service-account-token} and the accounts they name, out goes the token in the secret.
+ * Long-lived tokens in Secrets of type {@code kubernetes.io/service-account-token}, for clients that cannot use the
+ * TokenRequest API.
  */
 @NullMarked
 package dev.highlander.controlplane.controllers.token;

@@ -7,17 +7,17 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 
 /**
- * The four writes that bind a claim to a volume, in this order. The first decides: it is refused when another claim has taken the volume, and
- * whoever finds the others undone later, after a crash, goes on.
+ * The four writes that bind a PVC to a PV, in order. The first is the commit point: it conflicts if another claim has
+ * taken the volume. After a crash, the next reconciliation completes the rest.
  */
 enum Binding {
-    /** The volume names the claim. */
+    /** Set the volume's claimRef. */
     RESERVE,
-    /** The volume's status says so. */
+    /** Set the volume's phase to Bound. */
     MARK,
-    /** The claim names the volume. */
+    /** Set the claim's volumeName. */
     FASTEN,
-    /** The claim's status says so, and what it got. */
+    /** Set the claim's phase, capacity and access modes. */
     SETTLE,
     /** Nothing is left to write. */
     DONE;
@@ -42,7 +42,7 @@ enum Binding {
         return settled ? DONE : SETTLE;
     }
 
-    /** Where a volume is in its life; a new one is {@code Pending}. */
+    /** Returns a volume's phase, which defaults to {@code Pending}. */
     static String phase(PersistentVolume volume) {
         return volume.getStatus() == null ? "Pending" : requireNonNullElse(volume.getStatus().getPhase(), "Pending");
     }

@@ -18,39 +18,37 @@ final class ClaimPlan {
     private ClaimPlan() {}
 
     /**
-     * A claim and what there is for it.
+     * The input for one claim.
      *
-     * @param claim the claim
-     * @param named finds a volume by name
-     * @param volumes gives at least the volumes that are free or reserved for the claim
+     * @param named looks up a volume by name
+     * @param volumes supplies at least the volumes that are free or reserved for the claim
      * @param classes all storage classes
-     * @param place the node where its first pod will run; null while nobody knows
+     * @param place the selected node; null if not known yet
      */
     record View(PersistentVolumeClaim claim, Function<String, @Nullable PersistentVolume> named,
             Supplier<Collection<PersistentVolume>> volumes, Collection<StorageClass> classes, @Nullable Node place) {}
 
     /** What a claim needs next. */
     sealed interface Step {
-        /** Nothing, or it cannot be helped. */
+        /** Do nothing. */
         record Keep() implements Step {}
 
-        /** Something else must happen first; people may want to know what. */
+        /** Wait, and record an event with the reason. */
         record Wait(boolean warning, String reason, String message) implements Step {}
 
-        /** It gets the default class, which came later than the claim. */
+        /** Assign the default storage class retroactively. */
         record Classify(String storageClass) implements Step {}
 
-        /** It gets this volume, or is on the way to. */
+        /** Start or complete the binding to this volume. */
         record Bind(PersistentVolume volume) implements Step {}
 
-        /** A volume must be made. */
+        /** Request dynamic provisioning. */
         record Provision(StorageClass storageClass) implements Step {}
 
-        /** It had a volume that is no more. */
+        /** Mark the claim as Lost. */
         record Lose(String reason, String message) implements Step {}
     }
 
-    /** Decides. */
     static Step of(View view) {
         PersistentVolumeClaim claim = view.claim();
         String asked = requireNonNullElse(claim.getSpec().getVolumeName(), "");
@@ -82,13 +80,13 @@ final class ClaimPlan {
     private static Step thatVolume(View view, String name) {
         PersistentVolume volume = view.named().apply(name);
         if (volume == null) {
-            return new Step.Keep(); // until it comes
+            return new Step.Keep(); // wait for the volume
         }
         if (VolumeMatch.isReserved(volume, view.claim())) {
             return new Step.Bind(volume);
         }
         if (volume.getSpec().getClaimRef() != null) {
-            return new Step.Keep(); // until the other claim lets go
+            return new Step.Keep(); // wait for the other claim to release it
         }
         Optional<String> objection = VolumeMatch.objection(volume, view.claim());
         return objection.isEmpty()
@@ -108,7 +106,7 @@ final class ClaimPlan {
         }
         Optional<StorageClass> storageClass = view.classes().stream()
                 .filter(one -> one.getMetadata().getName().equals(name)).findFirst();
-        // Where it is not known yet where the claim is needed, only a volume that is kept for it will do.
+        // With WaitForFirstConsumer and no selected node, only a pre-bound volume qualifies.
         boolean early = storageClass.filter(Marks::waits).isPresent() && view.place() == null;
         Optional<PersistentVolume> found = VolumeMatch.best(view.claim(), view.volumes().get(),
                 volume -> !early && isReachable(volume, view.place()));

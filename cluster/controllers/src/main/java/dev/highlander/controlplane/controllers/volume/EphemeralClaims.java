@@ -23,7 +23,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
 import java.util.Map;
 
-/** Makes the claims that pods describe in themselves (volumes of the kind {@code ephemeral}), and that go with their pod. */
+/** Creates the PVCs of pods' generic ephemeral volumes. Each is owned by its pod, and so deleted with it. */
 public final class EphemeralClaims implements ControlLoop {
     private final KubernetesClient client;
     private final Informer<Pod> pods;
@@ -31,7 +31,7 @@ public final class EphemeralClaims implements ControlLoop {
     private final Events events;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public EphemeralClaims(ClusterView view) {
         this.client = view.client();
         this.pods = view.all(Pod.class);
@@ -93,7 +93,7 @@ public final class EphemeralClaims implements ControlLoop {
         try {
             client.resource(claim).create();
         } catch (KubernetesClientException e) {
-            // Made a moment ago (409), or not wanted any more.
+            // Ignore an existing claim (409) and a terminating namespace.
             if (e.getCode() != 409 && !PodWriter.isLeaving(e)) {
                 events.warning(pod, "FailedBinding", "ephemeral volume: create PVC " + name + ": "
                         + PodWriter.reason(e));

@@ -24,10 +24,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Volumes that are directories of one machine. How much is in one is not limited.
+ * Creates and deletes the directories behind local volumes. Capacity is not enforced.
  *
- * <p>A directory is called after its volume and the volume after its claim's uid: making it twice finds the first, and nothing but such a
- * directory is ever deleted, whatever an object says.
+ * <p>A directory is named after its volume, and the volume after its claim's UID, so creation is idempotent. Only such
+ * directories are ever deleted, whatever path a PV specifies.
  */
 final class LocalDirectories {
     private static final String CLASS = "local-directory";
@@ -35,12 +35,12 @@ final class LocalDirectories {
 
     private final Path root;
 
-    /** Volumes below that directory, which need not exist yet. */
+    /** Keeps volumes under {@code root}, which need not exist yet. */
     LocalDirectories(Path root) {
         this.root = root.toAbsolutePath().normalize();
     }
 
-    /** The class for claims that name none. */
+    /** Returns the default storage class. */
     static StorageClass storageClass() {
         return new StorageClassBuilder().withNewMetadata().withName(CLASS)
                 .withAnnotations(Map.of(Marks.DEFAULT_CLASS, "true")).endMetadata()
@@ -50,7 +50,7 @@ final class LocalDirectories {
                 .build();
     }
 
-    /** What a claim asks for that a directory cannot be; empty when there is no such thing. */
+    /** Returns why a directory cannot satisfy the claim; empty if it can. */
     static Optional<String> objection(PersistentVolumeClaim claim) {
         var spec = claim.getSpec();
         if ("Block".equals(spec.getVolumeMode())) {
@@ -65,17 +65,16 @@ final class LocalDirectories {
     }
 
     /**
-     * Makes the directory, and describes its volume.
+     * Creates the directory and builds its PersistentVolume.
      *
-     * @param node where the volume can be used
-     * @param reclaimPolicy what becomes of it when its claim is gone
+     * @param node the node for the volume's node affinity
      */
     PersistentVolume make(PersistentVolumeClaim claim, Node node, String reclaimPolicy) throws IOException {
         String name = "pvc-" + claim.getMetadata().getUid();
         Path directory = root.resolve(name);
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
-            // Whoever the pod runs as shall be able to write.
+            // The pod may run as any user.
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         }
         String host = requireNonNullElse(node.getMetadata().getLabels(), Map.<String, String>of())
@@ -98,7 +97,7 @@ final class LocalDirectories {
                 .endSpec().build();
     }
 
-    /** Whether a volume is one of these directories, whatever else it says of itself. */
+    /** Whether the volume's path is exactly its own directory under the root. */
     boolean has(PersistentVolume volume) {
         var local = volume.getSpec().getLocal();
         Path directory = root.resolve(volume.getMetadata().getName()).normalize();
@@ -106,9 +105,9 @@ final class LocalDirectories {
     }
 
     /**
-     * Deletes a volume's directory with all that is in it; one that is gone is no fault.
+     * Deletes a volume's directory recursively, if it exists.
      *
-     * @param volume one that is here, see {@link #has}
+     * @param volume must satisfy {@link #has}
      */
     void delete(PersistentVolume volume) throws IOException {
         if (!has(volume)) {
@@ -121,7 +120,7 @@ final class LocalDirectories {
         }
     }
 
-    /** Deletes from the leaves up, also what its owner has closed against itself; never follows a link. */
+    /** Deletes a tree bottom-up, including read-only directories. Never follows symbolic links. */
     private static final class Removal extends SimpleFileVisitor<Path> {
         @Override
         public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {

@@ -26,14 +26,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Gives claims directories of one machine, for the pods of the node on it: the provisioner behind the storage class {@code local-directory},
- * which this also makes.
+ * The provisioner of the {@code local-directory} storage class, which it also creates. It backs claims with directories
+ * on this machine.
  *
- * <p>Every machine has its own, and none does anything for another's node; so they need not know of each other. Like any provisioner it only
- * makes and deletes volumes. Who gets one, and when it is free to go, {@link VolumeController} says.
+ * <p>Each machine runs its own and serves only its own node, so they need no coordination. It only creates and deletes
+ * volumes; {@link VolumeController} binds and releases them.
  */
 public final class LocalVolumes implements AutoCloseable {
-    /** The name under which storage classes ask for these volumes. */
+    /** The provisioner name in storage classes. */
     public static final String PROVISIONER = "highlander.plexobject.io/local-directory";
 
     private static final int FORBIDDEN = 403;
@@ -47,7 +47,10 @@ public final class LocalVolumes implements AutoCloseable {
     private final Informers informers;
     private final Informer<PersistentVolumeClaim> claims;
     private final Informer<PersistentVolume> volumes;
-    /** A claim has a namespace, a volume has none; the storage class comes once, first. */
+    /**
+     * Namespaced keys are claims and the others volumes, except for the storage class, which is enqueued once at
+     * startup.
+     */
     private final Controller<NamespacedName> controller;
 
     private LocalVolumes(KubernetesClient client, String name, Predicate<String> nodes, Path root, TimeSource time,
@@ -70,11 +73,11 @@ public final class LocalVolumes implements AutoCloseable {
     }
 
     /**
-     * Starts to make and delete volumes; works in the background, and goes on trying while the API server cannot be reached.
+     * Starts the provisioner in the background. It retries while the API server is unreachable.
      *
-     * @param client the API server; stays the caller's
+     * @param client the caller closes it
      * @param node the name of this machine's node
-     * @param root where the directories are made; need not exist
+     * @param root the parent of the volume directories; need not exist
      */
     public static LocalVolumes start(KubernetesClient client, String node, Path root, TimeSource time,
             InstantSource clock) {
@@ -82,10 +85,10 @@ public final class LocalVolumes implements AutoCloseable {
     }
 
     /**
-     * The same for many nodes of one machine, such as simulated ones.
+     * Starts one provisioner for several nodes on the same machine, such as simulated ones.
      *
-     * @param name names the source of events
-     * @param nodes which nodes, by name
+     * @param name the source host of events
+     * @param nodes selects the nodes by name
      */
     public static LocalVolumes start(KubernetesClient client, String name, Predicate<String> nodes, Path root,
             TimeSource time, InstantSource clock) {
@@ -95,7 +98,7 @@ public final class LocalVolumes implements AutoCloseable {
         return started;
     }
 
-    /** Makes the storage class {@code local-directory}, unless there is one, which may have been changed; or unless we may not. */
+    /** Creates the {@code local-directory} storage class, unless it exists or the client lacks permission. */
     public static void offer(KubernetesClient client) {
         StorageClass storageClass = LocalDirectories.storageClass();
         try {
@@ -104,11 +107,11 @@ public final class LocalVolumes implements AutoCloseable {
             if (e.getCode() != FORBIDDEN) {
                 throw e;
             }
-            // A node with a certificate of its own: the controller manager does it.
+            // Node credentials may not create it, so the controller manager does.
         }
     }
 
-    /** Ends what is being done. The volumes stay. Idempotent. */
+    /** Stops the provisioner, leaving the volumes in place. Idempotent. */
     @Override
     public void close() {
         controller.close();
@@ -162,7 +165,7 @@ public final class LocalVolumes implements AutoCloseable {
         }
         PersistentVolume volume = directories.make(claim, here,
                 requireNonNullElse(storageClass.getReclaimPolicy(), "Delete"));
-        client.resource(volume).createOr(_ -> volume); // made before, by a turn that broke off
+        client.resource(volume).createOr(_ -> volume); // an interrupted attempt may have created it
         events.normal(claim, "ProvisioningSucceeded",
                 "Successfully provisioned volume " + volume.getMetadata().getName());
     }
@@ -172,7 +175,7 @@ public final class LocalVolumes implements AutoCloseable {
                 && "Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy());
     }
 
-    /** The API server has the last word: an administrator may have decided a moment ago to keep the data. */
+    /** Deletes a released volume. Rereads it first, because its reclaim policy may have just changed to Retain. */
     private void delete(String name) throws IOException {
         PersistentVolume volume = client.persistentVolumes().withName(name).get();
         if (volume == null || !isOver(volume) || !directories.has(volume) || !isHere(volume)) {
@@ -182,7 +185,7 @@ public final class LocalVolumes implements AutoCloseable {
             directories.delete(volume);
         } catch (IOException e) {
             events.warning(volume, "VolumeFailedDelete", requireNonNullElse(e.getMessage(), e.toString()));
-            throw e; // tried again after a back-off
+            throw e; // retried with backoff
         }
         try {
             client.raw("/api/v1/persistentvolumes/" + name, "DELETE", new DeleteOptionsBuilder().withNewPreconditions()
@@ -194,7 +197,7 @@ public final class LocalVolumes implements AutoCloseable {
         }
     }
 
-    /** Two machines may keep their directories under the same path. */
+    /** Checks the node affinity, because two machines may use the same path. */
     private boolean isHere(PersistentVolume volume) {
         var affinity = volume.getSpec().getNodeAffinity();
         if (affinity == null || affinity.getRequired() == null) {

@@ -9,23 +9,23 @@ import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The annotations by which those who deal with volumes understand each other, and what stands where. */
+/** Kubernetes' annotations on PVs, PVCs and StorageClasses. */
 final class Marks {
-    /** On a claim: it had a volume once, so that a missing one is lost and not just late. */
+    /** On a claim: binding has completed, so a missing volume means that it is lost. */
     static final String BOUND = "pv.kubernetes.io/bind-completed";
-    /** On either side: the controller chose the other one, no user did. */
+    /** On a claim or volume: the controller made the binding, not a user. */
     static final String CHOSEN = "pv.kubernetes.io/bound-by-controller";
-    /** On a volume: who made it, and will unmake it. */
+    /** On a volume: the provisioner that created it and will delete it. */
     static final String MADE_BY = "pv.kubernetes.io/provisioned-by";
-    /** On a claim: the node where its first pod will run, as the scheduler decided. */
+    /** On a claim: the node that the scheduler selected. */
     static final String NODE = "volume.kubernetes.io/selected-node";
-    /** On a claim: who shall make a volume for it. */
+    /** On a claim: the provisioner that should create its volume. */
     static final String MAKER = "volume.kubernetes.io/storage-provisioner";
-    /** The same by its elder name, which some makers still read. */
+    /** The beta name of the same annotation, which some provisioners still read. */
     static final String ELDER_MAKER = "volume.beta.kubernetes.io/storage-provisioner";
-    /** On a storage class: it is for claims that name none. */
+    /** On a storage class: it is the default. */
     static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
-    /** The elder way to name the class of a volume or a claim, which goes before the newer one. */
+    /** The legacy storage class annotation, which takes precedence over the field. */
     private static final String ELDER_CLASS = "volume.beta.kubernetes.io/storage-class";
 
     private Marks() {}
@@ -35,7 +35,7 @@ final class Marks {
         return requireNonNullElse(object.getMetadata().getAnnotations(), Map.<String, String>of()).get(annotation);
     }
 
-    /** The class that a claim names; null when it says nothing, which is not the same as none. */
+    /** Returns a claim's storage class; null if unset, which differs from the empty class. */
     static @Nullable String className(PersistentVolumeClaim claim) {
         String elder = of(claim, ELDER_CLASS);
         return elder == null ? claim.getSpec().getStorageClassName() : elder;
@@ -47,7 +47,7 @@ final class Marks {
         return requireNonNullElse(elder == null ? volume.getSpec().getStorageClassName() : elder, "");
     }
 
-    /** Whether claims of this class wait until it is known where they are needed. */
+    /** Whether the binding mode is WaitForFirstConsumer. */
     static boolean waits(StorageClass storageClass) {
         return "WaitForFirstConsumer".equals(storageClass.getVolumeBindingMode());
     }

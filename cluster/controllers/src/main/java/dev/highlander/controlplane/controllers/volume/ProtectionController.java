@@ -23,9 +23,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets deleted claims and volumes go once nobody uses them: a claim when no pod with a node has it, a volume when it has no claim.
+ * Removes the protection finalizers from deleted PVCs and PVs once they are unused: a claim when no scheduled pod uses
+ * it, and a volume when it is not bound.
  *
- * <p>Until then a finalizer keeps them, which the API server gave them when they were made.
+ * <p>The API server adds these finalizers on creation.
  */
 public final class ProtectionController implements ControlLoop {
     private static final String OF_CLAIMS = "kubernetes.io/pvc-protection";
@@ -37,13 +38,13 @@ public final class ProtectionController implements ControlLoop {
     private final Informer<Pod> pods;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public ProtectionController(ClusterView view) {
         this.client = view.client();
         this.claims = view.all(PersistentVolumeClaim.class);
         this.volumes = view.all(PersistentVolume.class);
         this.pods = view.all(Pod.class);
-        // A volume has no namespace, so that one kind of name does for both.
+        // One key type serves both kinds, because only claims have a namespace.
         this.controller = Controller.named("volume-protection").reconciler(this::reconcile).workers(4)
                 .time(view.time()).build();
         claims.feed(ProtectionController::ifLeaving, controller::enqueue);
@@ -87,7 +88,10 @@ public final class ProtectionController implements ControlLoop {
         return Outcome.done();
     }
 
-    /** A pod that got its node after the claim's deletion is never started, so only those matter that were there before. */
+    /**
+     * Whether a scheduled pod uses the claim. Pods scheduled after its deletion never start, so the cache need only
+     * have reached that point.
+     */
     private boolean isUsed(NamespacedName name, PersistentVolumeClaim claim) {
         if (isUsed(name, pods.byIndex(ClusterView.BY_CLAIM, name.toString()))) {
             return true;
@@ -116,7 +120,7 @@ public final class ProtectionController implements ControlLoop {
                     Serialization.asJson(Map.of("metadata", Map.of("uid", object.getMetadata().getUid(),
                             "$deleteFromPrimitiveList/finalizers", List.of(finalizer)))));
         } catch (KubernetesClientException e) {
-            // Gone, or another one by that name.
+            // Already deleted or recreated.
             if (e.getCode() != 404 && e.getCode() != 409) {
                 throw e;
             }

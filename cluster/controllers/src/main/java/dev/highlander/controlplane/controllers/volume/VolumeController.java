@@ -24,12 +24,15 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Binds claims to volumes, asks for volumes that have to be made, and looks after volumes whose claim is gone. */
+/**
+ * The PersistentVolume controller: binds claims to volumes, requests dynamic provisioning, and reclaims released
+ * volumes.
+ */
 public final class VolumeController implements ControlLoop {
     private static final int WORKERS = 4;
     private static final String COMPONENT = "persistentvolume-controller";
     private static final String NOBODY = "kubernetes.io/no-provisioner";
-    /** When events for what was written do not come, which nobody has seen yet. */
+    /** Waits for the watch events of our own writes. The requeue is only a fallback in case they are lost. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
 
     private final ClusterView view;
@@ -44,14 +47,14 @@ public final class VolumeController implements ControlLoop {
     private final Expectations<Key> volumesSeen;
     private final Controller<Key> controller;
 
-    /** What a turn is about. */
+    /** A work queue key: a claim or a volume. */
     private sealed interface Key {
         record Claim(NamespacedName name) implements Key {}
 
         record Volume(String name) implements Key {}
     }
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public VolumeController(ClusterView view) {
         this.view = view;
         this.client = view.client();
@@ -100,7 +103,7 @@ public final class VolumeController implements ControlLoop {
         return keys;
     }
 
-    /** A pod that has a node tells where its claims are needed. */
+    /** Returns the unbound claims of a scheduled pod, whose node is now known. */
     private List<Key> ofPod(Pod pod) {
         if (requireNonNullElse(pod.getSpec().getNodeName(), "").isEmpty()) {
             return List.of();
@@ -171,7 +174,7 @@ public final class VolumeController implements ControlLoop {
     private void bind(Key key, PersistentVolume free, PersistentVolumeClaim unbound) {
         PersistentVolume volume = free;
         PersistentVolumeClaim claim = unbound;
-        // Once through the order is enough; what a write did not achieve is tried again when its event comes.
+        // One pass is enough: a watch event triggers a retry of any incomplete step.
         for (Binding step : Binding.values()) {
             if (step != Binding.next(volume, claim)) {
                 continue;
@@ -193,7 +196,7 @@ public final class VolumeController implements ControlLoop {
         }
     }
 
-    /** Asks whoever makes volumes of that class for one, at the node where it is needed if that is known. */
+    /** Requests a volume from the class's provisioner, on the selected node if there is one. */
     private void ask(Key key, PersistentVolumeClaim claim, StorageClass storageClass, @Nullable Node place) {
         String provisioner = storageClass.getProvisioner();
         if (provisioner.equals(NOBODY)) {
@@ -206,7 +209,7 @@ public final class VolumeController implements ControlLoop {
                     + storageClass.getMetadata().getName() + "\" needs volumeBindingMode: WaitForFirstConsumer");
             return;
         }
-        // Asked once: whoever cannot make it takes the node back, and only the scheduler may choose another.
+        // Annotate only once: a failing provisioner clears the node, and only the scheduler may select another.
         if (!provisioner.equals(Marks.of(claim, Marks.MAKER))) {
             String node = place != null && Marks.waits(storageClass) ? place.getMetadata().getName() : null;
             claimsSeen.written(key, writes.ask(claim, provisioner, node));
@@ -216,7 +219,10 @@ public final class VolumeController implements ControlLoop {
                 + "delayed, please verify that the provisioner is running and correctly registered.");
     }
 
-    /** A volume may be missing only here, where claims and volumes are followed one by one: the API server has the last word. */
+    /**
+     * Marks a claim as Lost, after confirming with the API server, because the volume cache may lag behind the claim
+     * cache.
+     */
     private void lose(Key key, PersistentVolumeClaim claim, String reason, String message) {
         String name = requireNonNullElse(claim.getSpec().getVolumeName(), "");
         PersistentVolume volume = name.isEmpty() ? null : client.persistentVolumes().withName(name).get();
@@ -233,7 +239,7 @@ public final class VolumeController implements ControlLoop {
         PersistentVolume volume = followed;
         VolumePlan plan = VolumePlan.of(volume, claimOf(volume));
         if (plan == VolumePlan.RELEASED || plan == VolumePlan.DELETE) {
-            // Data hangs on this: what is missing here, or was changed a moment ago, must not cost it.
+            // This can destroy data, so decide again from live objects instead of the cache.
             volume = client.resource(volume).get();
             if (volume == null) {
                 return;
@@ -255,7 +261,9 @@ public final class VolumeController implements ControlLoop {
         }
     }
 
-    /** Whoever made a volume deletes it; what an administrator made, nobody here knows how to. */
+    /**
+     * Provisioners delete their own volumes. A statically provisioned volume cannot be deleted, so it becomes Failed.
+     */
     private void delete(Key key, PersistentVolume volume) {
         if (Marks.of(volume, Marks.MADE_BY) == null && !Binding.phase(volume).equals("Failed")) {
             String message = "no deletable volume plugin matched";
@@ -268,12 +276,12 @@ public final class VolumeController implements ControlLoop {
         return ClusterView.claimOf(volume).stream().findFirst().map(name -> claims.get(name.toString())).orElse(null);
     }
 
-    /** Asks the API server itself: a node may be missing only here. */
+    /** Checks with the API server, because the cache may be stale. */
     private boolean isGone(@Nullable String node) {
         return node != null && client.nodes().withName(node).get() == null;
     }
 
-    /** Where a claim is needed: where the scheduler said, or where a pod is already that uses it. */
+    /** Returns the node that the scheduler selected for a claim, or else that of a pod that uses it. */
     private @Nullable Node place(PersistentVolumeClaim claim) {
         String chosen = Marks.of(claim, Marks.NODE);
         if (chosen != null) {

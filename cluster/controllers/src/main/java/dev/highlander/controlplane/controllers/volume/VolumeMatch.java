@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Which volume fits a claim. */
+/** Matches PersistentVolumes to claims. */
 final class VolumeMatch {
     private static final String STORAGE = "storage";
 
     private VolumeMatch() {}
 
-    /** Whether a volume is kept for this claim: by name, and by its uid once it has been bound. */
+    /** Whether the volume's claimRef names this claim, including the UID if it has one. */
     static boolean isReserved(PersistentVolume volume, PersistentVolumeClaim claim) {
         ObjectReference reference = volume.getSpec().getClaimRef();
         return reference != null && claim.getMetadata().getName().equals(reference.getName())
@@ -37,10 +37,10 @@ final class VolumeMatch {
     }
 
     /**
-     * The volume for a claim: one that is kept for it or else, of those that fit, the one with the fewest access modes, and among these the
-     * smallest.
+     * Returns the best volume for a claim: a pre-bound one, or else the match with the fewest access modes and then the
+     * smallest size.
      *
-     * @param free which volumes may be taken that are kept for nobody
+     * @param free an additional filter for unreserved volumes
      */
     static Optional<PersistentVolume> best(PersistentVolumeClaim claim, Collection<PersistentVolume> volumes,
             Predicate<PersistentVolume> free) {
@@ -63,7 +63,7 @@ final class VolumeMatch {
                         .thenComparing(volume -> volume.getMetadata().getName()));
     }
 
-    /** Why a volume that a claim asks for by name will not do; empty when it will. */
+    /** Returns why the volume that a claim names does not satisfy it; empty if it does. */
     static Optional<String> objection(PersistentVolume volume, PersistentVolumeClaim claim) {
         if (size(volume).compareTo(wanted(claim)) < 0) {
             return Optional.of("requested PV is too small");

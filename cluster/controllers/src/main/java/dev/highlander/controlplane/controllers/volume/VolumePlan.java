@@ -7,26 +7,26 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import org.jspecify.annotations.Nullable;
 
-/** Decides what becomes of a volume, as Kubernetes' controller does. */
+/** The next action for a PersistentVolume, as Kubernetes' controller decides it. */
 enum VolumePlan {
-    /** It is as it should be, or its claim's turn will see to it. */
+    /** No change is needed, or the claim's reconciliation will make it. */
     KEEP,
-    /** Anybody may have it. */
+    /** Set the phase to Available. */
     AVAILABLE,
-    /** It has its claim. */
+    /** Set the phase to Bound. */
     BOUND,
-    /** Its claim is gone. */
+    /** Set the phase to Released, because the claim is gone. */
     RELEASED,
-    /** It was released, and is to go with all that is in it. */
+    /** Delete the released volume and its data. */
     DELETE,
-    /** It is kept for a claim that has got another one. */
+    /** Clear the claimRef, because the claim is bound to another volume. */
     UNBIND;
 
     /**
-     * Decides.
+     * Decides the action. A stale cache could cause data loss, so confirm {@link #RELEASED} and {@link #DELETE} with
+     * live objects.
      *
-     * @param claim the claim that it is kept for, under whatever uid; null when there is none. A claim that is missing only here costs its
-     *     data, so ask the API server itself before this says {@link #RELEASED} or {@link #DELETE}
+     * @param claim the claim with the name in the claimRef, whatever its UID; null if there is none
      */
     static VolumePlan of(PersistentVolume volume, @Nullable PersistentVolumeClaim claim) {
         String phase = Binding.phase(volume);
@@ -39,7 +39,7 @@ enum VolumePlan {
         }
         String taken = requireNonNullElse(claim.getSpec().getVolumeName(), "");
         if (taken.isEmpty()) {
-            return KEEP; // half way
+            return KEEP; // binding is in progress
         }
         if (taken.equals(volume.getMetadata().getName())) {
             return phase.equals("Bound") ? KEEP : BOUND;

@@ -15,8 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes to claims and volumes. Each is refused (409) when the object has changed since it was looked at: so no volume is given to two
- * claims.
+ * Patches to PVCs and PVs. Each is conditional on the observed resourceVersion, so no volume is bound to two claims.
  */
 final class VolumeWrites {
     private final KubernetesClient client;
@@ -27,7 +26,7 @@ final class VolumeWrites {
         this.clock = clock;
     }
 
-    /** Has a volume name its claim. */
+    /** Sets a volume's claimRef. */
     PersistentVolume reserve(PersistentVolume volume, PersistentVolumeClaim claim) {
         boolean chosen = volume.getSpec().getClaimRef() == null;
         return patch(volume, chosen ? Map.of(Marks.CHOSEN, "yes") : Map.of(),
@@ -36,7 +35,7 @@ final class VolumeWrites {
                         claim.getMetadata().getUid())));
     }
 
-    /** Has a volume name no claim any more or, when a user wrote the name, no uid. */
+    /** Clears a volume's claimRef, or only its UID if a user pre-bound it. */
     PersistentVolume release(PersistentVolume volume) {
         boolean chosen = Marks.of(volume, Marks.CHOSEN) != null;
         Map<String, Object> reference = new HashMap<>();
@@ -54,7 +53,7 @@ final class VolumeWrites {
         return patch(volume, annotations, reference);
     }
 
-    /** Has a claim name its volume. */
+    /** Sets a claim's volumeName and marks the binding as complete. */
     PersistentVolumeClaim fasten(PersistentVolumeClaim claim, PersistentVolume volume) {
         String name = volume.getMetadata().getName();
         Map<String, String> annotations = name.equals(claim.getSpec().getVolumeName())
@@ -63,12 +62,12 @@ final class VolumeWrites {
         return patch(claim, annotations, Map.of("volumeName", name));
     }
 
-    /** Gives a claim that names no class one. */
+    /** Sets a claim's storage class. */
     PersistentVolumeClaim classify(PersistentVolumeClaim claim, String storageClass) {
         return patch(claim, Map.of(), Map.of("storageClassName", storageClass));
     }
 
-    /** Asks somebody for a volume, at a node if one is given. */
+    /** Annotates a claim with its provisioner and, if given, its node. */
     PersistentVolumeClaim ask(PersistentVolumeClaim claim, String provisioner, @Nullable String node) {
         Map<String, String> annotations = new HashMap<>(
                 Map.of(Marks.MAKER, provisioner, Marks.ELDER_MAKER, provisioner));
@@ -78,14 +77,14 @@ final class VolumeWrites {
         return patch(claim, annotations, Map.of());
     }
 
-    /** Takes back the node where a claim's first pod should have run. */
+    /** Removes a claim's selected-node annotation. */
     PersistentVolumeClaim unplace(PersistentVolumeClaim claim) {
         Map<String, Object> annotations = new HashMap<>();
         annotations.put(Marks.NODE, null);
         return patch(claim, annotations, Map.of());
     }
 
-    /** Writes where a volume is in its life. */
+    /** Sets a volume's phase. */
     PersistentVolume phase(PersistentVolume volume, String phase, String message) {
         Map<String, Object> status = new HashMap<>(Map.of("phase", phase, "lastPhaseTransitionTime",
                 clock.instant().truncatedTo(ChronoUnit.SECONDS).toString()));
@@ -94,13 +93,13 @@ final class VolumeWrites {
                 .patch(PatchContext.of(PatchType.JSON_MERGE), body(volume, Map.of(), "status", status));
     }
 
-    /** Writes what a claim got. */
+    /** Marks a claim as Bound, with its volume's capacity and access modes. */
     PersistentVolumeClaim settle(PersistentVolumeClaim claim, PersistentVolume volume) {
         return status(claim, Map.of("phase", "Bound", "accessModes", volume.getSpec().getAccessModes(), "capacity",
                 volume.getSpec().getCapacity()));
     }
 
-    /** Writes that a claim's volume is no more. */
+    /** Marks a claim as Lost. */
     PersistentVolumeClaim lose(PersistentVolumeClaim claim) {
         Map<String, Object> status = new HashMap<>();
         status.put("phase", "Lost");

@@ -26,9 +26,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** An autoscaler over {@code metrics.k8s.io} as the API server serves it, from what a node counts. */
+/** An autoscaler that reads a node's usage through the API server's {@code metrics.k8s.io}. */
 class HorizontalAutoscalerTest {
-    /** A node whose only pod keeps 900 thousandths of a core busy. */
+    /** A node whose only pod uses 900m of CPU. */
     private static final class BusyNode implements NodeStreams {
         private final Instant begin = Instant.now();
 

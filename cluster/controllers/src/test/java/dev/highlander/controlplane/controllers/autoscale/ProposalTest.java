@@ -37,7 +37,7 @@ class ProposalTest {
 
     @Test
     void aPodOfWhichNothingIsKnownHoldsEveryChangeBack() {
-        // Up: it is taken to use nothing. Down: it is taken to use its whole target.
+        // A pod without metrics counts as 0 when scaling up, and as its full target when scaling down.
         assertThat(average(3, 100, pods(List.of(), List.of("x"), 300, 300))).isEqualTo(6);
         assertThat(average(3, 100, pods(List.of(), List.of("x"), 120, 120))).isEqualTo(3);
         assertThat(average(4, 100, pods(List.of(), List.of("x"), 20, 20, 20))).isEqualTo(2);

@@ -9,7 +9,6 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What may be done, and when. */
 class ScalingHistoryTest {
     private final ScalingHistory history = new ScalingHistory();
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");

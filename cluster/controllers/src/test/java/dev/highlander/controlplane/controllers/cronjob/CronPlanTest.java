@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CronPlanTest {
-    /** A cron job is made at 11:59:30 in these tests, and is due at every full minute. */
+    /** In these tests the CronJob is created at 11:59:30 and is due every minute. */
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
 
     @Test
@@ -130,7 +130,7 @@ class CronPlanTest {
         CronJob cronJob = cronJob().editSpec().withSuccessfulJobsHistoryLimit(2).withFailedJobsHistoryLimit(0)
                 .withSuspend(true).endSpec().withNewStatus()
                 .withLastScheduleTime(NOON.plusSeconds(180).toString()).endStatus().build();
-        // Nobody has written yet that the last one was made: were it gone, it would be made again.
+        // The last Job is not yet recorded in the status, so deleting it would run it again.
         assertThat(plan(cronJob, NOON.plusSeconds(300), jobs).deleted()).containsExactly(jobs[0], jobs[2]);
     }
 

@@ -21,7 +21,7 @@ import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** A cron job in random hours: its jobs take their time, and its controller crashes between any two writes. */
+/** Simulates a CronJob with random job durations, whose controller can crash between any two writes. */
 class CronSimulationTest {
     @Property(seed = "1", tries = 25)
     void everyMinuteHasOneJobAtTheMostAndPoliciesHold(@ForAll long seed) {
@@ -99,7 +99,7 @@ class CronSimulationTest {
                 assertThat(plan.next()).isAfter(now);
                 assertThat(Duration.between(now, plan.next())).isLessThanOrEqualTo(Duration.ofMinutes(2));
             } catch (Crash _) {
-                // The next turn knows no more than what is written.
+                // The next reconcile knows only the persisted state.
             }
         }
 

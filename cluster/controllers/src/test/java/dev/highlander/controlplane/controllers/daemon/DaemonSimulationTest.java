@@ -15,12 +15,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.BeforeTry;
 
-/** A daemon set lives through chance, and its controller dies between any two of its writes. */
+/** Simulates a DaemonSet under random events, with a controller that can crash between any two writes. */
 class DaemonSimulationTest {
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
 
     private DaemonWorld world = new DaemonWorld();
-    /** Nodes whose working pod an update took away and that have no working one yet. */
+    /** Nodes whose available pod was deleted by an update and is not yet replaced. */
     private final Set<String> taken = new HashSet<>();
 
     @BeforeTry

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** A daemon set, nodes and pods as the API server would hold them, with the scheduler and the nodes but without the controller. */
+/** A fake cluster with a DaemonSet, nodes, pods and a scheduler, but no controller. */
 final class DaemonWorld {
     static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
     private static final String THEN = "2026-01-02T03:04:00Z";
@@ -66,7 +66,7 @@ final class DaemonWorld {
         return DaemonView.of(set, hash, nodes.values(), pods.values(), NOW);
     }
 
-    /** A whole turn of the controller: all writes. */
+    /** Runs one reconcile with all its writes. */
     List<String> turn() {
         DaemonPlan plan = DaemonPlan.of(look(), _ -> Duration.ZERO);
         plan.removals().forEach(removal -> delete(removal.pod().getMetadata().getName()));
@@ -102,12 +102,12 @@ final class DaemonWorld {
         change(name, pod -> pod.withNewStatus().withPhase("Failed").endStatus());
     }
 
-    /** The node ends a pod that was told to go. */
+    /** Completes a pod's termination. */
     void end(String name) {
         pods.computeIfPresent(name, (_, pod) -> pod.getMetadata().getDeletionTimestamp() == null ? pod : null);
     }
 
-    /** Everybody does what is due. */
+    /** Lets the scheduler and the nodes catch up. */
     void settle() {
         for (String name : List.copyOf(pods.keySet())) {
             end(name);

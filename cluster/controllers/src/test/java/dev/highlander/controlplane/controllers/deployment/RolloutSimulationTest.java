@@ -23,8 +23,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
 /**
- * Random changes of a deployment while it rolls, over an API server in a map: copies lag, and both controllers crash between any two writes.
- * At no moment are there too many pods, nor does a controller delete one that is needed; and in the end everything is as wanted.
+ * Changes a Deployment randomly during rollouts against a fake API server, with stale caches and controllers that crash
+ * between any two writes. Checks that the surge and availability limits always hold, and that the rollout converges.
  */
 class RolloutSimulationTest {
     @Property(seed = "1", tries = 200, shrinking = ShrinkingMode.OFF)
@@ -38,9 +38,9 @@ class RolloutSimulationTest {
 
     private static final class SimulatedPod {
         boolean ready;
-        /** Counted as ready in its replica set's status: nobody can spare what he does not know of. */
+        /** Whether its ReplicaSet's status counts it as ready; the controller can protect only those pods. */
         boolean reported;
-        /** Told to go; its containers still run. */
+        /** Terminating; its containers still run. */
         boolean leaving;
     }
 
@@ -58,7 +58,7 @@ class RolloutSimulationTest {
         private final Map<String, ReplicaSet> copies = new TreeMap<>();
         /** The versions that the deployment controller has written and waits to see. */
         private final Map<String, String> awaited = new HashMap<>();
-        /** The widest limits since the last calm moment: what was right a moment ago need not be undone at once. */
+        /** The loosest limits since the last steady state, because tighter limits need not be met immediately. */
         private int most;
         private int leastAvailable;
         private boolean alwaysRecreated;
@@ -82,7 +82,7 @@ class RolloutSimulationTest {
             }
         }
 
-        /** No more changes; a good image; everybody does all there is to do. */
+        /** Stops the changes, sets a working image, and runs to convergence. */
         void settle() {
             user(deployment.getSpec().getTemplate().getSpec().getContainers().getFirst().getImage().equals(BAD)
                     ? new DeploymentBuilder(deployment).editSpec().withTemplate(Samples.template("good"))
@@ -164,7 +164,7 @@ class RolloutSimulationTest {
             alwaysRecreated = !limits.rolling() && (calm || alwaysRecreated);
         }
 
-        /** Lets the controllers see what there is, or some of it. */
+        /** Updates the controllers' caches, fully or partly. */
         private void deliver(boolean all) {
             if (all || random.nextBoolean()) {
                 seen = deployment;
@@ -194,7 +194,7 @@ class RolloutSimulationTest {
             int done = 0;
             for (Write write : rollout.decide().writes()) {
                 if (done++ >= writes) {
-                    // A new controller begins with what there is.
+                    // A restarted controller lists the current state.
                     deliver(true);
                     awaited.clear();
                     return;
@@ -205,7 +205,7 @@ class RolloutSimulationTest {
             }
         }
 
-        /** Returns false if somebody else has changed the object since. */
+        /** Returns false on a conflict. */
         private boolean carryOut(Write write) {
             switch (write) {
                 case Write.Create(ReplicaSet set) -> {
@@ -263,7 +263,7 @@ class RolloutSimulationTest {
             }
         }
 
-        /** As the replica set controller: first the pods, and a status when there is nothing to do about them. */
+        /** Imitates the ReplicaSet controller: it scales first, and writes the status once the pods match. */
         private void replicaSetTurn(int number, int writes) {
             String name = List.copyOf(sets.keySet()).get(number);
             ReplicaSet set = copies.get(name);
@@ -322,7 +322,7 @@ class RolloutSimulationTest {
             }
         }
 
-        /** Pods get ready, and those that were told to go end. */
+        /** Makes pods ready and removes terminating ones. */
         private void nodes() {
             pods.values().forEach(all -> all.removeIf(pod -> pod.leaving && random.nextBoolean()));
             sets.forEach((name, set) -> pods(name)

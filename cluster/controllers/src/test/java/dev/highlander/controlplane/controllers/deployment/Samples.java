@@ -12,7 +12,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 final class Samples {
     private Samples() {}
 
-    /** A deployment with a surge and an unavailable part, each a number or a percentage. */
+    /** A Deployment with maxSurge and maxUnavailable, each a number or a percentage. */
     static Deployment deployment(int replicas, String image, Object surge, Object unavailable) {
         return new DeploymentBuilder().withNewMetadata().withNamespace("ns").withName("d").withUid("d")
                 .withGeneration(1L)
@@ -31,9 +31,9 @@ final class Samples {
     }
 
     /**
-     * A replica set that has done what it was asked for.
+     * A ReplicaSet that has reached its size.
      *
-     * @param before how many pods the deployment might have when the set got its size
+     * @param before the Deployment's maximum replicas when the set was last scaled
      */
     static ReplicaSet set(String name, String image, int size, int available, int before) {
         return new ReplicaSetBuilder().withNewMetadata().withNamespace("ns").withName(name).withUid(name)

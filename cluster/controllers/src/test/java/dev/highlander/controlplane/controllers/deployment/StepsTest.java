@@ -83,7 +83,7 @@ class StepsTest {
         Deployment deployment = deployment(1, "a", 1, 1);
         String hash = Templates.hash(deployment.getSpec().getTemplate(), null);
 
-        // It must not change from version to version: after a crash the same name is looked for.
+        // The hash must be stable across releases, because a restarted controller looks for the same name.
         assertThat(hash).isEqualTo("79cjxg76kg").isEqualTo(Templates.hash(Samples.template("a"), 0));
         assertThat(Templates.hash(Samples.template("a"), 1)).isNotEqualTo(hash);
         assertThat(Templates.hash(Samples.template("b"), null)).isNotEqualTo(hash);

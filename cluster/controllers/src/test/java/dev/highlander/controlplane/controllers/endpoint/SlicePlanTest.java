@@ -99,7 +99,7 @@ class SlicePlanTest {
         }
     }
 
-    /** Does as the controller would. */
+    /** Applies the plan, as the controller would. */
     private void settle(Map<SliceShape, List<Endpoint>> wanted) {
         SlicePlan plan = SlicePlan.of(wanted, List.copyOf(stored.values()), LIKE, null, true);
         plan.created().forEach(slice -> {

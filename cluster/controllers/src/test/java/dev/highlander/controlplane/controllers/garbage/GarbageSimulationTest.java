@@ -21,8 +21,8 @@ import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random forests of owners, deleted by random policies, over an API server in a map: events arrive late, the collector crashes between
- * any two writes and starts with an empty graph.
+ * Deletes random ownership graphs with random propagation policies against a fake API server. Events are delayed, and
+ * the collector can crash between any two writes and restart with an empty graph.
  */
 class GarbageSimulationTest {
     private static final ApiResource MAPS = new ApiResource("", "v1", "configmaps", "ConfigMap", true, Set.of());
@@ -37,12 +37,12 @@ class GarbageSimulationTest {
         simulation.check();
     }
 
-    /** The API server, as far as garbage collection can tell, and a collector beside it. */
+    /** A fake API server and a collector. */
     private static final class Simulation {
         private final Random random;
         private final Map<String, Item> store = new HashMap<>();
         private final List<String> everMade = new ArrayList<>();
-        /** Objects that somebody meant to delete, or that lost all owners: the only ones that may be missing. */
+        /** The only objects that may disappear: those deleted explicitly or left without owners. */
         private final Set<String> mayGo = new HashSet<>();
         private final ArrayDeque<Runnable> events = new ArrayDeque<>();
         private final LinkedHashSet<String> queue = new LinkedHashSet<>();
@@ -113,7 +113,7 @@ class GarbageSimulationTest {
                             .toList(),
                     List.of(), false));
             if (random.nextInt(8) == 0 && !owners.isEmpty()) {
-                // A circle: the first owner comes to belong to its dependent as well.
+                // A cycle: the first owner is also owned by its dependent.
                 Item first = store.get(owners.iterator().next());
                 if (first != null && !first.deleting()) {
                     List<Item.Owner> more = new ArrayList<>(first.owners());
@@ -167,7 +167,7 @@ class GarbageSimulationTest {
             events.add(() -> queue.addAll(view == graph ? graph.remove(uid) : Set.of()));
         }
 
-        /** All memory is lost; a new collector lists what there is. */
+        /** Restarts the collector, which relists. */
         private void crash() {
             graph = new OwnerGraph();
             events.clear();
@@ -186,7 +186,7 @@ class GarbageSimulationTest {
             try {
                 for (String uid : keys) {
                     Item item = graph.find(uid);
-                    // What needs every dependent waits until the view is whole, as the collector does.
+                    // Like the collector, postpone decisions that need all dependents until the graph is current.
                     if (item != null && (item.orphansDependents() || item.waitsForDependents()) && !events.isEmpty()) {
                         queue.add(uid);
                     } else if (item != null) {
@@ -249,7 +249,7 @@ class GarbageSimulationTest {
             }
         }
 
-        /** A write with the decided-upon version as its precondition; refused ones are tried again. */
+        /** A write conditional on the version that the decision used; conflicts are retried. */
         private boolean write(Item decidedOn, Consumer<Item> change) {
             if (writesUntilCrash-- <= 0) {
                 throw new Crash();

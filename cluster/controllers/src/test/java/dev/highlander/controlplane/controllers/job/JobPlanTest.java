@@ -48,7 +48,7 @@ class JobPlanTest {
         assertThat(second.status().getSucceeded()).isEqualTo(1);
         assertThat(types(second.status())).containsExactly("SuccessCriteriaMet", "Complete");
         assertThat(second.status().getCompletionTime()).isNotNull();
-        // Had the second turn stopped before the status, the pod would show how far it was.
+        // If the second reconcile crashes before writing the status, the pod still shows the progress.
         assertThat(plan(job, untracked(pod)).status()).isEqualTo(second.status());
         assertThat(JobNews.between(first.status(), second.status(), JobTerms.of(job)))
                 .containsExactly(new JobNews(Events.Type.NORMAL, "Completed", "Job completed"));

@@ -28,8 +28,8 @@ import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random jobs whose pods succeed, fail and are deleted by chance, over an API server in a map. The controller's copies lag behind as far as its
- * expectations let them, and it crashes between any two writes.
+ * Simulates Jobs whose pods randomly succeed, fail and are deleted, against a fake API server. The controller's caches
+ * lag as far as its expectations allow, and it can crash between any two writes.
  */
 class JobSimulationTest {
     @Property(seed = "1", tries = 300)
@@ -53,15 +53,15 @@ class JobSimulationTest {
         private final TreeMap<Long, Job> jobs = new TreeMap<>();
         private final Map<String, TreeMap<Long, @Nullable Pod>> pods = new LinkedHashMap<>();
 
-        // The controller: what it remembers, and how far its copies are.
+        // The controller's memory and cache revisions.
         private JobMemory memory = JobMemory.NONE;
         private long jobsSeen = revision;
         private long podsSeen = revision;
         private int writesUntilCrash = Integer.MAX_VALUE;
 
-        // The witness.
+        // The invariant checker's state.
         private final Set<String> everBooked = new HashSet<>();
-        /** Pods that were let go before they had ended: nobody will ask how they did. */
+        /** Pods whose finalizer was removed before they finished; their outcome is not counted. */
         private final Set<String> excused = new HashSet<>();
 
         Simulation(Random random) {
@@ -112,7 +112,7 @@ class JobSimulationTest {
             }
         }
 
-        /** No more accidents: pods run to their end, time passes, and the controller sees everything. */
+        /** Stops injecting faults and runs to convergence. */
         void settle() {
             put(new JobBuilder(job()).editSpec().withSuspend(false).endSpec().build());
             for (int round = 0; round < 400 && JobConditions.conclusion(job()) == null; round++) {
@@ -176,7 +176,7 @@ class JobSimulationTest {
             return present;
         }
 
-        /** Every pod may go one step on; somebody may delete one. */
+        /** Randomly advances or deletes pods. */
         private void nodeActs(boolean deletes) {
             for (Pod pod : present(revision)) {
                 if (deletes && random.nextInt(4) == 0) {
@@ -210,7 +210,7 @@ class JobSimulationTest {
                     .build());
         }
 
-        /** A pod that is told to go is gone once it has ended and nothing holds it. */
+        /** A terminating pod is removed once it has finished and has no finalizer. */
         private void store(Pod pod) {
             TreeMap<Long, @Nullable Pod> versions = requireNonNull(pods.get(uid(pod)));
             if (versions.lastEntry().getValue() == null) {
@@ -227,7 +227,7 @@ class JobSimulationTest {
             return new PodBuilder(pod).editMetadata().withResourceVersion("" + revision).endMetadata().build();
         }
 
-        /** All memory is lost; a new controller lists what there is. */
+        /** Restarts the controller, which relists. */
         private void crash() {
             memory = JobMemory.NONE;
             jobsSeen = revision;
@@ -236,7 +236,7 @@ class JobSimulationTest {
 
         private void turn(int crashAfter) {
             writesUntilCrash = crashAfter;
-            // The copies go on by chance, but are never behind what the controller waits for.
+            // The caches advance randomly, but at least to the controller's expectations.
             jobsSeen += (long) (random.nextDouble() * (revision - jobsSeen + 1));
             podsSeen += (long) (random.nextDouble() * (revision - podsSeen + 1));
             Job seen = jobs.floorEntry(jobsSeen).getValue();
@@ -280,7 +280,7 @@ class JobSimulationTest {
             }
         }
 
-        /** Whether all was done; a pod that has changed since it was seen is not surplus. */
+        /** Returns whether all writes succeeded. A pod that has changed since it was read is not deleted as surplus. */
         private boolean staff(JobPicture picture, Staffing staffing) {
             for (JobPod pod : staffing.dismissed()) {
                 write();
@@ -332,7 +332,7 @@ class JobSimulationTest {
             }
         }
 
-        /** A status is written over the version that was seen, or not at all. */
+        /** Writes the status with optimistic locking. */
         private boolean report(long seenAt, JobStatus before, JobStatus after) {
             write();
             if (jobs.lastKey() != seenAt) {

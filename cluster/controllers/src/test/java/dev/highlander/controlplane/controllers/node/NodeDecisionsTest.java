@@ -43,7 +43,7 @@ class NodeDecisionsTest {
     @Test
     void theNodesOwnClockIsNeverReadOnlyWhetherItMoves() {
         Node node = node("True");
-        // Its clock stands a hundred years in the past, and jumps back: it moves, so it lives.
+        // The node's clock is a century behind and jumps backwards, but any change counts as a heartbeat.
         NodeVitals vitals = NodeVitals.observe(null, node, lease(-3_000_000_000L), time.nanos());
         time.pass(Duration.ofSeconds(39));
         vitals = NodeVitals.observe(vitals, node, lease(-3_000_000_500L), time.nanos());

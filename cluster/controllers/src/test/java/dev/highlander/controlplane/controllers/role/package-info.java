@@ -1,4 +1,4 @@
-/** Roles that are made of others. */
+/** Tests of ClusterRole aggregation. */
 @NullMarked
 package dev.highlander.controlplane.controllers.role;
 

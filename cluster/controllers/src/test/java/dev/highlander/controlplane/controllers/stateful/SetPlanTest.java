@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class SetPlanTest {
     private final SetWorld world = new SetWorld();
 
-    /** Turns of the controller while everybody else does what is due, until nothing is left to do. */
+    /** Alternates reconciles and the cluster's reactions until they converge. */
     private List<String> run() {
         List<String> all = new ArrayList<>();
         for (List<String> steps = world.turn(); !steps.isEmpty(); steps = world.turn()) {

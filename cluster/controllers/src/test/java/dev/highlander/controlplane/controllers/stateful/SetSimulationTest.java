@@ -13,15 +13,15 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.BeforeTry;
 
-/** A stateful set lives through chance, and its controller dies between any two of its writes: some things never happen. */
+/** Checks a StatefulSet's invariants under random events, with a controller that can crash between any two writes. */
 class SetSimulationTest {
     private static final int ROUNDS = 100;
     private static final int MOST = 5;
 
     private SetWorld world = new SetWorld();
-    /** Numbers whose working pod the controller took away and that have no working one yet. */
+    /** Ordinals whose available pod the controller deleted and has not yet replaced. */
     private final Set<Integer> taken = new HashSet<>();
-    /** Numbers that the set did not want at some time. */
+    /** Ordinals that were out of range at some time. */
     private final Set<Integer> unwanted = new HashSet<>();
 
     @BeforeTry
@@ -50,7 +50,7 @@ class SetSimulationTest {
                 note(step, planned, maxUnavailable);
                 world.perform(step);
                 if (random.nextInt(4) == 0) {
-                    happen(random, maxUnavailable); // the plan grows old while it is carried out
+                    happen(random, maxUnavailable); // the plan becomes stale while it is applied
                 }
             }
             if (survived == steps.size()) {

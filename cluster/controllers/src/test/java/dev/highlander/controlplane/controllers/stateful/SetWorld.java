@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** A stateful set, its pods and claims as the API server would hold them, and everybody who has to do with them but the controller. */
+/** A fake cluster with a StatefulSet, its pods and its claims, but no controller. */
 final class SetWorld {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
     private static final String THEN = "2026-01-02T03:04:00Z";
@@ -72,7 +72,7 @@ final class SetWorld {
                 .endSpec());
     }
 
-    /** What the controller sees; a revision is called after its image. */
+    /** What the controller sees; a revision is named after its image. */
     SetView look() {
         String update = "db-" + set.getSpec().getTemplate().getSpec().getContainers().getFirst().getImage();
         String known = SetStatus.known(set).getCurrentRevision();
@@ -81,7 +81,7 @@ final class SetWorld {
                 known == null ? update : known, update, NOW);
     }
 
-    /** A whole turn of the controller: all writes, and the status. */
+    /** Runs one reconcile with all its writes, including the status. */
     List<String> turn() {
         List<Step> steps = SetPlan.of(look());
         steps.forEach(this::perform);
@@ -141,12 +141,12 @@ final class SetWorld {
         pods.computeIfPresent(ordinal, (_, pod) -> change.apply(new PodBuilder(pod)).build());
     }
 
-    /** The node ends a pod that was told to go. */
+    /** Completes a pod's termination. */
     void end(int ordinal) {
         pods.computeIfPresent(ordinal, (_, pod) -> pod.getMetadata().getDeletionTimestamp() == null ? pod : null);
     }
 
-    /** The garbage collector deletes claims whose owners are all gone; they go when no pod has them. */
+    /** Garbage-collects claims without owners, once no pod uses them. */
     void collect() {
         Set<String> alive = pods.values().stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet());
         alive.add(set.getMetadata().getUid());
@@ -164,7 +164,7 @@ final class SetWorld {
         }
     }
 
-    /** Everybody does what is due: pods that were told to go are gone, the others are ready. */
+    /** Removes terminating pods and makes the others ready. */
     void settle() {
         List.copyOf(pods.keySet()).forEach(ordinal -> {
             end(ordinal);

@@ -19,12 +19,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 
-/** Claims compete for volumes while whoever binds them dies between two writes and acts on old pictures. */
+/** Claims compete for volumes while the binder crashes between writes and acts on stale caches. */
 class BindingSimulationTest {
     private static final int CLAIMS = 4;
     private static final int VOLUMES = 3;
 
-    /** Objects with versions, as the API server keeps them: a write to an old version is refused. */
+    /** A store with optimistic locking, like the API server. */
     private static final class Store<T extends HasMetadata> {
         private final Map<String, T> objects = new HashMap<>();
         private int version;
@@ -85,7 +85,7 @@ class BindingSimulationTest {
         assertThat(Math.min(free, waiting)).as("%s volumes are free and %s claims wait", free, waiting).isZero();
     }
 
-    /** One turn of the binder, which dies after so many writes. */
+    /** Reconciles a claim, crashing after the given number of writes. */
     private static void turn(PersistentVolumeClaim seen, Map<String, PersistentVolume> known,
             Store<PersistentVolume> volumes, Store<PersistentVolumeClaim> claims, int writes) {
         ClaimPlan.Step step = ClaimPlan.of(new ClaimPlan.View(seen, known::get, known::values, List.of(), null));
@@ -135,7 +135,7 @@ class BindingSimulationTest {
         }
     }
 
-    /** One turn for a volume; an administrator hands a released one back. */
+    /** Reconciles a volume; an administrator makes a released one available again. */
     private static void look(PersistentVolume volume, Store<PersistentVolume> volumes,
             Store<PersistentVolumeClaim> claims) {
         var reference = volume.getSpec().getClaimRef();

@@ -131,7 +131,7 @@ class VolumeClusterTest {
         });
     }
 
-    /** A claim that a pod uses is marked, and waits. Another one that nobody uses shows that there was time enough to let it go. */
+    /** A claim in use stays terminating. The removal of an unused one proves that the controller had time to act. */
     private static void expectStays(String used) {
         claim("unused", "");
         client.persistentVolumeClaims().inNamespace("default").withName("unused").delete();
