@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the log that a request means. Messages are those of Kubernetes. */
+/** Resolves a log request to a container attempt. Error messages match the kubelet's. */
 final class AgentLogs implements PodLogs {
     private static final String DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
     private static final int BAD_REQUEST = 400;
@@ -50,7 +50,7 @@ final class AgentLogs implements PodLogs {
             throws Unavailable {
         String name = pod.getMetadata().getName();
         if (options.previous()) {
-            // While it waits for its next run, the run that ended is the newest and counts as the one before.
+            // While a container waits to restart, its latest attempt counts as the previous one.
             Optional<Attempt> ended = history
                     .flatMap(known -> waits(pod, container) && known.current() instanceof ContainerState.Exited
                             ? Optional.of(known.current().attempt())

@@ -37,7 +37,7 @@ final class AgentParts implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AgentParts.class);
     private static final String BY_UID = "uid";
     private static final int WORKERS = 32;
-    /** A heartbeat that fails must come again well within the lease's 40 s. */
+    /** A failed heartbeat must be retried well within the lease's 40 s. */
     private static final Backoff HEARTBEAT = new Backoff(Duration.ofMillis(100), 2, Duration.ofSeconds(5), 0.1);
     private static final Duration SYNC = Duration.ofSeconds(1);
 
@@ -62,7 +62,7 @@ final class AgentParts implements AutoCloseable {
     private final NodeUsage usage;
     private final Thread beginning;
 
-    /** The node's duties towards itself. */
+    /** The node's periodic tasks. */
     private enum Duty {
         STATUS,
         LEASE,
@@ -116,7 +116,6 @@ final class AgentParts implements AutoCloseable {
         this.beginning = Thread.ofVirtual().name("node-begin").unstarted(this::begin);
     }
 
-    /** Starts everything. */
     public static AgentParts start(KubernetesClient client, ContainerRuntime runtime, NodeOptions options,
             InstantSource clock,
             TimeSource time) throws IOException {
@@ -128,22 +127,19 @@ final class AgentParts implements AutoCloseable {
         return parts;
     }
 
-    /** What containers have written. */
     public PodLogs logs() {
         return logs;
     }
 
-    /** What containers use. */
     public NodeUsage usage() {
         return usage;
     }
 
-    /** The way into running containers. */
     public PodStreams streams() {
         return streams;
     }
 
-    /** Ends all containers and reports them; nothing is started from here on. */
+    /** Stops all containers and reports their status. No container starts afterwards. */
     public void drain(ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced)
             throws InterruptedException {
         stopDeciding();
@@ -171,8 +167,8 @@ final class AgentParts implements AutoCloseable {
     }
 
     /**
-     * Nothing is decided before the first list: until then every pod that the runtime has would look as if it were deleted. Then the
-     * runtime's pods are looked at too, as nobody will announce those that were deleted while we were away.
+     * Starts reconciling once the pod cache has synced; before that, every pod in the runtime would look deleted. It
+     * also enqueues the runtime's pods, because those deleted while the agent was down cause no event.
      */
     private void begin() {
         try {
@@ -186,7 +182,7 @@ final class AgentParts implements AutoCloseable {
             for (ObservedPod pod : runtime.list()) {
                 PodUid uid = pod.record().uid();
                 if (!pod.containers().isEmpty()) {
-                    // Pods that have begun keep their ports against those that arrived meanwhile.
+                    // Started pods reserve their host ports before pods that arrived meanwhile.
                     byUid(uid).filter(known -> pod.lives() || !PodReconciler.ended(known))
                             .flatMap(known -> hostPorts.reserve(uid, known))
                             .ifPresent(conflict -> log.warn("pod {} runs without its host ports: {}", uid, conflict));
@@ -209,7 +205,7 @@ final class AgentParts implements AutoCloseable {
         }
     }
 
-    /** Those that run already must be known before anything is decided: otherwise they would be ended. */
+    /** Loads the static pods before reconciliation begins; otherwise running ones would be stopped. */
     private void showStaticPods() throws InterruptedException, IOException {
         while (true) {
             try {
@@ -240,7 +236,7 @@ final class AgentParts implements AutoCloseable {
         if (work.eviction.isEmpty()) {
             work.eviction = Optional.of(why);
             reports.warn(pod, null, why.reason(), why.message());
-            // The scheduler is to hear of the lack before it sends the next pod.
+            // Report the pressure condition before the scheduler places another pod here.
             heartbeat.enqueue(Duty.STATUS);
         }
         wake(uid);
@@ -269,7 +265,7 @@ final class AgentParts implements AutoCloseable {
         return Optional.ofNullable(pod).map(StaticPod::behind);
     }
 
-    /** Keeps the grace of a pod that vanishes: a forced deletion means it. */
+    /** Remembers a deleted pod's grace period, so that a force deletion is honoured. */
     private final class LastWords implements ResourceEventHandler<Pod> {
         @Override
         public void onAdd(Pod pod) {
@@ -284,7 +280,7 @@ final class AgentParts implements AutoCloseable {
         @Override
         public void onDelete(Pod last, boolean finalStateUnknown) {
             if (StaticPod.mirrored(last).isPresent()) {
-                heartbeat.enqueue(Duty.MANIFESTS); // it comes back
+                heartbeat.enqueue(Duty.MANIFESTS); // recreate the mirror pod
                 return;
             }
             Long seconds = last.getMetadata().getDeletionGracePeriodSeconds();

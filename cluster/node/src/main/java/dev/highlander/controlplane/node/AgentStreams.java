@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Finds the run of a container that somebody wants to speak to. */
+/** Resolves exec, attach and port-forward requests to a running container or pod. */
 final class AgentStreams implements PodStreams {
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
@@ -68,7 +68,7 @@ final class AgentStreams implements PodStreams {
         return runtime.connect(uid, port);
     }
 
-    /** What a container's specification says of speaking to it. */
+    /** Returns a container's stdin and tty settings. */
     static Console console(Container container) {
         return new Console(Boolean.TRUE.equals(container.getStdin()), Boolean.TRUE.equals(container.getStdinOnce()),
                 Boolean.TRUE.equals(container.getTty()));

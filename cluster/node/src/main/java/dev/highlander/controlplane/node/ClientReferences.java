@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Config maps, secrets and claims as the API server has them, and word of their changes: each object that some pod of this node mounts
- * is watched by itself, as a kubelet does, so that the node sees no other's secrets.
+ * Reads the ConfigMaps, Secrets and PVCs that pods reference, and reports their changes. As in the kubelet, each
+ * mounted object has its own watch, so the node never sees unrelated Secrets.
  */
 final class ClientReferences implements References, AutoCloseable {
     private final KubernetesClient client;
@@ -43,7 +43,7 @@ final class ClientReferences implements References, AutoCloseable {
     /** An object that a pod refers to. */
     private record Reference(Class<? extends HasMetadata> type, String namespace, String name) {}
 
-    /** Who refers to an object; the set is guarded by the outer object. */
+    /** An object's informer and the pods that reference it. The set is guarded by the enclosing instance. */
     private record Watched(Informer<?> informer, Set<PodUid> pods) {}
 
     ClientReferences(KubernetesClient client, Consumer<PodUid> changed) {
@@ -157,7 +157,7 @@ final class ClientReferences implements References, AutoCloseable {
         }
     }
 
-    /** All containers of a pod, init containers first, those that were added to look into it last. */
+    /** Returns a pod's init, app and ephemeral containers, in that order. */
     static List<Container> containers(Pod pod) {
         List<Container> all = new ArrayList<>();
         if (pod.getSpec().getInitContainers() != null) {

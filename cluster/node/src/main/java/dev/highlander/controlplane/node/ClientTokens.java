@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Tokens from the API server, asked for anew when four fifths of their life are over. */
+/** Caches service account tokens from the TokenRequest API, and renews them after 80% of their lifetime. */
 final class ClientTokens implements Tokens {
     private static final long DEFAULT_SECONDS = 3600;
 
@@ -69,7 +69,7 @@ final class ClientTokens implements Tokens {
         tokens.keySet().removeIf(wish -> wish.pod().equals(pod));
     }
 
-    /** Whether a pod has tokens, which must be looked after. */
+    /** Whether a pod has tokens that need renewal. */
     boolean looksAfter(String pod) {
         return tokens.keySet().stream().anyMatch(wish -> wish.pod().equals(pod));
     }

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks after running containers: asks their probes, and ends them. */
+/** Manages running containers: their probes, resource limits and termination. */
 final class ContainerKeeper {
     private static final Logger log = LoggerFactory.getLogger(ContainerKeeper.class);
 
@@ -43,7 +43,7 @@ final class ContainerKeeper {
         this.changed = changed;
     }
 
-    /** What probes and hooks say of a running container; begins to ask when nobody does yet. */
+    /** Returns a running container's probe and hook results, starting its probes if necessary. */
     Health health(Pod pod, Container container, ContainerState.Running running, PodWork work) {
         Attempt attempt = running.attempt();
         ContainerProbes known = work.probes.get(container.getName());
@@ -62,7 +62,7 @@ final class ContainerKeeper {
         return work.health(attempt, container.getName());
     }
 
-    /** Lets a running container use what its specification says by now. */
+    /** Applies changed resource limits to a running container (in-place resize). */
     void limit(Pod pod, Container container, ContainerState.Running running, PodWork work) {
         Limits wanted = LaunchOf.limits(container);
         if (runtime.virtual() || wanted.equals(work.limits.get(container.getName()))) {
@@ -74,11 +74,11 @@ final class ContainerKeeper {
         } catch (IOException e) {
             reports.warn(pod, container, "ResizeError", "its limits cannot be set: " + e.getMessage());
         }
-        // Tried once: a limit below what is in use, for example, does not get better by itself.
+        // Do not retry: errors such as a limit below current usage do not resolve themselves.
         work.limits.put(container.getName(), wanted);
     }
 
-    /** Ends the probes of a container that does not run. */
+    /** Stops the probes of a container that is not running. */
     void forget(Container container, PodWork work) {
         ContainerProbes known = work.probes.remove(container.getName());
         if (known != null) {
@@ -86,7 +86,7 @@ final class ContainerKeeper {
         }
     }
 
-    /** Begins to end a container, or shortens its grace. */
+    /** Starts terminating a container, or shortens its grace period. */
     void stop(Pod pod, Action.Stop stop, PodWork work) {
         Container container = stop.container();
         ContainerProbes probes = work.probes.get(container.getName());
@@ -102,7 +102,7 @@ final class ContainerKeeper {
         }
     }
 
-    /** Begins to end a container whose pod nobody knows any more. */
+    /** Starts terminating a container whose pod was deleted. */
     void stop(Attempt attempt, Duration grace) {
         if (stops.begin(attempt, null, grace,
                 (reason, message) -> log.warn("container {}: {} {}", attempt, reason, message))) {
@@ -110,7 +110,10 @@ final class ContainerKeeper {
         }
     }
 
-    /** An agent that comes back must not take a service's traffic away until the first probe; it believes the last report. */
+    /**
+     * Returns the last reported readiness. A restarted agent trusts it until the first probe, so that the pod keeps its
+     * traffic.
+     */
     private static boolean wasReady(Pod pod, Container container, Attempt attempt) {
         List<ContainerStatus> statuses = pod.getStatus() == null || pod.getStatus().getContainerStatuses() == null
                 ? List.of()

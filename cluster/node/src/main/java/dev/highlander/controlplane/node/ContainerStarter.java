@@ -40,14 +40,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Starts containers, and says what is in the way when it can't. */
+/** Starts containers, and records the waiting reason when it cannot. */
 final class ContainerStarter {
-    /** How soon to look whether an image has come, should nobody tell us. */
+    /** The polling interval during an image pull, in case no notification arrives. */
     private static final Duration PULL_LOOK = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofSeconds(10);
-    /** No volume can be called so. */
+    /** The directory for DNS files. It is not a valid volume name, so it cannot clash. */
     private static final String NAMES = ".names";
-    /** A postStart hook has no bound in Kubernetes; one that hangs for longer has failed. */
+    /** The timeout of a postStart hook. Kubernetes has none. */
     private static final Duration HOOK_BOUND = Duration.ofMinutes(10);
 
     private final ContainerRuntime runtime;
@@ -105,7 +105,10 @@ final class ContainerStarter {
         }
     }
 
-    /** Network and image come first: what a container is told may name its address, and its command may stand in the image. */
+    /**
+     * Sets up the network and pulls the image; returns whether both are ready. They come first, because the environment
+     * may contain the pod IP and the command may come from the image.
+     */
     private boolean provide(Pod pod, Action.Start start, PodWork work)
             throws ConfigurationMissing, IOException, InterruptedException {
         Container container = start.container();
@@ -130,7 +133,7 @@ final class ContainerStarter {
         return false;
     }
 
-    /** Who may fetch the pod's images; secrets that are not there are passed over, as with a kubelet. */
+    /** Reads the pod's imagePullSecrets. Missing ones are skipped, as in the kubelet. */
     private List<String> credentials(Pod pod) throws ConfigurationMissing {
         List<String> found = new ArrayList<>();
         List<LocalObjectReference> secrets = pod.getSpec().getImagePullSecrets();
@@ -152,7 +155,7 @@ final class ContainerStarter {
                 companion(pod, container), home);
     }
 
-    /** Those of the container, and the files that the node provides at paths where the container mounts nothing. */
+    /** Returns the container's mounts, plus the node's files for paths that it does not mount itself. */
     private List<Mount> mounts(Pod pod, Action.Start start, List<Mount> own) throws IOException, InterruptedException {
         if (runtime.lacks().contains(Lack.MOUNTS)) {
             return own;
@@ -175,7 +178,7 @@ final class ContainerStarter {
         return all;
     }
 
-    /** The run of the container that one which looks into the pod wants to see, if it names one. */
+    /** Returns the running attempt of an ephemeral container's target, if it has one. */
     private Optional<Attempt> companion(Pod pod, Container container) throws StartRefused, IOException {
         Optional<String> target = EphemeralContainers.target(pod, container.getName());
         if (target.isEmpty()) {

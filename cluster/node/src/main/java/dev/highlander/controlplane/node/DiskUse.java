@@ -11,13 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How much disk directories take, by {@code du}: it counts blocks, and logs have holes where they were read. */
+/** Measures disk usage with {@code du}, which counts blocks. That matters because log files are sparse. */
 final class DiskUse {
     private static final int KIBIBYTE = 1024;
 
     private DiskUse() {}
 
-    /** In bytes, by directory; what is not there is left out. Takes a while if there are many files. */
+    /** Returns the bytes used by each existing directory. Slow if there are many files. */
     static Map<Path, Long> of(Collection<Path> directories) throws IOException {
         List<String> command = new ArrayList<>(List.of("du", "-s", "-k"));
         directories.stream().filter(Files::isDirectory).map(Path::toString).forEach(command::add);
@@ -25,7 +25,7 @@ final class DiskUse {
         if (command.size() == 3) {
             return sizes;
         }
-        // What is deleted meanwhile is told to nobody.
+        // Discard the errors about files that are deleted during the scan.
         Process du = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         try (BufferedReader lines = du.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {

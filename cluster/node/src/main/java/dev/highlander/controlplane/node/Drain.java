@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends everything on a node that is shut down: ordinary pods first, then critical ones; of each the sidecars last. */
+/** Graceful node shutdown: terminates ordinary pods and then critical ones, each with their sidecars last. */
 final class Drain {
     private static final Logger log = LoggerFactory.getLogger(Drain.class);
     private static final Duration MARGIN = Duration.ofSeconds(5);
@@ -59,7 +59,7 @@ final class Drain {
         this.forced = forced;
     }
 
-    /** A container to end. */
+    /** A container to terminate. */
     private record Doomed(Attempt attempt, String pod, @Nullable Container container, boolean sidecar, boolean critical,
             Duration grace) {
         Duration graceWithin(Duration bound) {
@@ -78,7 +78,7 @@ final class Drain {
             }
             all.forEach(doomed -> attempts.add(doomed.attempt()));
             reconciler.excuse(attempts);
-            drained.write(attempts); // first: we may not live to see the end
+            drained.write(attempts); // Persist first, in case this process dies midway.
         } catch (IOException e) {
             log.warn("what runs here cannot be read: {}", e.toString());
         }
@@ -102,7 +102,7 @@ final class Drain {
         }
     }
 
-    /** Those of one rank: the sidecars get what the others have left of the time. */
+    /** Terminates one priority group. The sidecars get whatever time the other containers leave. */
     private void end(List<Doomed> doomed, Duration bound) throws InterruptedException {
         long began = time.nanos();
         endTogether(doomed.stream().filter(one -> !one.sidecar()).toList(), bound);
@@ -150,7 +150,7 @@ final class Drain {
         }
     }
 
-    /** The last word on a pod while there is somebody to hear it; the next agent will say the same. */
+    /** Reports a pod's final status, best effort. The next agent would report the same. */
     private void report(PodUid uid) {
         try {
             reconciler.reportOnly(uid);

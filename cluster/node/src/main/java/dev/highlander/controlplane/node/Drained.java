@@ -11,7 +11,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Remembers which runs ended because the node was shut down: their containers come back at once. */
+/** Persists the attempts that a node shutdown terminated, so that their containers restart without backoff. */
 record Drained(Path file) {
     Set<Attempt> read() throws IOException {
         Set<Attempt> attempts = new HashSet<>();

@@ -20,21 +20,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The node's fence: the highest epoch that it has seen for each pod's name, on disk before anything of the pod is started.
+ * The node's fence: the highest epoch seen for each pod name, persisted before the pod starts.
  *
- * <p>A pod that carries a lower epoch was made by an owner that has been replaced. It is refused, so that what such an owner still
- * has in flight does not come to life beside what its successor runs. A pod without an epoch has no owner, and is not refused.
+ * <p>A pod with a lower epoch comes from a deposed owner. It is rejected, so that such an owner's delayed writes cannot
+ * start a pod alongside its successor's. Pods without an epoch are always admitted.
  */
 final class Epochs {
     /** The annotation that carries a pod's epoch: a whole number, at least 1. */
     public static final String ANNOTATION = "highlander.plexobject.io/epoch";
 
-    /** Names come and go (of replica sets, for example): the longest unused are forgotten beyond this. */
+    /** The maximum number of names to keep, since generated names accumulate. The least recently written are pruned. */
     private static final int KEPT = 10_000;
 
     private final Path directory;
 
-    /** The fence kept in a directory. */
     public Epochs(Path directory) throws IOException {
         this.directory = Files.createDirectories(directory);
     }
@@ -55,9 +54,9 @@ final class Epochs {
     }
 
     /**
-     * Compares a pod with what was seen, and raises the fence when the pod's epoch is higher.
+     * Checks a pod's epoch against the fence, and raises the fence if the epoch is higher.
      *
-     * @return why the pod must not be started; empty when it may be
+     * @return why the pod is rejected; empty if it is admitted
      */
     synchronized Optional<Refusal> admit(Pod pod) throws IOException {
         Optional<Long> carried = of(pod);
@@ -109,11 +108,11 @@ final class Epochs {
         }
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         try (FileChannel folder = FileChannel.open(directory, StandardOpenOption.READ)) {
-            folder.force(true); // a rename is durable with its directory
+            folder.force(true); // fsync the directory to make the rename durable
         }
     }
 
-    /** Forgets the longest unused; called at the start. */
+    /** Deletes the oldest entries beyond the limit. Called at startup. */
     synchronized void prune() throws IOException {
         List<Path> files = new ArrayList<>();
         try (var entries = Files.newDirectoryStream(directory, "*_*")) {

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Which of the things that a machine lacks a pod has asked for; pure. */
+/** Finds the features that a pod requests but this machine does not support. Pure. */
 final class Lacks {
     private Lacks() {}
 
-    /** In words for a user; empty when the pod gets all it asks for. */
+    /** Describes the unsupported features for the user; empty if there are none. */
     static String of(Pod pod, Set<Lack> lacks) {
         return lacks.stream().filter(lack -> wants(pod, lack)).sorted().map(Lack::meaning)
                 .collect(Collectors.joining("; "));
@@ -24,7 +24,7 @@ final class Lacks {
             case LIMITS -> ClientReferences.containers(pod).stream().anyMatch(Lacks::limited);
             case TERMINALS -> ClientReferences.containers(pod).stream()
                     .anyMatch(container -> Boolean.TRUE.equals(container.getTty()));
-            case PROCESSES, USERS -> false; // nobody asks for the first by name, and without the second a start is refused
+            case PROCESSES, USERS -> false; // the first is never requested explicitly, and a lack of the second fails the start
         };
     }
 

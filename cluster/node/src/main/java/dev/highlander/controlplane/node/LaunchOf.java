@@ -34,18 +34,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Puts together what a runtime must know, from a container's specification and what was resolved for it; pure. */
+/** Builds the runtime's {@link Launch} from a container's spec and its resolved environment and mounts. Pure. */
 final class LaunchOf {
     private static final String DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     private LaunchOf() {}
 
     /**
-     * The launch.
+     * Builds the launch configuration.
      *
-     * @param companion the running container whose processes it wants to see
-     * @param home      home directory of containers that run as the agent's own user
-     * @throws StartRefused when the security context contradicts itself
+     * @param companion the running container whose PID namespace to join
+     * @param home the home directory for containers that run as the agent's user
+     * @throws StartRefused if the container would violate runAsNonRoot
      */
     static Launch launch(Pod pod, Action.Start start, Environment environment, List<Mount> mounts,
             Optional<Attempt> companion, String home)
@@ -57,7 +57,7 @@ final class LaunchOf {
         variables.put("HOME", runAs.changesIdentity() ? "/" : home);
         variables.put("HOSTNAME", HostsFile.hostName(pod));
         environment.variables().forEach((name, value) -> {
-            variables.remove(name); // the user's own come in the user's own order
+            variables.remove(name); // keep the order in which the user defined them
             variables.put(name, value);
         });
         Program program = new Program(image(container, List.of()), environment.command(), environment.arguments(),
@@ -90,7 +90,7 @@ final class LaunchOf {
                 Boolean.TRUE.equals(own.getReadOnlyRootFilesystem()));
     }
 
-    /** What the pod's containers have in common on the network. */
+    /** Returns the pod's sandbox configuration: hostname, DNS, host namespaces and sysctls. */
     static PodNetwork network(Pod pod) {
         PodSpec spec = pod.getSpec();
         List<String> hosts = new ArrayList<>();
@@ -105,7 +105,7 @@ final class LaunchOf {
                 Boolean.TRUE.equals(spec.getHostIPC()), Sysctls.of(pod));
     }
 
-    /** An image as a container names it, to be fetched with the pod's credentials. */
+    /** Returns a container's image reference and pull policy, with the pod's credentials. */
     static Image image(Container container, List<String> credentials) {
         String policy = container.getImagePullPolicy() == null ? "" : container.getImagePullPolicy();
         return new Image(container.getImage() == null ? "" : container.getImage(), switch (policy) {
@@ -144,7 +144,7 @@ final class LaunchOf {
         return new RunAs(uid, gid, groups, noNew);
     }
 
-    /** What a container may use. */
+    /** Returns a container's memory and CPU limits and its CPU request. */
     static Limits limits(Container container) {
         var resources = container.getResources();
         if (resources == null) {

@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What this machine has, for the node's object. What can't be read is reported as nothing, not guessed.
+ * Reads this machine's capacity and system info for the Node's status. Unreadable values are left empty.
  *
- * @param directory where pods' files are kept: its file system is the node's ephemeral storage
+ * @param directory the pods' directory, whose file system is the node's ephemeral storage
  */
 record MachineFacts(Path directory) {
-    /** The name of the processor architecture in Go's words. */
+    /** Returns the CPU architecture as a GOARCH name. */
     static String architecture() {
         String name = System.getProperty("os.arch", "").toLowerCase(Locale.ROOT);
         return switch (name) {
@@ -42,7 +42,7 @@ record MachineFacts(Path directory) {
         return capacity;
     }
 
-    /** What is left of what can run out. */
+    /** Returns the available and total memory and disk space. */
     Map<Signal, Reserve> reserves() throws IOException {
         FileStore store = store();
         return Map.of(Signal.MEMORY, new Reserve(memory("MemAvailable"), memory("MemTotal")), Signal.DISK,

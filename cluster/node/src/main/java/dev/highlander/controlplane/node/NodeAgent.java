@@ -11,10 +11,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A node: registers itself, keeps its lease, runs the pods bound to it, and reports them.
+ * The node agent, Highlander's kubelet: registers the Node, renews its Lease, runs the pods bound to it, and reports
+ * their status.
  *
- * <p>An ordinary client of the API server, in its JVM or elsewhere. What it believes of containers it reads from the runtime: after a
- * crash, or after {@link #close()}, the next agent on the same directory adopts what still runs. Thread-safe.
+ * <p>It is an ordinary API client, in the server's JVM or elsewhere. All container state comes from the runtime, so
+ * after a crash or {@link #close()} the next agent on the same directory adopts the running containers. Thread-safe.
  */
 public final class NodeAgent implements AutoCloseable {
     private final AgentParts parts;
@@ -24,14 +25,13 @@ public final class NodeAgent implements AutoCloseable {
     }
 
     /**
-     * Starts an agent; it works in the background and goes on trying while the API server cannot be reached.
+     * Starts an agent in the background. It retries while the API server is unreachable.
      *
-     * @param client  the API server; stays the caller's
-     * @param runtime runs the containers; stays the caller's, to be closed after the agent
-     * @param options which node
-     * @param clock   wall time, for the times in statuses
-     * @param time    monotonic time, for delays
-     * @throws IOException when the node's directory cannot be used
+     * @param client the caller closes it
+     * @param runtime runs the containers; the caller closes it after the agent
+     * @param clock the wall clock for statuses
+     * @param time the monotonic clock for delays
+     * @throws IOException if the node's directory is unusable
      */
     public static NodeAgent start(KubernetesClient client, ContainerRuntime runtime, NodeOptions options,
             InstantSource clock,
@@ -39,17 +39,17 @@ public final class NodeAgent implements AutoCloseable {
         return new NodeAgent(AgentParts.start(client, runtime, options, clock, time));
     }
 
-    /** What the node's containers have written. */
+    /** Provides the containers' logs. */
     public PodLogs logs() {
         return parts.logs();
     }
 
-    /** The way into the node's running containers. */
+    /** Provides exec, attach and port forwarding. */
     public PodStreams streams() {
         return parts.streams();
     }
 
-    /** What the node's containers use. */
+    /** Provides the containers' resource usage. */
     public NodeUsage usage() {
         return parts.usage();
     }
@@ -60,20 +60,20 @@ public final class NodeAgent implements AutoCloseable {
     }
 
     /**
-     * Ends all containers of the node, each within its grace, and reports them; then closes. The pods stay bound: an agent that
-     * comes back starts again what should run, without counting this as a crash.
+     * Terminates all containers gracefully, reports their status, and closes the agent. The pods stay bound, and the
+     * next agent restarts them without counting a crash.
      *
-     * @param grace how long this may take; what still lives then is ended by force
+     * @param grace the time limit, after which remaining containers are killed
      */
     public void drain(ShutdownGrace grace) throws InterruptedException {
         drain(grace, _ -> {}, new CompletableFuture<>());
     }
 
     /**
-     * The same, for a user who waits.
+     * Drains the node with progress reports.
      *
-     * @param progress gets a line now and then with the pods that still run
-     * @param forced when it completes, they are killed
+     * @param progress periodically receives a line that lists the pods still running
+     * @param forced kills the remaining containers when it completes
      */
     public void drain(ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced)
             throws InterruptedException {
@@ -81,12 +81,12 @@ public final class NodeAgent implements AutoCloseable {
         close();
     }
 
-    /** The same, with the usual part of the time for critical pods. */
+    /** Drains the node, reserving the default share of the time for critical pods. */
     public void drain(Duration total) throws InterruptedException {
         drain(ShutdownGrace.within(total));
     }
 
-    /** Stops working. Containers run on, where the runtime can do that. Idempotent. */
+    /** Stops the agent. Containers keep running if the runtime supports that. Idempotent. */
     @Override
     public void close() {
         parts.close();

@@ -9,25 +9,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node agent must be told.
+ * A node agent's options.
  *
- * @param name      the node's name, a DNS subdomain
- * @param address   the address under which the node and its pods are reached
- * @param directory where the agent keeps what must survive it; shared with nobody
- * @param version   version that the node reports, such as {@code v1.32.0}
- * @param labels    further labels of the node
- * @param pods      how many pods it takes, at least 1
- * @param network   what its containers are told of services
- * @param manifests the folder whose files describe static pods; null for none
- * @param eviction  how little may be left before pods are evicted
- * @param door      the port at which it serves logs and commands to API servers on other machines; 0 for none
+ * @param name the node's name, a DNS subdomain
+ * @param address the address of the node and its pods
+ * @param directory the agent's exclusive state directory
+ * @param version the reported kubelet version, such as {@code v1.32.0}
+ * @param labels additional node labels
+ * @param pods the maximum number of pods, at least 1
+ * @param network provides service environment variables and DNS configuration
+ * @param manifests the static pod directory; null for none
+ * @param eviction the eviction thresholds
+ * @param door the kubelet port, which serves logs and exec to remote API servers; 0 for none
  */
 public record NodeOptions(String name, String address, Path directory, String version, Map<String, String> labels,
         int pods, PodNetwork network, @Nullable Path manifests, Thresholds eviction, int door) {
-    /** What Kubernetes allows a node unless told. */
+    /** The kubelet's default maxPods. */
     public static final int DEFAULT_PODS = 110;
 
-    /** Checks the parts. */
     public NodeOptions {
         if (name.isEmpty() || name.length() > 253) {
             throw new IllegalArgumentException("node name '" + name + "': expected 1 to 253 characters");
@@ -38,28 +37,28 @@ public record NodeOptions(String name, String address, Path directory, String ve
         labels = Map.copyOf(labels);
     }
 
-    /** A node whose containers are told nothing of services. */
+    /** Creates options without service networking. */
     public NodeOptions(String name, String address, Path directory, String version, Map<String, String> labels,
             int pods) {
         this(name, address, directory, version, labels, pods, PodNetwork.NONE, null, Thresholds.OF_A_NODE, 0);
     }
 
-    /** The same node, whose containers know services. */
+    /** Returns a copy with service networking. */
     public NodeOptions with(PodNetwork other) {
         return new NodeOptions(name, address, directory, version, labels, pods, other, manifests, eviction, door);
     }
 
-    /** The same node with a door at that port. */
+    /** Returns a copy with a kubelet port. */
     public NodeOptions withDoor(int port) {
         return new NodeOptions(name, address, directory, version, labels, pods, network, manifests, eviction, port);
     }
 
-    /** The same node with static pods. */
+    /** Returns a copy with a static pod directory. */
     public NodeOptions withManifests(Path folder) {
         return new NodeOptions(name, address, directory, version, labels, pods, network, folder, eviction, door);
     }
 
-    /** The same node, which evicts pods at other thresholds. */
+    /** Returns a copy with other eviction thresholds. */
     public NodeOptions evictingAt(Thresholds other) {
         return new NodeOptions(name, address, directory, version, labels, pods, network, manifests, other, door);
     }
@@ -70,7 +69,7 @@ public record NodeOptions(String name, String address, Path directory, String ve
                 .orElse(List.of(address));
     }
 
-    /** A node of this machine, on loopback, with the usual number of pods. */
+    /** Returns the options of a local node on loopback, with the default pod limit. */
     public static NodeOptions local(String name, Path directory, String version) {
         return new NodeOptions(name, "127.0.0.1", directory, version, Map.of(), DEFAULT_PODS)
                 .evictingAt(Thresholds.OF_A_DESKTOP);

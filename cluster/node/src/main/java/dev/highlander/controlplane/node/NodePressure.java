@@ -32,15 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at what is left of memory and disk, and evicts one pod at a time as long as that is too little; also pods that write more than they
- * may.
+ * The eviction manager: evicts one pod at a time while memory or disk is below its threshold, and evicts pods that
+ * exceed their ephemeral storage limits.
  */
 final class NodePressure {
     private static final Logger log = LoggerFactory.getLogger(NodePressure.class);
-    /** A kubelet's monitoring period; shorter while something is missing, as one pod at a time goes. */
+    /** The kubelet's monitoring period. It is shorter under pressure, because each check evicts only one pod. */
     private static final Duration LOOK = Duration.ofSeconds(10);
     private static final Duration URGENT_LOOK = Duration.ofSeconds(1);
-    /** What a kubelet leaves a pod when memory or disk run out. */
+    /** The kubelet's grace period for a hard eviction. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private final ContainerRuntime runtime;
@@ -51,10 +51,10 @@ final class NodePressure {
     private final Eviction eviction;
     private volatile Pressure pressure = Pressure.NONE;
 
-    /** Ends a pod for good. */
+    /** Evicts a pod. */
     @FunctionalInterface
     interface Eviction {
-        /** Begins it; what was begun already goes on. */
+        /** Starts the eviction. Idempotent. */
         void begin(PodUid uid, Pod pod, Refusal why);
     }
 
@@ -68,17 +68,17 @@ final class NodePressure {
         this.eviction = eviction;
     }
 
-    /** Whether the node's condition tells of a lack. */
+    /** Whether the node reports the pressure condition for this signal. */
     boolean tells(Signal signal) {
         return pressure.told().contains(signal);
     }
 
-    /** Why a pod is not let in now; empty if it is. */
+    /** Returns why node pressure prevents the pod's admission; empty if it does not. */
     Optional<Refusal> objection(Pod pod) {
         return Evictions.objection(pod, pressure.told()).map(why -> new Refusal(Evictions.REASON, why));
     }
 
-    /** Looks, and evicts if need be. */
+    /** Checks the signals, and evicts pods if necessary. */
     Outcome look() throws IOException {
         if (runtime.virtual()) {
             return Outcome.done();

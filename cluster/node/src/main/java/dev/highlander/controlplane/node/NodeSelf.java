@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node's own object and its lease: that it is there, what it has, and that it lives. */
+/** Registers the Node, updates its status and renews its Lease. */
 final class NodeSelf {
     private static final Logger log = LoggerFactory.getLogger(NodeSelf.class);
     private static final String LEASES = "kube-node-lease";
     private static final int LEASE_SECONDS = 40;
     private static final Duration RENEWAL = Duration.ofSeconds(10);
-    /** How often the machine is looked at, and how often the status is written when nothing has changed. */
+    /** How often the status is computed, and how often it is written even if unchanged. */
     private static final Duration LOOK = Duration.ofSeconds(10);
     private static final Duration REPORT = Duration.ofMinutes(5);
     private static final int NOT_FOUND = 404;
@@ -57,7 +57,7 @@ final class NodeSelf {
     private final InstantSource clock;
     private volatile Map<String, Quantity> capacity = Map.of();
     private volatile boolean leaving;
-    /** Used by the heartbeat's controller alone, for one key at a time. */
+    /** When the status was last written. Used only by the status task. */
     private Instant reported = Instant.MIN;
 
     NodeSelf(KubernetesClient client, NodeOptions options, ContainerRuntime runtime, MachineFacts facts,
@@ -72,12 +72,12 @@ final class NodeSelf {
         this.capacity = facts.capacity(options.pods());
     }
 
-    /** What the node has and may be used: everything. */
+    /** Returns the node's capacity, all of which is allocatable. */
     Map<String, Quantity> capacity() {
         return capacity;
     }
 
-    /** Makes the object when it is missing, and writes its status when that has changed or is old. */
+    /** Registers the Node if it is missing, and writes its status if that has changed or is due. */
     Outcome reportStatus() throws IOException {
         Node node = client.nodes().withName(options.name()).get();
         if (node == null) {
@@ -97,7 +97,7 @@ final class NodeSelf {
         return Outcome.again(LOOK);
     }
 
-    /** With its status at once: a scheduler would find no room on a node that has not said what it offers. */
+    /** Creates the Node with its status, because the scheduler cannot use a node without capacity. */
     private void register() throws IOException {
         Node fresh = new NodeBuilder().withNewMetadata().withName(options.name()).withLabels(labels()).endMetadata()
                 .withNewSpec().endSpec().build();
@@ -108,7 +108,7 @@ final class NodeSelf {
         tellChanges(new NodeBuilder(registered).withStatus(null).build(), status.getConditions());
     }
 
-    /** An event for each condition that is another now, in a kubelet's words. */
+    /** Records the kubelet's event for each changed condition. */
     private void tellChanges(Node before, List<NodeCondition> conditions) {
         List<NodeCondition> old = before.getStatus() == null || before.getStatus().getConditions() == null
                 ? List.of()
@@ -123,12 +123,12 @@ final class NodeSelf {
         }
     }
 
-    /** From now on the node says that it takes no pods, because it is shut down. */
+    /** Reports the node as not ready from now on, because it is shutting down. */
     void leave() {
         leaving = true;
     }
 
-    /** Shows that the node lives. */
+    /** Renews the node's Lease, creating it if necessary. */
     Outcome renewLease() {
         Lease lease = client.leases().inNamespace(LEASES).withName(options.name()).get();
         var now = clock.instant().truncatedTo(ChronoUnit.MICROS).atZone(ZoneOffset.UTC);
@@ -206,7 +206,7 @@ final class NodeSelf {
                 .build();
     }
 
-    /** What somebody else says that the node offers, such as devices, stays; what we know ourselves is set. */
+    /** Merges our capacity into the existing one, keeping extended resources that others have set. */
     private Map<String, Quantity> with(@Nullable Map<String, Quantity> before) {
         Map<String, Quantity> all = new TreeMap<>(before == null ? Map.of() : before);
         all.putAll(capacity);

@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads what a node's running containers use, and the machine as a whole. */
+/** Reads the resource usage of a node's running containers and of the whole machine. */
 public final class NodeUsage {
     /** Linux reports 100 ticks a second on every machine that Highlander is built for. */
     private static final long NANOS_OF_TICK = 10_000_000;
-    /** The columns of {@code /proc/stat} in which a processor was not busy: idle, and idle while a disk was. */
+    /** The idle and iowait columns of {@code /proc/stat}. */
     private static final List<Integer> IDLE = List.of(4, 5);
-    /** The columns after these count time of guests again, which stands in the first ones already. */
+    /** Later columns are guest time, which the earlier ones already include. */
     private static final int COUNTED = 8;
 
     private final ContainerRuntime runtime;
@@ -34,13 +34,13 @@ public final class NodeUsage {
     }
 
     /**
-     * What one container uses, or the node.
+     * A usage sample of one container or the node.
      *
      * @param namespace the pod's namespace; empty for the node
      * @param pod the pod; empty for the node
      * @param container the container; empty for the node
-     * @param at when this was read
-     * @param stats counters since it began
+     * @param at the time of the sample
+     * @param stats the counters since the container or machine started
      */
     public record Used(String namespace, String pod, String container, Instant at, Stats stats) {}
 
@@ -62,7 +62,7 @@ public final class NodeUsage {
                 }
             }
         }
-        // Nodes that only pretend share a machine, which is not theirs.
+        // Simulated nodes share the machine, so they report only their containers' sum.
         all.add(new Used("", "", "", clock.instant(), runtime.virtual() ? new Stats(cpu, memory, 0) : machine()));
         return all;
     }
@@ -73,7 +73,7 @@ public final class NodeUsage {
                 MachineFacts.memory("MemTotal") - MachineFacts.memory("MemAvailable"), 0);
     }
 
-    /** The ticks in which a processor was busy, of the first line of {@code /proc/stat} (proc_stat(5)). */
+    /** Sums the busy CPU ticks in the first line of {@code /proc/stat} (proc_stat(5)). */
     static long busyTicks(String line) {
         String[] columns = line.strip().split("\\s+", -1);
         long busy = 0;

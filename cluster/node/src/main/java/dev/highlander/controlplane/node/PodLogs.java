@@ -5,32 +5,29 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** What the containers of a node have written: the {@code log} subresource of its pods. */
+/** Serves the {@code log} subresource of a node's pods. */
 public interface PodLogs {
     /**
-     * Opens a log.
+     * Opens a container's log.
      *
-     * @param namespace the pod's namespace
-     * @param pod       the pod's name
-     * @param container the container's name; null for the only or the default one
-     * @param options   which part
-     * @return the log as bytes; a following one ends with the container, or when it is closed, which any thread may do
-     * @throws Unavailable when there is no such log, with the status that a client should see
+     * @param container the container's name; null for the only or default one
+     * @return the log; a followed log ends when the container exits or any thread closes it
+     * @throws Unavailable if there is no such log
      */
     InputStream open(String namespace, String pod, @Nullable String container, LogOptions options)
             throws Unavailable, IOException;
 
-    /** There is no such log. */
+    /** The requested pod, container or log is not available. */
     final class Unavailable extends Exception {
         private static final long serialVersionUID = 1L;
 
         private final int status;
 
         /**
-         * Says why.
+         * Creates the error.
          *
-         * @param status  HTTP status: 400 or 404
-         * @param message in Kubernetes' words
+         * @param status the HTTP status: 400 or 404
+         * @param message the kubelet's message
          */
         public Unavailable(int status, String message) {
             super(message);

@@ -35,13 +35,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One pod, one turn: observe it in the runtime, decide by {@link PodPlan}, start and stop, report.
+ * Reconciles one pod: observes it in the runtime, computes a {@link PodPlan}, starts and stops containers, and reports
+ * the status.
  *
- * <p>The key is the uid: a pod that was deleted and made again under the same name is another pod, and waits for the end of the first.
+ * <p>The key is the UID. A recreated pod with the same name is a different pod, and waits until its predecessor has
+ * terminated.
  */
 final class PodReconciler implements Reconciler<PodUid> {
     private static final Logger log = LoggerFactory.getLogger(PodReconciler.class);
-    /** Starting containers shows at once what follows; more rounds than this wait for the next turn. */
+    /** The maximum planning rounds per reconciliation. Starting one container may unblock the next at once. */
     private static final int ROUNDS = 4;
     private static final Duration RETRY = Duration.ofSeconds(10);
     private static final Duration PREDECESSOR = Duration.ofSeconds(1);
@@ -84,12 +86,12 @@ final class PodReconciler implements Reconciler<PodUid> {
         excused.addAll(attempts);
     }
 
-    /** What is in hand for a pod. */
+    /** Returns a pod's in-memory state. */
     PodWork work(PodUid uid) {
         return works.computeIfAbsent(uid, _ -> new PodWork());
     }
 
-    /** Ends all probes; containers stay as they are. */
+    /** Stops all probes, leaving the containers running. */
     void close() {
         works.values().forEach(PodWork::close);
     }
@@ -100,7 +102,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         return known.isEmpty() ? bury(uid) : live(uid, known.get());
     }
 
-    /** The API server knows the pod no more: nothing of it may stay. */
+    /** Stops and removes everything of a pod that was deleted from the API server. */
     private Outcome bury(PodUid uid) throws IOException, InterruptedException {
         Optional<ObservedPod> observed = runtime.observe(uid);
         PodWork work = work(uid);
@@ -130,7 +132,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         Pod pod = reports.newest(informed, work);
         Optional<ObservedPod> before = runtime.observe(uid);
         if (before.isEmpty() && ended(pod)) {
-            // It ended in an earlier life of this node, or before it came here; only its deletion is left to do.
+            // The pod finished before this agent saw it, so at most its deletion remains.
             return pod.getMetadata().getDeletionTimestamp() == null ? Outcome.done() : reports.delete(pod);
         }
         PodRecord record = before.map(ObservedPod::record).orElse(null);
@@ -170,7 +172,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         forwardHostPorts(uid, pod, plan, work);
         Optional<Pod> reported = reports.report(pod, plan.status(), work);
         if (reported.isEmpty()) {
-            return Outcome.again(Duration.ofMillis(50)); // changed under our hands: decide anew on what it is now
+            return Outcome.again(Duration.ofMillis(50)); // conflict: retry with the latest version
         }
         if (plan.finished()) {
             return reports.delete(reported.get());
@@ -193,7 +195,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         }
     }
 
-    /** Writes the status without doing anything: the last word of a node that shuts down. */
+    /** Writes the status without starting or stopping anything. Used during node shutdown. */
     void reportOnly(PodUid uid) throws IOException {
         Optional<Pod> known = pods.apply(uid);
         Optional<ObservedPod> observed = runtime.observe(uid);
@@ -241,7 +243,7 @@ final class PodReconciler implements Reconciler<PodUid> {
                 .collect(Collectors.toSet());
     }
 
-    /** Does what was decided; true when something was started, so that a second look pays. */
+    /** Applies the plan's actions. Returns whether a container was started, so that replanning is worthwhile. */
     private boolean perform(PodPlan plan, Pod pod, PodWork work) throws InterruptedException {
         boolean started = false;
         for (Action action : plan.actions()) {
@@ -263,7 +265,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         return started;
     }
 
-    /** Decided once: after that the pod is either opened, and stays, or has failed, and stays so. */
+    /** Runs pod admission once. The result is final: a rejected pod stays failed. */
     private Optional<Refusal> refusal(PodUid uid, Pod pod, PodWork work) throws IOException {
         if (!work.judged) {
             work.refusal = epochs.admit(pod).or(() -> pressure.apply(pod)).or(() -> Sysctls.refusal(pod))
@@ -279,7 +281,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         return work.refusal;
     }
 
-    /** A pod that runs was admitted; when its owner has changed since and adopted it, the fence rises. */
+    /** Raises the fence if a new owner has adopted a running pod. A running pod is never rejected. */
     private Optional<Refusal> noteEpoch(Pod pod) throws IOException {
         if (epochs.admit(pod).isPresent()) {
             log.debug("pod {} runs with an epoch below the node's", NamespacedName.of(pod));
@@ -287,7 +289,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         return Optional.empty();
     }
 
-    /** Another pod of this name that still lives here: two of them would be two owners. */
+    /** Blocks the pod while another with the same name is still running here, which would make two owners. */
     private Optional<Obstacle> predecessor(PodUid uid, Pod pod) throws IOException {
         for (ObservedPod other : runtime.list()) {
             PodRecord record = other.record();

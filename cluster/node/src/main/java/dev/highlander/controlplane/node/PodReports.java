@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Everything that the agent writes about pods: status, last deletion, events. */
+/** The agent's writes to pods: status updates, the final deletion and events. */
 final class PodReports {
     private static final Logger log = LoggerFactory.getLogger(PodReports.class);
     private static final int CONFLICT = 409;
@@ -41,9 +41,9 @@ final class PodReports {
     }
 
     /**
-     * Writes the status when it differs, on the condition that nobody changed the pod meanwhile.
+     * Writes the status if it has changed, conditional on the resourceVersion.
      *
-     * @return the pod as it is now; empty when it was changed or is gone
+     * @return the current pod; empty on a conflict or if it was deleted
      */
     Optional<Pod> report(Pod pod, PodStatus status, PodWork work) {
         if (status.equals(pod.getStatus())) {
@@ -52,7 +52,7 @@ final class PodReports {
         try {
             PodBuilder reported = new PodBuilder(pod).withStatus(status);
             if (StaticPod.mirrored(pod).isPresent()) {
-                reported.editMetadata().withUid(null).endMetadata(); // the mirror has its own
+                reported.editMetadata().withUid(null).endMetadata(); // the mirror pod has its own UID
             }
             Pod written = StaticPod.behind(client.pods().inNamespace(pod.getMetadata().getNamespace())
                     .resource(reported.build()).updateStatus());
@@ -68,7 +68,7 @@ final class PodReports {
         }
     }
 
-    /** Takes the pod off the API server, which waited for us to say that nothing of it lives; this very pod, not one of its name. */
+    /** Completes a graceful deletion once all containers have stopped, with a UID precondition. */
     Outcome delete(Pod pod) {
         String namespace = pod.getMetadata().getNamespace();
         String options = "{\"apiVersion\":\"v1\",\"kind\":\"DeleteOptions\",\"gracePeriodSeconds\":0,\"preconditions\":{\"uid\":\""
@@ -81,7 +81,7 @@ final class PodReports {
             }
             log.debug("pod {} is already gone: {}", NamespacedName.of(pod), e.getMessage());
         }
-        return Outcome.done(); // its disappearance brings us back
+        return Outcome.done(); // the delete event triggers the cleanup
     }
 
     void tell(Pod pod, @Nullable Container container, String reason, String message) {
@@ -113,7 +113,7 @@ final class PodReports {
         }
     }
 
-    /** Versions of this API server are numbers that grow; another's would merely make us believe the informer. */
+    /** Parses the resourceVersion. If it is not numeric, the informer's version always wins. */
     private static long version(Pod pod) {
         try {
             return Long.parseLong(pod.getMetadata().getResourceVersion());

@@ -6,31 +6,31 @@ import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
 
-/** The way into the running containers of a node: the subresources {@code exec}, {@code attach} and {@code portforward} of its pods. */
+/** Serves the {@code exec}, {@code attach} and {@code portforward} subresources of a node's pods. */
 public interface PodStreams {
     /**
-     * Runs a command in a container; the caller closes it.
+     * Runs a command in a container. The caller closes the result.
      *
-     * @param command  the program and its arguments
-     * @param terminal whether it gets a terminal
-     * @throws Unavailable when the container does not run, with what a client should see
+     * @param command the program and its arguments
+     * @param terminal whether to allocate a TTY
+     * @throws Unavailable if the container is not running
      */
     Execution exec(String namespace, String pod, String container, List<String> command, boolean terminal)
             throws Unavailable, IOException;
 
     /**
-     * Joins the streams of a container's main process; the caller closes it.
+     * Attaches to a container's main process. The caller closes the result.
      *
-     * @param input whether the caller has something to say
-     * @throws Unavailable when the container does not run, with what a client should see
+     * @param input whether to attach stdin
+     * @throws Unavailable if the container is not running
      */
     Execution attach(String namespace, String pod, String container, boolean input) throws Unavailable, IOException;
 
     /**
-     * Connects to a port within a pod's network; the caller closes it.
+     * Connects to a port in a pod's network. The caller closes the socket.
      *
-     * @throws Unavailable when the pod does not run, with what a client should see
-     * @throws IOException when nothing listens there
+     * @throws Unavailable if the pod is not running
+     * @throws IOException if nothing listens on the port
      */
     Socket connect(String namespace, String pod, int port) throws Unavailable, IOException;
 }

@@ -16,7 +16,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes a pod's volumes before its first container, and renews them when what they are made of changes. */
+/** Sets up a pod's volumes before its first container starts, and refreshes them when their sources change. */
 final class PodVolumes implements AutoCloseable {
     private static final ExponentialBackoff BACKOFF = ExponentialBackoff.doubling(Duration.ofSeconds(1),
             Duration.ofSeconds(64));
@@ -42,16 +42,16 @@ final class PodVolumes implements AutoCloseable {
         this.allocatable = allocatable;
     }
 
-    /** What the pod may be told of itself. */
+    /** Returns the pod's downward API values. */
     PodFields fields(Pod pod) {
         String own = runtime.address(new PodUid(pod.getMetadata().getUid())).orElse(address);
         return new PodFields(pod, own, address, allocatable);
     }
 
     /**
-     * Makes or renews the volumes.
+     * Sets up or refreshes the volumes.
      *
-     * @return what is in the way of the pod's first start; empty when nothing is
+     * @return what blocks the pod's first start, if anything
      */
     Optional<Obstacle> prepare(PodUid uid, Pod pod, PodWork work) {
         boolean over = pod.getMetadata().getDeletionTimestamp() != null;
@@ -65,7 +65,7 @@ final class PodVolumes implements AutoCloseable {
         if (work.volumes != null && !work.stale && !tokens.looksAfter(uid.value())) {
             return Optional.empty();
         }
-        work.stale = false; // before looking: what changes from now on makes it stale again
+        work.stale = false; // Reset first, so that a concurrent change is not lost.
         references.follow(uid, pod);
         try {
             Map<String, Path> known = work.volumes == null ? Map.of() : work.volumes;
@@ -78,7 +78,7 @@ final class PodVolumes implements AutoCloseable {
         }
     }
 
-    /** Ends what was begun for a pod that is gone. */
+    /** Drops a deleted pod's watches and tokens. */
     void forget(PodUid uid) {
         references.unfollow(uid);
         tokens.forget(uid.value());
@@ -92,7 +92,7 @@ final class PodVolumes implements AutoCloseable {
     private Optional<Obstacle> hindered(Pod pod, PodWork work, String message) {
         reports.warn(pod, null, "FailedMount", message);
         if (work.volumes != null) {
-            return Optional.empty(); // what was made stays good for containers that come back
+            return Optional.empty(); // restarting containers can keep using the existing volumes
         }
         Duration wait = BACKOFF.delay(++work.preparationFailures);
         Obstacle obstacle = new Obstacle("ContainerCreating", message, clock.instant().plus(wait));

@@ -18,17 +18,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the agent has in hand for one pod; nothing that it could not lose. Touched by the pod's reconciler alone, but for the parts
- * that are marked.
+ * The agent's in-memory state for one pod, all of which is safe to lose. Only the pod's reconciler uses it, except for
+ * fields marked "any thread".
  */
 final class PodWork {
-    /** What kept containers from starting, by name. */
+    /** Why containers could not start, by name. */
     final Map<String, Obstacle> obstacles = new HashMap<>();
     /** Probes of running containers, by name. */
     final Map<String, ContainerProbes> probes = new HashMap<>();
-    /** Runs whose postStart hook is under way (empty) or has failed (why). Any thread. */
+    /** Attempts whose postStart hook is running (empty) or has failed (the error). Any thread. */
     final Map<Attempt, Optional<String>> postStart = new ConcurrentHashMap<>();
-    /** What running containers may use, as far as the runtime was told, by name. */
+    /** The limits last passed to the runtime, by container name. */
     final Map<String, Limits> limits = new HashMap<>();
     /** The termination messages that were read, so that a log is read once. */
     final Map<Attempt, String> terminationMessages = new HashMap<>();
@@ -36,30 +36,30 @@ final class PodWork {
     final Map<Attempt, String> fatalProbes = new HashMap<>();
     /** Why host ports could not be opened at the last attempt. */
     List<String> hostPortFailures = List.of();
-    /** Runs whose back-off was told. */
+    /** Attempts for which a BackOff event was recorded. */
     final Set<Attempt> toldBackOff = ConcurrentHashMap.newKeySet();
-    /** Whether something that volumes are made of has changed. Any thread. */
+    /** Whether a volume's source has changed. Any thread. */
     volatile boolean stale = true;
-    /** Grace of the pod's last words, when it vanished from the API server. Any thread. */
+    /** The pod's grace period when it was removed from the API server. Any thread. */
     volatile @Nullable Duration lastGrace;
-    /** Where volumes are; null before they were made. */
+    /** The volumes' paths by name; null before they are set up. */
     @Nullable
     Map<String, Path> volumes;
-    /** What kept volumes from being made, and how often in a row. */
+    /** The last volume setup failure, and the number of consecutive ones. */
     @Nullable
     Obstacle preparation;
     int preparationFailures;
-    /** Whether it was decided if the pod may be run, and why not: once, before anything is started. */
+    /** Whether admission has run, and its rejection, if any. */
     boolean judged;
     Optional<Refusal> refusal = Optional.empty();
-    /** Why the pod has to go although it runs. Any thread. */
+    /** Why the running pod is being evicted. Any thread. */
     volatile Optional<Refusal> eviction = Optional.empty();
-    /** The pod as the API server answered our last write, which the informer may not have yet. */
+    /** The response to our last status write, which may be newer than the informer's version. */
     @Nullable
     Pod written;
     boolean toldLacks;
 
-    /** What probes and hooks say of a run. */
+    /** Returns an attempt's probe and hook results. */
     Health health(Attempt attempt, String container) {
         Optional<String> hook = postStart.get(attempt);
         if (hook != null) {

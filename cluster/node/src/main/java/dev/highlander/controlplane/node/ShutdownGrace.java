@@ -4,19 +4,19 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 
 /**
- * How long a node that is shut down gives its pods. Ordinary ones end first, so that they still have those that the cluster needs: a kubelet's
- * {@code shutdownGracePeriod} and {@code shutdownGracePeriodCriticalPods}.
+ * The time limits of a graceful node shutdown. Ordinary pods terminate first, while the critical pods that they depend
+ * on still run.
  *
- * @param total for all
- * @param critical the part of it that is kept for critical pods, those whose priority is that of {@code system-cluster-critical} or higher
+ * @param total the kubelet's {@code shutdownGracePeriod}
+ * @param critical its {@code shutdownGracePeriodCriticalPods}: the part reserved for pods with priority
+ *     {@code system-cluster-critical} or higher
  */
 public record ShutdownGrace(Duration total, Duration critical) {
-    /** So long that only each pod's own grace period counts. */
+    /** Effectively unlimited, so that only each pod's own grace period applies. */
     public static final ShutdownGrace UNLIMITED = within(Duration.ofDays(365));
 
     private static final int CRITICAL = 2_000_000_000;
 
-    /** Checks the parts. */
     public ShutdownGrace {
         if (critical.isNegative() || critical.compareTo(total) > 0) {
             throw new IllegalArgumentException(
@@ -25,12 +25,12 @@ public record ShutdownGrace(Duration total, Duration critical) {
         }
     }
 
-    /** All within that time, a fifth of it for critical pods. */
+    /** Reserves a fifth of the total for critical pods. */
     public static ShutdownGrace within(Duration total) {
         return new ShutdownGrace(total, total.dividedBy(5));
     }
 
-    /** For pods that are not critical. */
+    /** The time for non-critical pods. */
     Duration ordinary() {
         return total.minus(critical);
     }

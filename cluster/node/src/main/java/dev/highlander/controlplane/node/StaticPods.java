@@ -28,14 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pods that files on this node describe ({@link Manifests}), and the mirrors by which the API server's clients see them.
+ * Manages the node's static pods ({@link Manifests}) and their mirror pods.
  *
- * <p>The mirror comes first: what the API server has filled into it is what is run. From then on it only shows; whoever deletes it ends
- * nothing, and finds another one at once. A pod that the API server refuses is not run.
+ * <p>The mirror is created first, and the node runs the spec with the API server's defaults applied. A pod that the API
+ * server rejects is not run. Deleting the mirror later does not stop the pod; the mirror is recreated.
  */
 final class StaticPods {
     private static final Logger log = LoggerFactory.getLogger(StaticPods.class);
-    /** How often the files are looked at. */
+    /** The polling interval of the manifest directory. */
     private static final Duration LOOK = Duration.ofSeconds(2);
     private static final int CONFLICT = 409;
     private static final int NOT_FOUND = 404;
@@ -48,17 +48,17 @@ final class StaticPods {
     private final ContainerRuntime runtime;
     private final Supplier<Collection<Pod>> pods;
     private final Consumer<PodUid> changed;
-    /** What is run, by uid, as the API server has filled it in. */
+    /** The static pods by UID, with the API server's defaults. */
     private final Map<String, Pod> running = new ConcurrentHashMap<>();
-    /** Uids that were refused, so that it is told once. Used by {@link #keep} alone. */
+    /** The UIDs of rejected pods, so that each is logged once. Used only by {@link #keep}. */
     private final Set<String> refused = new HashSet<>();
 
     /**
-     * Those of a node.
+     * Creates the manager for one node.
      *
-     * @param folder where the files are; null if there are none
-     * @param pods all pods that the API server has for this node
-     * @param changed told of each pod that is new, changed or gone
+     * @param folder the manifest directory, or null
+     * @param pods supplies the node's pods from the API server
+     * @param changed notified of each added, changed or removed static pod
      */
     StaticPods(KubernetesClient client, String node, @Nullable Path folder, ContainerRuntime runtime,
             Supplier<Collection<Pod>> pods, Consumer<PodUid> changed) {
@@ -70,15 +70,15 @@ final class StaticPods {
         this.changed = changed;
     }
 
-    /** The uid by which a pod of the API server's is run here. */
+    /** Returns a pod's UID in the runtime. For a mirror pod, that is the static pod's UID. */
     static PodUid uid(Pod pod) {
         return new PodUid(StaticPod.mirrored(pod).orElse(pod.getMetadata().getUid()));
     }
 
     /**
-     * The pod that is to be run under a uid.
+     * Returns the pod to run for a UID.
      *
-     * @param known what the API server has for it
+     * @param known the API server's pod for that UID, if any
      */
     Optional<Pod> pod(PodUid uid, Optional<Pod> known) {
         Pod own = running.get(uid.value());
@@ -88,7 +88,7 @@ final class StaticPods {
         return known.filter(pod -> StaticPod.mirrored(pod).isEmpty());
     }
 
-    /** Reads the files, and has the API server show what they say; to be done again and again. */
+    /** Reads the manifests and syncs the mirror pods. Called periodically. */
     Outcome keep() throws IOException {
         if (manifests == null && pods.get().stream().allMatch(pod -> StaticPod.mirrored(pod).isEmpty())) {
             return Outcome.done();
@@ -133,7 +133,7 @@ final class StaticPods {
         String uid = pod.getMetadata().getUid();
         Node self = client.nodes().withName(node).get();
         if (refused.contains(uid) || self == null) {
-            return; // it will have registered by the next look
+            return; // rejected, or the node is not registered yet
         }
         if (before != null) {
             delete(before);
@@ -146,7 +146,7 @@ final class StaticPods {
             }
         } catch (KubernetesClientException e) {
             if (e.getCode() == CONFLICT) {
-                return; // we have not heard of our own yet
+                return; // our own mirror pod is not cached yet
             }
             if (e.getCode() < MISTAKE || e.getCode() >= FAULT) {
                 throw e;

@@ -19,13 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The containers that are being ended, each on a thread of its own: preStop hook, SIGTERM, the rest of the grace, SIGKILL.
+ * Terminates containers, each on its own thread: preStop hook, SIGTERM, the rest of the grace period, SIGKILL.
  *
- * <p>A container is in at most one such hand. Asking again may only shorten the grace: a second {@code kubectl delete} with less.
+ * <p>A container has at most one termination in progress. A repeated request can only shorten the grace period, as a
+ * second {@code kubectl delete} does.
  */
 final class Stops implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Stops.class);
-    /** What is left for SIGTERM when the hook has used up all, as with a kubelet. */
+    /** The minimum time between SIGTERM and SIGKILL after a preStop hook, as in the kubelet. */
     private static final Duration LEAST_AFTER_HOOK = Duration.ofSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(200);
 
@@ -44,11 +45,11 @@ final class Stops implements AutoCloseable {
     }
 
     /**
-     * Begins to end a container, or shortens its grace.
+     * Starts terminating a container, or shortens its grace period.
      *
-     * @param container its specification, for the hook; null when nobody knows it any more
-     * @param events    takes reason and message of a warning
-     * @return whether this call began it
+     * @param container the spec, for the hook; null if it is no longer known
+     * @param events receives the reason and message of warnings
+     * @return whether this call started the termination
      */
     synchronized boolean begin(Attempt attempt, @Nullable Container container, Duration grace,
             BiConsumer<String, String> events) {
@@ -73,7 +74,7 @@ final class Stops implements AutoCloseable {
         running.values().forEach(stop -> stop.shorten(Duration.ZERO));
     }
 
-    /** Gives up all that are under way; the containers stay as they are. */
+    /** Abandons all terminations in progress, leaving the containers as they are. */
     @Override
     public synchronized void close() {
         closed = true;
@@ -166,7 +167,7 @@ final class Stops implements AutoCloseable {
             try {
                 return runtime.awaitExit(attempt, Duration.ZERO);
             } catch (IOException _) {
-                return false; // asked again soon
+                return false; // polled again shortly
             }
         }
 

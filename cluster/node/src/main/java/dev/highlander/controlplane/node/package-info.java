@@ -1,9 +1,8 @@
 /**
- * The node agent: makes what the API server says of the pods of one node true, through a container runtime, and reports back.
- *
- * <p>In: a client of the API server, a {@link dev.highlander.controlplane.node.runtime.ContainerRuntime}. Out:
- * {@link dev.highlander.controlplane.node.NodeAgent}, to be closed, with {@link dev.highlander.controlplane.node.PodLogs} and
- * {@link dev.highlander.controlplane.node.PodStreams} for those who want to see or speak to containers.
+ * The node agent, Highlander's kubelet. {@link dev.highlander.controlplane.node.NodeAgent} runs one node's pods in a
+ * {@link dev.highlander.controlplane.node.runtime.ContainerRuntime} and reports their status.
+ * {@link dev.highlander.controlplane.node.PodLogs} and {@link dev.highlander.controlplane.node.PodStreams} serve logs,
+ * exec, attach and port forwarding.
  */
 @NullMarked
 package dev.highlander.controlplane.node;

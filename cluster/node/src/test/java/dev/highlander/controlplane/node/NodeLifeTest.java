@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node does of its own accord: static pods, evictions, the order in which it shuts down. */
+/** The node's own actions: static pods, evictions and the shutdown order. */
 @Timeout(120)
 @Tag("long")
 class NodeLifeTest {
@@ -54,7 +54,7 @@ class NodeLifeTest {
                     && !pod.getMetadata().getUid().equals(mirror.getMetadata().getUid()));
             assertThat(NodeWorld.pid(second)).isEqualTo(pid);
 
-            // An agent that comes back takes it over.
+            // A restarted agent adopts it.
             world.leave();
             world.comeBack();
             assertThat(ProcessHandle.of(pid)).isPresent();
@@ -73,7 +73,7 @@ class NodeLifeTest {
 
     @Test
     void aNodeUnderPressureEvictsAndSaysWhy() throws Exception {
-        // All memory but nothing is too little: the machine lacks it from the first look.
+        // The threshold is nearly all memory, so the node is under pressure from the first check.
         NodeWorld world = NodeWorld.withProcesses(directory,
                 options -> options.evictingAt(Thresholds.parse("memory.available<100%")));
         try {

@@ -47,7 +47,7 @@ final class NodeWorld {
         this.runtimes = runtimes;
         this.options = options;
         this.client = cluster.client();
-        // What the controllers of a whole cluster make in every namespace, and every pod mounts.
+        // No controllers run here, so create what every pod mounts.
         client.serviceAccounts().inNamespace("default")
                 .resource(new ServiceAccountBuilder().withNewMetadata().withName("default").endMetadata().build())
                 .create();
@@ -83,7 +83,7 @@ final class NodeWorld {
                 InstantSource.system(), time);
     }
 
-    /** The agent goes as a crash would have it: nothing is ended. */
+    /** Stops the agent as a crash would, leaving its containers running. */
     void leave() {
         agent.close();
         runtime.close();
@@ -175,7 +175,7 @@ final class NodeWorld {
                         .extracting(Event::getMessage).anyMatch(message -> message.contains(text)));
     }
 
-    /** The number of the container's main process, as its id tells. */
+    /** The PID of the container's main process, from the container ID. */
     static long pid(Pod pod) {
         String id = main(pod).getContainerID();
         return Long.parseLong(id.substring("process://".length(), id.indexOf('-')));

@@ -26,7 +26,7 @@ abstract class PodFeaturesContract {
     /** A pod whose script runs on this runtime, once. */
     abstract PodBuilder pod(String name, String script);
 
-    /** Skips a test that needs what this machine does not give the runtime. */
+    /** Skips the test if the runtime cannot mount volumes on this host. */
     abstract void assumeMounts();
 
     @Test

@@ -176,7 +176,7 @@ class ProcessNodeTest {
         PersistentVolumeClaim claim = claims.resource(new PersistentVolumeClaimBuilder().withNewMetadata()
                 .withName("data").endMetadata().withNewSpec().withAccessModes("ReadWriteOnce").withNewResources()
                 .addToRequests("storage", new Quantity("1Gi")).endResources().endSpec().build()).create();
-        // The place of the mount is in the variable where the machine does not allow private mounts.
+        // Without mount namespaces, the variable has the volume's path.
         world.create(NodeWorld.pod("db", "echo kept > ${HIGHLANDER_MOUNT_DATA:-/data}/file; sleep 1000").editSpec()
                 .addNewVolume().withName("data").withNewPersistentVolumeClaim().withClaimName("data")
                 .endPersistentVolumeClaim().endVolume()

@@ -1,10 +1,10 @@
 package dev.highlander.controlplane.node.env;
 
-/** Something that a container needs is not there; it may come later. */
+/** A ConfigMap, Secret or other value that a container needs is missing. It may appear later. */
 public final class ConfigurationMissing extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Says what is missing, as a kubelet words it. */
+    /** Creates the error with the kubelet's message. */
     public ConfigurationMissing(String message) {
         super(message);
     }

@@ -25,18 +25,18 @@ import org.jspecify.annotations.Nullable;
  * @param arguments further arguments; may be empty
  */
 public record Environment(Map<String, String> variables, List<String> command, List<String> arguments) {
-    /** As {@link #of(Container, PodFields, References, Map)}, for a container that is told nothing of services. */
+    /** Like {@link #of(Container, PodFields, References, Map)}, without service variables. */
     public static Environment of(Container container, PodFields fields, References references)
             throws ConfigurationMissing {
         return of(container, fields, references, Map.of());
     }
 
     /**
-     * Resolves a container's variables: those that tell of services, then those of {@code envFrom}, then {@code env} in order, each of which may use the ones
-     * before; a later definition of a name wins. Then the command line, which may use all.
+     * Resolves a container's environment: service variables, then {@code envFrom}, then {@code env} in order. A value
+     * may reference earlier variables, and a later definition wins. The command line may reference all of them.
      *
-     * @param services the variables that tell of services
-     * @throws ConfigurationMissing when an object or key that is not optional is missing
+     * @param services the service environment variables
+     * @throws ConfigurationMissing if a required object or key is missing
      */
     public static Environment of(Container container, PodFields fields, References references,
             Map<String, String> services) throws ConfigurationMissing {
@@ -132,7 +132,7 @@ public record Environment(Map<String, String> variables, List<String> command, L
         return value;
     }
 
-    /** What Kubernetes 1.32 takes for a name: printable ASCII but for the equals sign. */
+    /** Whether Kubernetes 1.32 accepts the variable name: printable ASCII except the equals sign. */
     private static boolean isName(String name) {
         return !name.isEmpty() && name.chars().allMatch(c -> c >= ' ' && c <= '~' && c != '=');
     }

@@ -3,8 +3,8 @@ package dev.highlander.controlplane.node.env;
 import java.util.Map;
 
 /**
- * Replaces {@code $(NAME)} by Kubernetes' rules: {@code $$} is a dollar, so {@code $$(NAME)} stays as {@code $(NAME)}; the name of a
- * variable that is not there stays as it is written; any other dollar is a dollar. Pure.
+ * Expands {@code $(NAME)} references by Kubernetes' rules. {@code $$} escapes a dollar, so {@code $$(NAME)} yields
+ * {@code $(NAME)}. Undefined references and other dollars are left unchanged. Pure.
  */
 final class Expansion {
     private Expansion() {}

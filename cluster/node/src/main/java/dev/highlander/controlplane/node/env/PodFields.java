@@ -14,12 +14,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pod may be told of itself: the downward API.
+ * Resolves downward API values.
  *
- * @param pod         the pod
- * @param address     its address
- * @param machine     its node's address
- * @param allocatable what the node has, the limit of containers without one
+ * @param address the pod IP
+ * @param machine the host IP
+ * @param allocatable the node's allocatable resources, the default for missing limits
  */
 public record PodFields(Pod pod, String address, String machine, Map<String, Quantity> allocatable) {
     private static final Pattern KEYED = Pattern.compile("metadata\\.(labels|annotations)\\['(.+)'\\]");
@@ -45,9 +44,9 @@ public record PodFields(Pod pod, String address, String machine, Map<String, Qua
     }
 
     /**
-     * A container's request or limit, divided and rounded up.
+     * Returns a container's request or limit, divided by the divisor and rounded up.
      *
-     * @param own the container that asks, when the selector names none
+     * @param own the default container if the selector names none
      */
     public String resource(ResourceFieldSelector selector, @Nullable Container own) throws ConfigurationMissing {
         Container container = selector.getContainerName() == null || selector.getContainerName().isEmpty()

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.util.Optional;
 
-/** A way to look up what pods refer to. Errors of the API server come as exceptions of the client. */
+/** Looks up the objects that pods reference. API errors are thrown as the client's exceptions. */
 public interface References {
     /** The config map of that name; empty when there is none. */
     Optional<ConfigMap> configMap(String namespace, String name);
@@ -15,7 +15,7 @@ public interface References {
     /** The secret of that name; empty when there is none. */
     Optional<Secret> secret(String namespace, String name);
 
-    /** The claim to a volume of that name; empty when there is none. */
+    /** The PersistentVolumeClaim of that name; empty when there is none. */
     Optional<PersistentVolumeClaim> claim(String namespace, String name);
 
     /** The persistent volume of that name; empty when there is none. */

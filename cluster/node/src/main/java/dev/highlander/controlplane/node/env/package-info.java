@@ -1,7 +1,5 @@
 /**
- * A container's environment and command line, from the pod and the objects it refers to.
- *
- * <p>In: a container, its pod, and a way to look up config maps and secrets. Out: plain strings, or why there are none.
+ * Resolves a container's environment variables and command line from its pod, ConfigMaps, Secrets and the downward API.
  */
 @NullMarked
 package dev.highlander.controlplane.node.env;

@@ -12,14 +12,14 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
-/** A directory with everything below it. */
+/** Recursive file operations. */
 public final class FileTree {
     private FileTree() {}
 
     /**
-     * Deletes a file or directory with all below it, also what its owner has closed against itself; does not follow links.
+     * Deletes a file or directory tree, including directories without permissions. Does not follow symbolic links.
      *
-     * @param root what to delete; need not exist
+     * @param root need not exist
      */
     public static void delete(Path root) throws IOException {
         if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {

@@ -1,8 +1,4 @@
-/**
- * Work on files that every part of the node does in the same way.
- *
- * <p>In: paths. Out: what was done to them, or an exception that names the file.
- */
+/** File operations that the node's components share. */
 @NullMarked
 package dev.highlander.controlplane.node.files;
 

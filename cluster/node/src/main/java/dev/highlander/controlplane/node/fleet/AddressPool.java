@@ -2,7 +2,7 @@ package dev.highlander.controlplane.node.fleet;
 
 import java.util.BitSet;
 
-/** Addresses for pods, each given to one at a time: {@code 10.128.0.1} to {@code 10.255.255.254}. Thread-safe. */
+/** Allocates simulated pod IPs from {@code 10.128.0.1} to {@code 10.255.255.254}. Thread-safe. */
 final class AddressPool {
     private static final String NETWORK = "10.";
     private static final int FIRST = 128 << 16;
@@ -12,7 +12,7 @@ final class AddressPool {
     private final BitSet taken = new BitSet();
     private int next = 1;
 
-    /** A free address, not one that was given back just now if there are others. */
+    /** Allocates the next free address round-robin, which avoids reusing one that was just released. */
     synchronized String take() {
         int free = taken.nextClearBit(next);
         if (free >= SIZE - 1) {
@@ -26,7 +26,7 @@ final class AddressPool {
         return NETWORK + ((FIRST + free) >> 16) + "." + ((free >> 8) & 255) + "." + (free & 255);
     }
 
-    /** Marks an address that a pod has from before; one that is not of this pool is left alone. */
+    /** Reserves a pod's existing address. Ignores addresses outside the pool. */
     synchronized void keep(String address) {
         int number = number(address);
         if (number > 0) {
@@ -34,7 +34,7 @@ final class AddressPool {
         }
     }
 
-    /** Gives an address back; one that is not of this pool is left alone. */
+    /** Releases an address. Ignores addresses outside the pool. */
     synchronized void release(String address) {
         int number = number(address);
         if (number > 0) {

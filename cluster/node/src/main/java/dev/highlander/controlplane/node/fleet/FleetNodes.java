@@ -27,16 +27,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects and leases of simulated nodes: registers each, and shows from time to time that it lives.
+ * Registers simulated nodes and sends their heartbeats.
  *
- * <p>A node that somebody deletes stays away, as that of a machine that is gone. One that is told to be silent lets its lease run out.
+ * <p>A deleted node is not recreated. A node with the {@link #SILENT} annotation lets its Lease expire.
  */
 final class FleetNodes implements Reconciler<String> {
     static final String LABEL = "highlander.plexobject.io/simulated";
-    /** On a node: the word {@code true} has it fall silent as if its machine had no power. */
+    /** The node annotation that, when {@code true}, stops its heartbeats as if it had lost power. */
     static final String SILENT = "highlander.plexobject.io/silent";
 
-    /** Half of what a lease lasts: with thousands of nodes, renewals are most of what an idle cluster does. */
+    /** Half the lease duration. With thousands of nodes, renewals are most of an idle cluster's load. */
     private static final Duration RENEWAL = Duration.ofSeconds(20);
     private static final int LEASE_SECONDS = 40;
     /** How often the status shows a heartbeat when nothing has changed, as with a kubelet. */
@@ -59,7 +59,7 @@ final class FleetNodes implements Reconciler<String> {
     private final Function<String, @Nullable Node> shown;
     private final Map<String, Simulated> nodes = new ConcurrentHashMap<>();
 
-    /** Changed by one worker at a time. */
+    /** One node's state. Only one worker at a time modifies it. */
     private static final class Simulated {
         private final Simulation.NodeGroup group;
         private final int number;
@@ -77,10 +77,10 @@ final class FleetNodes implements Reconciler<String> {
     }
 
     /**
-     * Wires it.
+     * Creates the reconciler.
      *
-     * @param version that the nodes report, such as {@code v1.32.0}
-     * @param shown finds a node as the API server has it, as far as is known here
+     * @param version the reported kubelet version, such as {@code v1.32.0}
+     * @param shown looks up a cached Node
      */
     FleetNodes(Simulation simulation, ApiRequests api, String version, InstantSource clock,
             Function<String, @Nullable Node> shown) {
@@ -99,7 +99,7 @@ final class FleetNodes implements Reconciler<String> {
         }
     }
 
-    /** All that there are to be. */
+    /** Returns the names of all desired nodes. */
     List<String> names() {
         return List.copyOf(nodes.keySet());
     }
@@ -114,21 +114,21 @@ final class FleetNodes implements Reconciler<String> {
         return nodes.values().stream().filter(node -> node.leased).count();
     }
 
-    /** The address of a node that works; empty for one that is not ours, is gone, or is to be silent. */
+    /** Returns a live node's address; empty if it is not simulated here, deleted or silent. */
     Optional<String> address(String name) {
         Simulated node = nodes.get(name);
         Node object = shown.apply(name);
         return node == null || object == null || isSilent(object) ? Optional.empty() : Optional.of(node.address);
     }
 
-    /** One step towards a node that lives. What it writes comes back as a change and brings the next step. */
+    /** Registers a node or sends its heartbeat. The watch event of each write triggers the next step. */
     @Override
     public Outcome reconcile(String name) {
         Simulated node = nodes.get(name);
         Node object = shown.apply(name);
         if (node == null) {
             if (object != null) {
-                // Of an earlier run with more or other nodes.
+                // Left over from an earlier run with different nodes.
                 api.delete(NODES + "/" + name, object.getMetadata().getUid());
             }
             return Outcome.done();
@@ -171,7 +171,7 @@ final class FleetNodes implements Reconciler<String> {
             api.merge(LEASES + "/" + name, renewal);
         }
         node.leased = true;
-        // So that thousands do not renew in one moment for ever.
+        // Add jitter, so that thousands of nodes do not renew in lockstep.
         node.renewal = now.plusMillis(ThreadLocalRandom.current().nextLong(RENEWAL.toMillis()));
         node.report = node.report.equals(Instant.MIN) ? now.plus(REPORT) : node.report;
     }
@@ -181,7 +181,7 @@ final class FleetNodes implements Reconciler<String> {
                 && "true".equals(node.getMetadata().getAnnotations().get(SILENT));
     }
 
-    /** Whether the API server believes of the node what it last said. */
+    /** Whether the stored conditions are still those that the node reports. */
     private static boolean isReported(Node node) {
         List<NodeCondition> shown = node.getStatus() == null ? List.of() : node.getStatus().getConditions();
         return CONDITIONS.stream().allMatch(condition -> shown.stream().anyMatch(
@@ -197,7 +197,7 @@ final class FleetNodes implements Reconciler<String> {
             labels.put("topology.kubernetes.io/region", "simulated");
             labels.put("topology.kubernetes.io/zone", "zone-" + node.number % group.zones());
         }
-        // Nodes may come with their status, as kubelets' do: one request each instead of two.
+        // Create the Node with its status, as kubelets do, to save a request.
         return new NodeBuilder().withNewMetadata().withName(name).withLabels(labels).endMetadata().withNewSpec()
                 .withTaints(group.taints()).endSpec().withNewStatus().withCapacity(group.capacity())
                 .withAllocatable(group.capacity()).withConditions(conditions())
@@ -223,7 +223,7 @@ final class FleetNodes implements Reconciler<String> {
         return conditions;
     }
 
-    /** Tells the node's conditions anew; false when somebody changed the node meanwhile. */
+    /** Writes the node's conditions. Returns false on a conflict. */
     private boolean report(String name, Node node) {
         List<NodeCondition> conditions = new ArrayList<>(conditions());
         for (NodeCondition before : node.getStatus() == null

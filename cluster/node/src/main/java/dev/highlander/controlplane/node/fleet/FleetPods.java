@@ -23,10 +23,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The pods of all simulated nodes: decides about one as a node agent does, and reports it. */
+/** Reconciles the pods of all simulated nodes with the node agent's logic, and reports their status. */
 final class FleetPods implements Reconciler<NamespacedName> {
     private static final String SCHEME = "simulated";
-    /** Starting one container may show at once what follows. */
+    /** The maximum planning rounds per reconciliation. Starting one container may unblock the next at once. */
     private static final int ROUNDS = 4;
     private static final Duration CHANGED = Duration.ofMillis(50);
     private static final Duration SILENCE = Duration.ofSeconds(1);
@@ -44,11 +44,11 @@ final class FleetPods implements Reconciler<NamespacedName> {
     private record Simulated(SimulatedPod pod, String address, Instant startTime, Optional<Refusal> refusal) {}
 
     /**
-     * Wires it.
+     * Creates the reconciler.
      *
-     * @param pods finds a pod by its name, as far as is known here
-     * @param ours whether a node is one of the simulated
-     * @param nodes finds such a node's address; empty while it does not work
+     * @param pods looks up a cached pod
+     * @param ours whether a node is simulated here
+     * @param nodes returns such a node's address; empty while it is down
      */
     FleetPods(Simulation simulation, ApiRequests api, InstantSource clock,
             Function<NamespacedName, @Nullable Pod> pods, Predicate<String> ours,
@@ -80,7 +80,7 @@ final class FleetPods implements Reconciler<NamespacedName> {
             return Outcome.done();
         }
         if (address.isEmpty()) {
-            // Its node is silent, or has come just now.
+            // The node is silent, or not cached yet.
             return Outcome.again(SILENCE);
         }
         if (known == null) {
@@ -103,7 +103,7 @@ final class FleetPods implements Reconciler<NamespacedName> {
             return Outcome.again(CHANGED);
         }
         if (plan.finished()) {
-            // Its disappearance brings us back, to forget it.
+            // The delete event triggers the cleanup.
             api.delete(path(name), pod.getMetadata().getUid());
             return Outcome.done();
         }
@@ -148,7 +148,7 @@ final class FleetPods implements Reconciler<NamespacedName> {
                 now);
     }
 
-    /** Does what was decided; true when something was started, so that a second look pays. */
+    /** Applies the plan's actions. Returns whether anything changed, so that replanning is worthwhile. */
     private static boolean perform(PodPlan plan, SimulatedPod pod, Instant now) {
         boolean changed = false;
         for (Action action : plan.actions()) {
@@ -163,14 +163,14 @@ final class FleetPods implements Reconciler<NamespacedName> {
                     changed = true;
                 }
                 case Action.BackOff _ -> {
-                    // The status says so; a node would add an event.
+                    // The status shows the backoff. A real node would also record an event.
                 }
             }
         }
         return changed;
     }
 
-    /** Writes the status on the condition that nobody changed the pod meanwhile; false when somebody did, or it is gone. */
+    /** Writes the status. Returns false on a conflict or if the pod was deleted. */
     private boolean report(NamespacedName name, Pod pod, PodStatus status) {
         return api.merge(path(name) + "/status", Map.of("metadata", Map.of("uid", pod.getMetadata().getUid(),
                 "resourceVersion", pod.getMetadata().getResourceVersion()), "status", status)) < 300;

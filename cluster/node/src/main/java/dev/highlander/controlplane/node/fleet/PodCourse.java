@@ -6,29 +6,31 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The stages that the containers of a simulated pod pass.
+ * The simulated lifecycle of a pod's containers.
  *
- * @param starts how long it takes until they run
- * @param readies how long it takes from then on until they are ready
- * @param runs how long they run; empty for ever
- * @param exitCode with what they end, 0 to 255
- * @param fails how many of a hundred runs end with 1 instead, 0 to 100
- * @param stops how long they take to end when asked to; who takes longer than the pod's grace is killed
+ * @param starts the delay until they run
+ * @param readies the further delay until they are ready
+ * @param runs the run time; empty to run forever
+ * @param exitCode the exit code, 0 to 255
+ * @param fails the percentage of runs that exit with 1 instead
+ * @param stops the time to terminate; a container that exceeds the grace period is killed
  */
 public record PodCourse(Span starts, Span readies, Optional<Span> runs, int exitCode, int fails, Span stops) {
-    /** Runs at once and for ever, and ends at once when asked to. */
+    /** Starts at once, runs forever, and terminates at once on request. */
     public static final PodCourse STEADY = new PodCourse(Span.NONE, Span.NONE, Optional.empty(), 0, 0, Span.NONE);
-    /** A pod's annotations that begin so change one stage each: {@code starts}, {@code ready}, {@code runs}, {@code exit-code}, ... */
+    /**
+     * The prefix of the pod annotations that override one setting each, such as {@code starts}, {@code ready},
+     * {@code runs} and {@code exit-code}.
+     */
     public static final String ANNOTATION = "simulation.highlander.plexobject.io/";
 
-    /** The label by which a pod chooses one of a few whole courses. */
+    /** The pod label that selects a predefined lifecycle. */
     static final String OUTCOME = "outcome";
 
     private static final int FAILURE = 42;
-    /** Longer than anybody waits. */
+    /** Effectively forever. */
     private static final Span NEVER = new Span(Duration.ofDays(3650), Duration.ofDays(3650));
 
-    /** Checks the numbers. */
     public PodCourse {
         if (exitCode < 0 || exitCode > 255 || fails < 0 || fails > 100) {
             throw new IllegalArgumentException("exit code " + exitCode + ", " + fails
@@ -37,10 +39,10 @@ public record PodCourse(Span starts, Span readies, Optional<Span> runs, int exit
     }
 
     /**
-     * This course with what the pod itself says: first its label {@code outcome} ({@code succeed}, {@code fail} or {@code stuck}), then its
-     * annotations.
+     * Applies a pod's overrides: first its {@code outcome} label ({@code succeed}, {@code fail} or {@code stuck}), then
+     * its annotations.
      *
-     * @throws IllegalArgumentException an annotation is not what it must be; the message names it
+     * @throws IllegalArgumentException if an annotation is invalid; the message names it
      */
     PodCourse asToldBy(Pod pod) {
         Map<String, String> labels = pod.getMetadata().getLabels() == null ? Map.of() : pod.getMetadata().getLabels();

@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Any number of nodes that run nothing, in one process: an ordinary client of the API server. Thread-safe.
+ * Simulates any number of nodes in one process, without running containers. It is an ordinary API client. Thread-safe.
  *
- * <p>What the API server has is the truth: nodes of an earlier run are taken up again with their pods, and those that are no longer wanted
+ * <p>The API server is the source of truth: nodes from an earlier run are resumed with their pods, and unwanted ones
  * are deleted.
  */
 public final class SimulatedFleet implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SimulatedFleet.class);
-    /** Enough that writes share the disk's time. */
+    /** Enough concurrent writes for the store to batch its disk syncs. */
     private static final int WORKERS = 64;
     private static final Duration SYNC = Duration.ofSeconds(1);
 
@@ -66,12 +66,12 @@ public final class SimulatedFleet implements AutoCloseable {
     }
 
     /**
-     * Starts the nodes; they register in the background.
+     * Starts the nodes, which register in the background.
      *
-     * @param client the API server; stays the caller's
-     * @param version that the nodes report, such as {@code v1.32.0}
-     * @param clock wall time, for the times in statuses
-     * @param time monotonic time, for delays
+     * @param client the caller closes it
+     * @param version the reported kubelet version, such as {@code v1.32.0}
+     * @param clock the wall clock for statuses
+     * @param time the monotonic clock for delays
      */
     public static SimulatedFleet start(KubernetesClient client, Simulation simulation, String version,
             InstantSource clock, TimeSource time) {
@@ -80,7 +80,7 @@ public final class SimulatedFleet implements AutoCloseable {
         return fleet;
     }
 
-    /** Deletes the nodes of earlier runs, in the background: for a cluster that is to have none. */
+    /** Deletes the simulated nodes of earlier runs in the background. */
     public static void forget(KubernetesClient client) {
         Thread.ofVirtual().name("simulated-forget").start(() -> {
             try {
@@ -91,7 +91,7 @@ public final class SimulatedFleet implements AutoCloseable {
         });
     }
 
-    /** How many nodes there are to be. */
+    /** Returns the desired number of nodes. */
     public int size() {
         return fleet.names().size();
     }
@@ -106,7 +106,7 @@ public final class SimulatedFleet implements AutoCloseable {
         return fleet.has(node);
     }
 
-    /** What a node's containers would use, then the node. */
+    /** Returns the simulated usage of a node's containers, followed by that of the node. */
     public List<NodeUsage.Used> usage(String node) {
         return SimulatedUsage.of(pods.byIndex(BY_NODE, node), started, clock.instant());
     }
@@ -122,7 +122,7 @@ public final class SimulatedFleet implements AutoCloseable {
                 .allMatch(work -> work.ready() == 0 && work.inHand() == 0);
     }
 
-    /** Ends the work; to the API server it looks as if all nodes fell silent. Idempotent. */
+    /** Stops the simulation, so that all its nodes stop sending heartbeats. Idempotent. */
     @Override
     public void close() {
         beginning.interrupt();
@@ -131,7 +131,7 @@ public final class SimulatedFleet implements AutoCloseable {
         informers.close();
     }
 
-    /** Nothing is decided before the first lists: a node that is not known yet would look new, and a pod deleted. */
+    /** Starts reconciling once the caches have synced. Before that, nodes would look new and pods deleted. */
     private void begin() {
         try {
             while (!informers.awaitSync(SYNC)) {
@@ -139,7 +139,7 @@ public final class SimulatedFleet implements AutoCloseable {
                     return;
                 }
             }
-            // Those of an earlier run were enqueued as they came; they go if they are no longer wanted.
+            // The informer has already enqueued the nodes of an earlier run, which are deleted if unwanted.
             List<String> wanted = fleet.names();
             wanted.forEach(nodeLoop::enqueue);
             nodeLoop.start();
@@ -152,7 +152,7 @@ public final class SimulatedFleet implements AutoCloseable {
         }
     }
 
-    /** The keys of a pod that stands on one of the nodes, or did until now. */
+    /** Returns the pod's key if it is bound to a simulated node. */
     private List<NamespacedName> ours(Pod pod) {
         String node = pod.getSpec() == null ? null : pod.getSpec().getNodeName();
         return node == null || !fleet.has(node) ? List.of() : List.of(NamespacedName.of(pod));

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The containers of one pod as they would be: a function of the time, the pod's course, and what was asked of them. Not thread-safe.
+ * Computes a simulated pod's container states from the time, its {@link PodCourse}, and start and stop requests. Not
+ * thread-safe.
  */
 final class SimulatedPod {
     private static final int FAILED = 1;
@@ -35,12 +36,12 @@ final class SimulatedPod {
     private final Map<String, Run> runs = HashMap.newHashMap(1);
 
     /**
-     * A run of a container with its whole future, which may yet be cut short.
+     * One container attempt with its precomputed timeline, which a stop may shorten.
      *
-     * @param begins when it runs
-     * @param ready when it is ready
-     * @param ends when it ends; null if it does not by itself
-     * @param stopping whether it was asked to end
+     * @param begins when it starts running
+     * @param ready when it becomes ready
+     * @param ends when it exits; null if it runs forever
+     * @param stopping whether a stop was requested
      */
     private record Run(Attempt attempt, int streak, Instant begins, Instant ready, @Nullable Instant ends, int exitCode,
             boolean stopping, Optional<ContainerState.Exited> previous) {
@@ -65,7 +66,7 @@ final class SimulatedPod {
         this.random = random;
     }
 
-    /** Goes on with a pod whose status tells of containers that ran before this process did. */
+    /** Resumes a pod from the container statuses that an earlier process reported. */
     static SimulatedPod resumed(Pod pod, PodCourse course, RandomGenerator random, Instant now) {
         SimulatedPod resumed = new SimulatedPod(new PodUid(pod.getMetadata().getUid()), course, random);
         PodStatus status = requireNonNullElse(pod.getStatus(), new PodStatus());
@@ -79,7 +80,7 @@ final class SimulatedPod {
         return uid;
     }
 
-    /** Starts a container's next run. One of the init containers that does not stay has done its work at once. */
+    /** Starts a container's next attempt. A regular init container ({@code passing}) completes immediately. */
     void start(Attempt attempt, int streak, boolean passing, Instant now) {
         Run before = runs.get(attempt.container());
         Optional<ContainerState.Exited> previous = before != null
@@ -95,7 +96,7 @@ final class SimulatedPod {
                 fails ? FAILED : passing ? 0 : course.exitCode(), false, previous));
     }
 
-    /** Asks a container to end within its grace; asking again changes nothing. */
+    /** Stops a container within its grace period. Idempotent. */
     void stop(Attempt attempt, Duration grace, Instant now) {
         Run run = runs.get(attempt.container());
         if (run == null || !run.attempt.equals(attempt) || run.stopping
@@ -117,14 +118,14 @@ final class SimulatedPod {
         return containers;
     }
 
-    /** What probes would say of those that run, by name. */
+    /** Returns the simulated probe results, by container name. */
     Map<String, Health> health(Instant now) {
         Map<String, Health> health = HashMap.newHashMap(runs.size());
         runs.forEach((name, run) -> health.put(name, new Health(true, !now.isBefore(run.ready), Optional.empty())));
         return health;
     }
 
-    /** When something changes by itself after now; empty if nothing does. */
+    /** Returns the time of the next state change, if any. */
     Optional<Instant> next(Instant now) {
         return runs.values().stream().flatMap(Run::changes).filter(time -> time.isAfter(now)).min(Instant::compareTo);
     }
@@ -147,7 +148,7 @@ final class SimulatedPod {
             return;
         }
         Instant begins = Instant.parse(state.getRunning().getStartedAt());
-        // What it had left to run is not known; it gets a new time.
+        // The remaining run time is unknown, so draw a new one.
         Instant ends = course.runs().map(span -> now.plus(span.pick(random))).orElse(null);
         Instant ready = Boolean.TRUE.equals(status.getReady()) ? begins : now.plus(course.readies().pick(random));
         runs.put(status.getName(),

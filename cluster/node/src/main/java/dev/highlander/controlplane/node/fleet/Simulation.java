@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which nodes there are to be, and how their pods fare.
+ * The configuration of simulated nodes and their pods' behaviour.
  *
- * @param nodes groups of equal nodes
- * @param pods what happens to pods; the first entry that matches one counts
- * @param jobs how long pods of Jobs and Helm hooks run if no entry matches them; empty for ever
+ * @param nodes groups of identical nodes
+ * @param pods the rules for pods; the first match applies
+ * @param jobs the run time of Job and Helm hook pods that match no rule; empty to run forever
  */
 public record Simulation(List<NodeGroup> nodes, List<PodRule> pods, Optional<Span> jobs) {
-    /** What a node has unless told. */
+    /** The default node capacity. */
     public static final Map<String, Quantity> CAPACITY = Map.of("cpu", new Quantity("32"), "memory",
             new Quantity("128Gi"), "ephemeral-storage", new Quantity("500Gi"), "pods", new Quantity("110"));
 
@@ -28,7 +28,7 @@ public record Simulation(List<NodeGroup> nodes, List<PodRule> pods, Optional<Spa
         this(nodes, pods, Optional.empty());
     }
 
-    /** Checks that no two nodes have one name. */
+    /** Checks that group names are unique and the total is within the limit. */
     public Simulation {
         nodes = List.copyOf(nodes);
         pods = List.copyOf(pods);
@@ -44,18 +44,16 @@ public record Simulation(List<NodeGroup> nodes, List<PodRule> pods, Optional<Spa
     }
 
     /**
-     * Equal nodes.
+     * A group of identical nodes.
      *
-     * @param name how their names begin; a dash and a number from 0 on follow
-     * @param count how many there are, not negative
-     * @param capacity what each offers to pods
-     * @param zones over how many zones they are spread, {@code zone-0} and so on; 0 for none
-     * @param labels further labels
-     * @param taints what keeps pods off them
+     * @param name the name prefix, followed by a dash and a 0-based number
+     * @param count the number of nodes, not negative
+     * @param capacity each node's capacity
+     * @param zones the number of zones ({@code zone-0} and so on); 0 for none
+     * @param labels additional labels
      */
     public record NodeGroup(String name, int count, Map<String, Quantity> capacity, int zones,
             Map<String, String> labels, List<Taint> taints) {
-        /** Checks and copies. */
         public NodeGroup {
             if (!name.matches("[a-z0-9]([-a-z0-9]{0,50}[a-z0-9])?")) {
                 throw new IllegalArgumentException(
@@ -72,32 +70,31 @@ public record Simulation(List<NodeGroup> nodes, List<PodRule> pods, Optional<Spa
     }
 
     /**
-     * What happens to some pods.
+     * Assigns a lifecycle to matching pods.
      *
-     * @param labels which pods: those that have all of these; none for all pods
-     * @param course the stages they pass
+     * @param labels the labels that a pod must have; empty matches all
+     * @param course the lifecycle
      */
     public record PodRule(Map<String, String> labels, PodCourse course) {
-        /** Copies the labels. */
         public PodRule {
             labels = Map.copyOf(labels);
         }
     }
 
-    /** So many nodes of the usual size in three zones, whose pods run at once and for ever. */
+    /** Returns a simulation of default-sized nodes in three zones, whose pods start at once and run forever. */
     public static Simulation ofNodes(int count) {
         return new Simulation(List.of(new NodeGroup("simulated", count, CAPACITY, 3, Map.of(), List.of())), List.of());
     }
 
-    /** The same, where pods of Jobs and Helm hooks succeed after that time. */
+    /** Returns a copy in which Job and Helm hook pods succeed after the given time. */
     public Simulation withJobsEndingAfter(Span time) {
         return new Simulation(nodes, pods, Optional.of(time));
     }
 
     /**
-     * How a pod fares.
+     * Returns a pod's lifecycle.
      *
-     * @throws IllegalArgumentException an annotation of the pod is not what it must be
+     * @throws IllegalArgumentException if one of its annotations is invalid
      */
     PodCourse course(Pod pod) {
         Map<String, String> labels = pod.getMetadata().getLabels() == null ? Map.of() : pod.getMetadata().getLabels();

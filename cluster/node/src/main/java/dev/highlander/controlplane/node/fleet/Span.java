@@ -7,20 +7,19 @@ import java.util.regex.Pattern;
 import java.util.random.RandomGenerator;
 
 /**
- * A time that is not the same each time.
+ * A range of durations from which a value is drawn at random.
  *
- * @param least the shortest, not negative
- * @param most the longest, at least {@code least}
+ * @param least the minimum, not negative
+ * @param most the maximum, at least {@code least}
  */
 public record Span(Duration least, Duration most) {
-    /** No time at all. */
+    /** Always zero. */
     public static final Span NONE = new Span(Duration.ZERO, Duration.ZERO);
 
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
     private static final Map<String, Duration> UNITS = Map.of("ms", Duration.ofMillis(1), "s", Duration.ofSeconds(1),
             "m", Duration.ofMinutes(1), "h", Duration.ofHours(1));
 
-    /** Checks the order. */
     public Span {
         if (least.isNegative() || most.compareTo(least) < 0) {
             throw new IllegalArgumentException(
@@ -45,7 +44,7 @@ public record Span(Duration least, Duration most) {
         }
     }
 
-    /** One of the times in it, all equally likely. */
+    /** Draws a uniformly distributed duration. */
     Duration pick(RandomGenerator random) {
         long width = most.minus(least).toMillis();
         return width == 0 ? least : least.plusMillis(random.nextLong(width + 1));

@@ -2,7 +2,10 @@ package dev.highlander.controlplane.node.logs;
 
 import java.time.Instant;
 
-/** Cuts raw output into log entries. Lines longer than {@link #LONGEST} are cut into several entries, as other runtimes do. */
+/**
+ * Splits raw output into log entries. Lines longer than {@link #LONGEST} become several partial entries, as in other
+ * runtimes.
+ */
 public final class LineCutter {
     /** Longest text of an entry in bytes. */
     public static final int LONGEST = 16 * 1024;
@@ -10,10 +13,10 @@ public final class LineCutter {
     private LineCutter() {}
 
     /**
-     * Adds the whole lines of a piece of output to a log.
+     * Adds the complete lines in a chunk of output to a log.
      *
-     * @param last whether nothing follows, so that a line without an end is taken too
-     * @return how many bytes were taken, from the beginning
+     * @param last whether this is the final chunk, so that an unterminated line is added too
+     * @return the number of bytes consumed
      */
     public static int cut(byte[] raw, int length, boolean last, boolean error, Instant time, LogWriter log) {
         int from = 0;

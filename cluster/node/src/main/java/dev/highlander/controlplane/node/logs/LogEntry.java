@@ -7,14 +7,14 @@ import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 
 /**
- * The form of a line in a log file, that of the container runtime interface: {@code TIME stdout|stderr F|P TEXT}, where P says
- * that the text goes on in the next entry of the same stream. The time always has nine digits after the point, so that the
- * text begins at a fixed place, and times compare as their bytes do.
+ * The CRI log format: {@code TIME stdout|stderr F|P TEXT}, where P marks a partial line that continues in the stream's
+ * next entry. Timestamps always have nine fractional digits, so the text starts at a fixed offset and times compare
+ * bytewise.
  */
 final class LogEntry {
-    /** Length of the time at the head of each entry, in bytes. */
+    /** The length of the timestamp, in bytes. */
     static final int TIME_LENGTH = 30;
-    /** Length of the head in bytes: the text begins there. */
+    /** The length of the header in bytes, which is the offset of the text. */
     static final int HEAD_LENGTH = TIME_LENGTH + " stdout F ".length();
 
     private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'")
@@ -22,18 +22,18 @@ final class LogEntry {
 
     private LogEntry() {}
 
-    /** The head of an entry, up to its text. */
+    /** Formats an entry's header. */
     static byte[] head(Instant time, boolean error, boolean whole) {
         String head = FORM.format(time) + (error ? " stderr " : " stdout ") + (whole ? "F " : "P ");
         return head.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** A time as it stands in an entry. */
+    /** Formats a timestamp. */
     static byte[] time(Instant time) {
         return FORM.format(time).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Whether an entry begins here; what was cut by a full disk or by hand does not count. */
+    /** Whether a line has a valid header. It may not, if a full disk or an editor truncated it. */
     static boolean is(byte[] line, int from, int length) {
         return length >= HEAD_LENGTH && line[from + TIME_LENGTH - 1] == 'Z' && line[from + TIME_LENGTH] == ' ';
     }

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** The files of one log, numbered in the order in which they were begun. */
+/** The rotated files of one log, numbered in order of creation. */
 final class LogFiles {
     private static final String ENDING = ".log";
     private static final int BLOCK = 64 * 1024;
@@ -20,10 +20,10 @@ final class LogFiles {
     private LogFiles() {}
 
     /**
-     * A place in a log.
+     * A position in a log.
      *
-     * @param file   the file's number
-     * @param offset bytes from its beginning
+     * @param file the file's number
+     * @param offset the byte offset in that file
      */
     record Position(long file, long offset) {}
 
@@ -45,7 +45,7 @@ final class LogFiles {
         return numbers;
     }
 
-    /** Where the last so many lines begin; the beginning when there are fewer. */
+    /** Returns the start of the last {@code lines} lines, or of the log if it has fewer. */
     static Position tail(Path directory, long lines) throws IOException {
         long wanted = lines;
         Position start = new Position(0, 0);
@@ -73,7 +73,7 @@ final class LogFiles {
                     return start;
                 }
             } catch (NoSuchFileException _) {
-                return start; // rotated away while we looked
+                return start; // deleted by a concurrent rotation
             }
         }
         return start;

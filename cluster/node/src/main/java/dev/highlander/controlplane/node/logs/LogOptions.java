@@ -5,23 +5,22 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Which part of a log is wanted, and how: the query of the {@code log} subresource.
+ * The query options of the {@code log} subresource.
  *
- * @param follow     go on until the container has ended
- * @param previous   of the run before the newest
- * @param timestamps begin each line with the time at which it was written
- * @param since      only lines written at that time or later
- * @param tail       at most so many of the last lines; not negative
- * @param limitBytes stop after so many bytes; positive
+ * @param follow stream until the container exits
+ * @param previous read the previous attempt's log
+ * @param timestamps prefix each line with its timestamp
+ * @param since only lines written at or after this time
+ * @param tail at most this many of the last lines; not negative
+ * @param limitBytes stop after this many bytes; positive
  */
 public record LogOptions(boolean follow, boolean previous, boolean timestamps, Optional<Instant> since,
         OptionalLong tail,
         OptionalLong limitBytes) {
-    /** Everything there is, as it was written. */
+    /** The whole log, without timestamps. */
     public static final LogOptions ALL = new LogOptions(false, false, false, Optional.empty(), OptionalLong.empty(),
             OptionalLong.empty());
 
-    /** Checks the ranges. */
     public LogOptions {
         if (tail.isPresent() && tail.getAsLong() < 0) {
             throw new IllegalArgumentException("tailLines must be greater than or equal to 0");
@@ -31,32 +30,32 @@ public record LogOptions(boolean follow, boolean previous, boolean timestamps, O
         }
     }
 
-    /** The same, following. */
+    /** Returns a copy that follows the log. */
     public LogOptions following() {
         return new LogOptions(true, previous, timestamps, since, tail, limitBytes);
     }
 
-    /** The same, of the run before. */
+    /** Returns a copy for the previous attempt. */
     public LogOptions ofPrevious() {
         return new LogOptions(follow, true, timestamps, since, tail, limitBytes);
     }
 
-    /** The same, with times. */
+    /** Returns a copy with timestamps. */
     public LogOptions withTimestamps() {
         return new LogOptions(follow, previous, true, since, tail, limitBytes);
     }
 
-    /** The same, from a time on. */
+    /** Returns a copy that starts at the given time. */
     public LogOptions since(Instant time) {
         return new LogOptions(follow, previous, timestamps, Optional.of(time), tail, limitBytes);
     }
 
-    /** The same, with the last lines only. */
+    /** Returns a copy with {@code tailLines} set. */
     public LogOptions lastLines(long lines) {
         return new LogOptions(follow, previous, timestamps, since, OptionalLong.of(lines), limitBytes);
     }
 
-    /** The same, with the first bytes only. */
+    /** Returns a copy with {@code limitBytes} set. */
     public LogOptions firstBytes(long bytes) {
         return new LogOptions(follow, previous, timestamps, since, tail, OptionalLong.of(bytes));
     }

@@ -8,15 +8,14 @@ public interface LogSource {
     /** The directory of its files; see {@link LogWriter}. */
     Path directory();
 
-    /** Whether everything that will ever be written stands in the files. */
+    /** Whether the files hold the final output. */
     boolean complete();
 
     /**
-     * Waits for news.
+     * Waits until the log changes or the timeout expires.
      *
-     * @param seen    what an earlier call returned, or -1
-     * @param timeout how long at most
-     * @return a number that grows with each piece of news; the same as {@code seen} when there is none
+     * @param seen the result of an earlier call, or -1
+     * @return a counter that increases with each change; equal to {@code seen} if there was none
      */
     long await(long seen, Duration timeout) throws InterruptedException;
 }

@@ -43,7 +43,7 @@ public final class LogStream extends InputStream {
     private boolean lineBegins = true;
     private boolean ended;
 
-    /** Opens a log; {@link LogOptions#previous()} has been heeded by whoever chose the source. */
+    /** Opens a log. The caller handles {@link LogOptions#previous()} by choosing the source. */
     public LogStream(LogSource source, LogOptions options) throws IOException {
         this.source = source;
         this.options = options;
@@ -99,7 +99,7 @@ public final class LogStream extends InputStream {
     @Override
     public void close() throws IOException {
         closed = true;
-        // A reader that waits lets go by itself.
+        // A blocked reader releases the file itself.
         if (reading.tryLock()) {
             try {
                 release();
@@ -109,7 +109,7 @@ public final class LogStream extends InputStream {
         }
     }
 
-    /** Makes sure that there is something to hand out; false at the end. */
+    /** Fills the output buffer. Returns false at the end of the log. */
     private boolean fill() throws IOException {
         long seen = -1;
         while (readyFrom == readyTo) {
@@ -117,7 +117,7 @@ public final class LogStream extends InputStream {
                 release();
                 return false;
             }
-            // In this order: what is written before the end is seen must be read before we believe the end.
+            // Check for completion before reading, so that the final output is not missed.
             boolean complete = source.complete();
             if (!advance()) {
                 if (complete || !options.follow()) {
@@ -140,7 +140,7 @@ public final class LogStream extends InputStream {
         }
     }
 
-    /** Reads one block and turns its whole lines into output; false when nothing more stands in the files. */
+    /** Reads one block and converts its complete lines. Returns false if no more data is available. */
     private boolean advance() throws IOException {
         FileChannel open = open();
         if (open == null) {
@@ -183,7 +183,7 @@ public final class LogStream extends InputStream {
         if (LogFiles.numbers(source.directory()).higher(file) == null) {
             return false;
         }
-        // The next file is begun after the last byte of this one: look once more before leaving it.
+        // The next file exists, so this one is complete. Check it once more before moving on.
         FileChannel open = channel;
         if (open != null && open.size() > offset) {
             return true;

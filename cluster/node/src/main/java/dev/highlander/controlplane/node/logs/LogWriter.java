@@ -14,19 +14,18 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a log: a directory of numbered files, each begun when the one before has reached its size, the oldest deleted.
+ * Writes a container log as numbered files, rotating by size and deleting the oldest. Not thread-safe.
  *
- * <p>The protocol, so that a writer that dies at any point neither loses nor doubles a line:
+ * <p>A crash of the writer neither loses nor duplicates a line:
  * <ol>
- * <li>Entries are gathered and appended to the newest file.
- * <li>Then the cursor (number and length of that file, and how far each raw stream was read) replaces the old one by a rename.
- * <li>A new writer cuts the file named by the cursor to the length named there, deletes later ones, and goes on reading the
- * streams where the cursor says.
+ * <li>Buffered entries are appended to the newest file.
+ * <li>The cursor (that file's number and length, and the offset in each raw stream) is replaced by an atomic rename.
+ * <li>A new writer truncates the file to the cursor's length, deletes later files, and resumes the streams at the
+ *     cursor's offsets.
  * </ol>
- * Not thread-safe.
  */
 public final class LogWriter implements AutoCloseable {
-    /** Size at which a file is closed, in bytes. */
+    /** The size at which a file is rotated, in bytes. */
     public static final long FILE_SIZE = 10L << 20;
     /** How many files are kept. */
     public static final int FILES = 5;
@@ -38,19 +37,19 @@ public final class LogWriter implements AutoCloseable {
     private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
     private @Nullable FileChannel channel;
     private Cursor cursor;
-    /** The latest head: thousands of lines of one piece of output share it. */
+    /** The last header, cached because thousands of lines in one chunk share it. */
     private byte[] head = {};
     private @Nullable Instant headTime;
     private boolean headError;
     private boolean headWhole;
 
     /**
-     * How far a log has come.
+     * The log's checkpoint.
      *
-     * @param file   number of the newest file
+     * @param file the newest file's number
      * @param length its length in bytes
-     * @param output raw bytes of the standard output that stand in the log
-     * @param error  raw bytes of the standard error that stand in the log
+     * @param output the raw stdout bytes consumed
+     * @param error the raw stderr bytes consumed
      */
     private record Cursor(long file, long length, long output, long error) {}
 
@@ -74,17 +73,17 @@ public final class LogWriter implements AutoCloseable {
         }
     }
 
-    /** Raw bytes of the standard output that stand in the log. */
+    /** Returns the number of raw stdout bytes that are committed to the log. */
     public long output() {
         return cursor.output();
     }
 
-    /** Raw bytes of the standard error that stand in the log. */
+    /** Returns the number of raw stderr bytes that are committed to the log. */
     public long error() {
         return cursor.error();
     }
 
-    /** Gathers one entry; it is written by {@link #commit}. */
+    /** Buffers one entry until {@link #commit}. */
     public void add(Instant time, boolean error, boolean whole, byte[] text, int from, int length) {
         if (error != headError || whole != headWhole || !time.equals(headTime)) {
             head = LogEntry.head(time, error, whole);
@@ -98,10 +97,10 @@ public final class LogWriter implements AutoCloseable {
     }
 
     /**
-     * Writes what was gathered.
+     * Writes the buffered entries and the cursor.
      *
-     * @param output raw bytes of the standard output that stand in the log from now on
-     * @param error  the same of the standard error
+     * @param output the total raw stdout bytes consumed
+     * @param error the total raw stderr bytes consumed
      */
     public void commit(long output, long error) throws IOException {
         long file = cursor.file();
@@ -119,7 +118,7 @@ public final class LogWriter implements AutoCloseable {
             at += open.write(bytes, at);
         }
         writeCursor(new Cursor(file, at, output, error));
-        // Only now: before, a reader of the old cursor might have needed them.
+        // Delete only after the cursor is written; a reader of the old cursor might need the file.
         if (length == 0 && file >= FILES) {
             Files.deleteIfExists(LogFiles.path(directory, file - FILES));
         }
@@ -152,7 +151,8 @@ public final class LogWriter implements AutoCloseable {
         } catch (NoSuchFileException _) {
             return new Cursor(0, 0, 0, 0);
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-            // After a power failure the file may be there and empty. Its run has ended then; what it wrote goes into a new file.
+            // A power failure can leave the cursor empty. The container has exited by then, so put its output into a
+            // new file.
             long last = LogFiles.numbers(directory).isEmpty() ? -1 : LogFiles.numbers(directory).last();
             return new Cursor(last + 1, 0, 0, 0);
         }

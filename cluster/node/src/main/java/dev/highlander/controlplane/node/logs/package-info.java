@@ -1,8 +1,8 @@
 /**
- * What containers have written: kept in files of one line an entry, rotated by size, and read back with time stamps.
+ * Container logs in the CRI format, rotated by size.
  *
- * <p>In: raw output, collected by a runtime. Out: {@link dev.highlander.controlplane.node.logs.LogStream}, with the options of
- * {@code kubectl logs}. The files survive the agent; a cursor beside them says which raw bytes they hold.
+ * <p>A runtime writes raw output, and {@link dev.highlander.controlplane.node.logs.LogStream} reads it with the options
+ * of {@code kubectl logs}. The files survive an agent restart; a cursor file records how much raw output they contain.
  */
 @NullMarked
 package dev.highlander.controlplane.node.logs;

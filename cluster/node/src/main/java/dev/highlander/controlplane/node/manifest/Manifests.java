@@ -15,18 +15,18 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The folder whose files describe a node's static pods, one each, in YAML or JSON. Used by one thread at a time. */
+/** Reads the static pod directory: one pod per YAML or JSON file. Not thread-safe. */
 public final class Manifests {
     private static final Logger log = LoggerFactory.getLogger(Manifests.class);
 
     private final KubernetesSerialization form = new KubernetesSerialization();
     private final Path folder;
     private final String node;
-    /** What was wrong with a file when it was last read, by its name: told once. */
+    /** Each file's last error, so that it is logged only once. */
     private Map<String, String> faults = new HashMap<>();
 
     /**
-     * Those of a node.
+     * Creates the reader for a node.
      *
      * @param folder need not exist
      */
@@ -35,7 +35,7 @@ public final class Manifests {
         this.node = node;
     }
 
-    /** The pods, by uid. A file that describes none is passed over, and the log says why; so are files whose names begin with a dot. */
+    /** Returns the pods by UID. Invalid files are logged and skipped, and dotfiles are ignored. */
     public Map<String, Pod> read() throws IOException {
         Map<String, Pod> pods = new TreeMap<>();
         Map<String, String> found = new HashMap<>();
@@ -46,7 +46,7 @@ public final class Manifests {
                 Pod pod = StaticPod.of(parse(text), name, text, node);
                 pods.put(pod.getMetadata().getUid(), pod);
             } catch (NoSuchFileException _) {
-                // It has just gone.
+                // The file was just deleted.
             } catch (IOException | IllegalArgumentException e) {
                 found.put(name, String.valueOf(e.getMessage()));
             }
@@ -74,7 +74,7 @@ public final class Manifests {
         try {
             described = form.unmarshal(text);
         } catch (RuntimeException e) {
-            // The parser's own words, without the place in its classes.
+            // Keep only the first line of the parser's message.
             throw new IllegalArgumentException(String.valueOf(e.getMessage()).lines().findFirst().orElse(""), e);
         }
         if (!(described instanceof Pod pod)) {

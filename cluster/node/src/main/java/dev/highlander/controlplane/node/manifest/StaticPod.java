@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A pod that a file on the node describes. As with a kubelet its uid is a hash, so that a changed file is another pod, and its name ends with
- * the node's.
+ * Builds static pods and their mirror pods. As in the kubelet, a static pod's UID is a hash of its manifest, so an edit
+ * creates a new pod, and its name ends with the node's name.
  */
 public final class StaticPod {
-    /** Marks what stands for a static pod on the API server; its value is the static pod's uid. */
+    /** The annotation that marks a mirror pod. Its value is the static pod's UID. */
     public static final String MIRROR = "kubernetes.io/config.mirror";
     private static final String HASH = "kubernetes.io/config.hash";
     private static final String SOURCE = "kubernetes.io/config.source";
@@ -27,11 +27,11 @@ public final class StaticPod {
     private StaticPod() {}
 
     /**
-     * Makes it of what a file says.
+     * Builds a static pod from a manifest.
      *
-     * @param described the pod in the file
-     * @param file the file's name; two files may say the same
-     * @param text what stands in the file
+     * @param described the parsed pod
+     * @param file the file's name, which distinguishes identical manifests
+     * @param text the file's content
      */
     public static Pod of(Pod described, String file, String text, String node) {
         ObjectMeta metadata = described.getMetadata() == null ? new ObjectMeta() : described.getMetadata();
@@ -40,13 +40,13 @@ public final class StaticPod {
         return new PodBuilder(described).editOrNewMetadata().withUid(hash)
                 .withName(metadata.getName() + "-" + node.toLowerCase(Locale.ROOT)).withNamespace(namespace)
                 .addToAnnotations(Map.of(HASH, hash, SOURCE, "file")).endMetadata()
-                // It ends with its file, and not because somebody taints the node.
+                // Tolerate all NoExecute taints: only removing the manifest stops a static pod.
                 .editOrNewSpec().withNodeName(node)
                 .addToTolerations(new TolerationBuilder().withOperator("Exists").withEffect("NoExecute").build())
                 .endSpec().withStatus(null).build();
     }
 
-    /** What stands for it on the API server, and goes when the node is deleted. */
+    /** Builds the mirror pod, which the Node owns. */
     public static Pod mirror(Pod pod, Node node) {
         return new PodBuilder(pod).editMetadata().withUid(null).withResourceVersion(null)
                 .addToAnnotations(MIRROR, pod.getMetadata().getUid())
@@ -56,13 +56,13 @@ public final class StaticPod {
                 .endMetadata().build();
     }
 
-    /** The uid of the static pod for which a pod stands; empty if it stands for itself. */
+    /** Returns the static pod's UID if this is a mirror pod. */
     public static Optional<String> mirrored(Pod pod) {
         Map<String, String> annotations = pod.getMetadata().getAnnotations();
         return Optional.ofNullable(annotations == null ? null : annotations.get(MIRROR));
     }
 
-    /** The static pod as its mirror shows it: what the API server has filled in, and the status that was reported. Others are left as they are. */
+    /** Converts a mirror pod back to its static pod, keeping the defaults and status. Returns other pods unchanged. */
     public static Pod behind(Pod pod) {
         return mirrored(pod)
                 .map(uid -> new PodBuilder(pod).editMetadata().withUid(uid).withDeletionTimestamp(null)

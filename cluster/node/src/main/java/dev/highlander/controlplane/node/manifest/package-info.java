@@ -1,6 +1,4 @@
-/**
- * Static pods: in come the files of a folder, out go pods that belong to the node and to nobody else, and their mirrors on the API server.
- */
+/** Static pods, which a node runs from manifest files, and their mirror pods on the API server. */
 @NullMarked
 package dev.highlander.controlplane.node.manifest;
 

@@ -10,17 +10,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Whose turn it is among the pods behind a front: one after the other, or the same for the same client. Thread-safe. */
+/** Chooses a Service port's backend: round-robin, with optional client IP session affinity. Thread-safe. */
 final class Backends {
-    /** More clients than this are not remembered: the one that was silent for the longest is led anew. */
+    /** The size limit of the affinity table. The least recently seen client is evicted. */
     private static final int MOST_CLIENTS = 10_000;
 
     private final TimeSource time;
-    // All guarded by this.
+    // The fields below are guarded by this.
     private List<Backend> all = List.of();
     private Duration affinity = Duration.ZERO;
     private int next;
-    /** In the order of their last connection. */
+    /** The affinity table, in LRU order. */
     private final Map<InetAddress, Led> clients = new LinkedHashMap<>(16, 0.75f, true);
 
     private record Led(Backend to, long at) {}
@@ -29,14 +29,14 @@ final class Backends {
         this.time = time;
     }
 
-    /** From now on these; clients that were led elsewhere are led anew. */
+    /** Replaces the backends and the affinity timeout, and drops affinities to removed backends. */
     synchronized void set(List<Backend> backends, Duration lasting) {
         all = List.copyOf(backends);
         affinity = lasting;
         clients.values().removeIf(led -> lasting.isZero() || !all.contains(led.to()));
     }
 
-    /** Where to lead a client: the first is meant, the others are for when it does not answer. */
+    /** Returns the backends to try for a client: the chosen one first, then the fallbacks. */
     synchronized List<Backend> choose(InetAddress client) {
         if (all.isEmpty()) {
             return List.of();
@@ -51,7 +51,7 @@ final class Backends {
         return order;
     }
 
-    /** A client was led there. */
+    /** Records a client's backend for session affinity. */
     synchronized void led(InetAddress client, Backend backend) {
         if (affinity.isZero()) {
             return;

@@ -2,7 +2,7 @@ package dev.highlander.controlplane.node.network;
 
 import java.io.IOException;
 
-/** Listens at a front and passes on what comes. */
+/** A userspace proxy for one address and port. */
 interface Forwarder extends AutoCloseable {
     /**
      * Opens the listener.
@@ -17,7 +17,7 @@ interface Forwarder extends AutoCloseable {
         };
     }
 
-    /** Listens no more: the port is free when this returns. Streams that are open go on to their end. Idempotent. */
+    /** Stops listening, and frees the port before returning. Open connections continue. Idempotent. */
     @Override
     void close();
 }

@@ -16,27 +16,25 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An address and port of a service, and the pods behind it.
+ * One address and port of a Service, with its endpoints.
  *
  * @param listen where clients connect
- * @param backends where they are led; empty when no pod can serve
- * @param affinity how long a client is led to the same pod; zero: each connection by itself
+ * @param backends the endpoints; empty if no pod can serve
+ * @param affinity the session affinity timeout; zero for none
  */
 record Front(Listen listen, List<Backend> backends, Duration affinity) {
-    /** Where node ports are open on every node. */
+    /** The address at which every node opens node ports. */
     static final String NODE = "127.0.0.1";
     private static final Duration USUAL_AFFINITY = Duration.ofHours(3);
 
-    /** A protocol that is passed on. */
+    /** The proxied protocols. */
     enum Protocol {
-        /** Streams. */
         TCP,
-        /** Datagrams. */
         UDP
     }
 
     /**
-     * Where somebody listens.
+     * A listening address.
      *
      * @param address an IPv4 address
      */
@@ -47,18 +45,14 @@ record Front(Listen listen, List<Backend> backends, Duration affinity) {
         }
     }
 
-    /**
-     * Where a pod listens.
-     *
-     * @param address an IP address
-     */
+    /** An endpoint's IP address and port. */
     record Backend(String address, int port) {}
 
     /**
-     * All fronts of a service, for the pods of one node.
+     * Returns a Service's cluster IP ports and node ports on one node.
      *
-     * @param slices the slices of the service
-     * @param node the node's name, for services that want to stay on it
+     * @param slices the Service's EndpointSlices
+     * @param node the node's name, for the Local traffic policies
      */
     static List<Front> of(Service service, List<EndpointSlice> slices, String node) {
         List<Front> fronts = new ArrayList<>();
@@ -71,7 +65,7 @@ record Front(Listen listen, List<Backend> backends, Duration affinity) {
                 default -> null;
             };
             if (protocol == null) {
-                continue; // SCTP is not passed on
+                continue; // SCTP is not proxied
             }
             if (hasAddress(service)) {
                 fronts.add(new Front(new Listen(protocol, spec.getClusterIP(), port.getPort()),
@@ -92,7 +86,7 @@ record Front(Listen listen, List<Backend> backends, Duration affinity) {
         return new Front(new Listen(listen.protocol(), address, listen.port()), backends, affinity);
     }
 
-    /** Whether a service has an address that stands for its pods. */
+    /** Whether the Service has a cluster IP. */
     static boolean hasAddress(Service service) {
         String address = service.getSpec().getClusterIP();
         return address != null && !address.isEmpty() && !address.equals("None")
@@ -111,7 +105,7 @@ record Front(Listen listen, List<Backend> backends, Duration affinity) {
         return seconds == null ? USUAL_AFFINITY : Duration.ofSeconds(seconds);
     }
 
-    /** Those that are ready; if there are none, those that still serve while they end, as in Kubernetes. */
+    /** Returns the ready endpoints or, if there are none, the terminating ones that still serve, as kube-proxy does. */
     private static List<Backend> backends(ServicePort port, List<EndpointSlice> slices, String onlyNode) {
         Set<Backend> ready = new LinkedHashSet<>();
         Set<Backend> ending = new LinkedHashSet<>();
@@ -138,14 +132,14 @@ record Front(Listen listen, List<Backend> backends, Duration affinity) {
         return List.copyOf(ready.isEmpty() ? ending : ready);
     }
 
-    /** The port of the slice's endpoints that a service's port leads to, or 0. */
+    /** Returns the slice's port for a Service port, or 0 if it has none. */
     private static int number(ServicePort port, EndpointSlice slice) {
         String name = requireNonNullElse(port.getName(), "");
         for (EndpointPort one : requireNonNullElse(slice.getPorts(), List.<EndpointPort>of())) {
             if (name.equals(requireNonNullElse(one.getName(), ""))
                     && requireNonNullElse(one.getProtocol(), "TCP").equals(
                             requireNonNullElse(port.getProtocol(), "TCP"))) {
-                // A slice without a number means every port: the service's own then.
+                // A slice port without a number means all ports, so use the Service's target port.
                 return one.getPort() == null ? target(port) : one.getPort();
             }
         }

@@ -15,14 +15,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Addresses that this machine answers under besides its own: one local route on loopback each, by {@code ip} of iproute2.
+ * Makes cluster IPs local to this machine, with one loopback route each, using iproute2's {@code ip}.
  *
- * <p>The routes bear a protocol number of ours. So who starts after somebody was killed finds what was left behind, and takes away what
- * nobody listens at. No other setting of the machine is touched. Thread-safe.
+ * <p>The routes carry our own protocol number, so the next start can find those left by a killed process and remove the
+ * ones without a listener. No other system setting is changed. Thread-safe.
  */
 final class LoopbackAddresses implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LoopbackAddresses.class);
-    /** From the range that Linux leaves to others ({@code rtnetlink(7)}), and none that a routing daemon is known by. */
+    /**
+     * Our routing protocol number: from the userspace range ({@code rtnetlink(7)}), and unused by known routing
+     * daemons.
+     */
     private static final String OURS = "72";
     /** Where {@code ip} may be. */
     static final List<Path> PLACES = List.of(Path.of("/usr/sbin/ip"), Path.of("/sbin/ip"),
@@ -40,7 +43,7 @@ final class LoopbackAddresses implements AutoCloseable {
         this.range = range;
     }
 
-    /** The machine does not let us have addresses; the message says what is missing. */
+    /** Addresses cannot be added on this machine. The message says what is missing. */
     static final class NotAllowedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -50,11 +53,11 @@ final class LoopbackAddresses implements AutoCloseable {
     }
 
     /**
-     * Finds out whether addresses can be had, by adding one, and clears away what a killed process has left.
+     * Checks that addresses can be added, by adding one, and removes those left by a killed process.
      *
-     * @param places where to look for the program
-     * @param range which addresses are ours; what else is there belongs to another cluster
-     * @throws NotAllowedException they can't
+     * @param places the paths to search for {@code ip}
+     * @param range this cluster's addresses; others are left alone
+     * @throws NotAllowedException if addresses cannot be added
      */
     static LoopbackAddresses open(List<Path> places, ServiceRange range)
             throws NotAllowedException, InterruptedException {
@@ -66,16 +69,16 @@ final class LoopbackAddresses implements AutoCloseable {
             addresses.add(range.nameServer());
             addresses.clear();
         } catch (InterruptedException e) {
-            addresses.close(); // nobody else will know of it
+            addresses.close(); // the caller never gets the instance
             throw e;
         }
         return addresses;
     }
 
     /**
-     * Has the machine answer under an address. Idempotent.
+     * Adds a local route for an address. Idempotent.
      *
-     * @throws NotAllowedException it may not
+     * @throws NotAllowedException if that fails
      */
     void add(String address) throws NotAllowedException, InterruptedException {
         if (!address.startsWith("127.")) {
@@ -90,7 +93,7 @@ final class LoopbackAddresses implements AutoCloseable {
         }
     }
 
-    /** The machine need not answer under an address any more, unless another process listens there: it has its own cluster. */
+    /** Removes an address, unless another process, such as another cluster, listens on it. */
     void remove(String address) throws InterruptedException {
         if (added.contains(address) && !listening().contains(address)) {
             added.remove(address);
@@ -98,7 +101,7 @@ final class LoopbackAddresses implements AutoCloseable {
         }
     }
 
-    /** Gives back all addresses that were added. */
+    /** Removes all addresses that were added. */
     @Override
     public void close() {
         try {
@@ -144,8 +147,8 @@ final class LoopbackAddresses implements AutoCloseable {
     }
 
     /**
-     * {@code 0100007F:1F90} is 127.0.0.1: a number in the machine's order of bytes, which is the small end first. Java listens at IPv4
-     * addresses by sockets of version 6, which have it as their last part.
+     * Parses a little-endian address from {@code /proc/net}: {@code 0100007F:1F90} is 127.0.0.1. Also accepts
+     * IPv4-mapped IPv6 addresses, which Java's sockets use.
      */
     static String address(String text) {
         int colon = text.indexOf(':');
@@ -157,7 +160,7 @@ final class LoopbackAddresses implements AutoCloseable {
         return (bytes[3] & 255) + "." + (bytes[2] & 255) + "." + (bytes[1] & 255) + "." + (bytes[0] & 255);
     }
 
-    /** What the program says on either output. */
+    /** Runs {@code ip} and returns its combined output. */
     private String run(String... arguments) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(ip);
         builder.command().addAll(List.of(arguments));

@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Writes the files by which a pod's programs find names, where they have to differ from the machine's.
+ * Writes a pod's {@code resolv.conf}, {@code nsswitch.conf} and {@code hosts} where they must differ from the host's.
  *
- * @param etc the machine's configuration, {@code /etc}
+ * @param etc the host's {@code /etc}
  */
 record NameFiles(Path etc) {
     private static final String VOLUME = "highlander-names";
-    /** With what is to happen after each, as {@code [!UNAVAIL=return]}. */
+    /** Matches the resolve and mdns sources, each with its optional action, such as {@code [!UNAVAIL=return]}. */
     private static final Pattern DETOURS = Pattern.compile("\\s+(resolve|mdns\\w*)(\\s+\\[[^\\]]*\\])?(?=\\s|$)");
 
     /**
-     * Writes them and says what to show where.
+     * Writes the files and returns their mounts.
      *
-     * @param cluster the address of the cluster's name server; empty if there is none
+     * @param cluster the cluster DNS address; empty if there is none
      */
     List<Mount> write(Pod pod, String cluster, Path directory) throws IOException {
         List<Mount> mounts = new ArrayList<>();
@@ -49,9 +49,8 @@ record NameFiles(Path etc) {
     }
 
     /**
-     * The C library's sources of names without those that would answer for the cluster's names and know nothing of them: the machine's
-     * resolver service, which is asked through a socket and never reads {@code resolv.conf}, and multicast DNS, which takes all of
-     * {@code .local} for its own.
+     * Removes the NSS sources that would intercept cluster names: systemd-resolved, which ignores the pod's
+     * {@code resolv.conf}, and multicast DNS, which claims all of {@code .local}.
      */
     static String withoutDetours(String sources) {
         StringBuilder text = new StringBuilder();
@@ -71,12 +70,12 @@ record NameFiles(Path etc) {
     private void show(String name, String text, Path directory, List<Mount> mounts) throws IOException {
         Path target = etc.resolve(name);
         if (!Files.exists(target) && Files.isSymbolicLink(target)) {
-            return; // it leads nowhere, so nothing can be shown there
+            return; // a dangling symlink cannot be a mount point
         }
         Files.createDirectories(directory);
         Path file = directory.resolve(name);
         Files.writeString(file, text, StandardCharsets.UTF_8);
-        // Containers may run as others than we do.
+        // Containers may run as another user.
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         mounts.add(new Mount(VOLUME, file, target.toString(), false));
     }

@@ -12,9 +12,9 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The service {@code kube-dns}, which says at which address the cluster's name server is.
+ * The {@code kube-dns} Service, which defines the cluster DNS address.
  *
- * @param address its cluster address
+ * @param address its cluster IP
  */
 record NameService(String address) {
     private static final String NAMESPACE = "kube-system";
@@ -22,9 +22,9 @@ record NameService(String address) {
     private static final int PORT = 53;
 
     /**
-     * Finds the service, or makes it: at the usual address, unless another cluster on this machine has that.
+     * Finds or creates the Service. It gets the conventional address, unless another cluster on this machine uses that.
      *
-     * @throws NotAllowedException the machine may not have its address
+     * @throws NotAllowedException if the address cannot be added to loopback
      */
     static NameService find(KubernetesClient client, LoopbackAddresses addresses, ServiceRange range)
             throws NotAllowedException, InterruptedException {
@@ -48,7 +48,7 @@ record NameService(String address) {
             return client.resource(service).create();
         } catch (KubernetesClientException e) {
             if (address != null && e.getCode() == 422) {
-                return create(client, null); // another service has got it by chance
+                return create(client, null); // the address is already allocated to another Service
             }
             throw e;
         }
@@ -62,7 +62,7 @@ record NameService(String address) {
         }
     }
 
-    /** Whether whoever listens there does so for the cluster of that identity. */
+    /** Whether the DNS server at this address serves the cluster with the given identity. */
     boolean answersFor(String identity) {
         return Questions.identityAt(address, PORT).filter(identity::equals).isPresent();
     }

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** What the containers of a node are told of services. */
+/** Provides a node's containers with service environment variables and DNS configuration. */
 public interface PodNetwork {
-    /** Nothing. */
+    /** Provides no variables and no files. */
     PodNetwork NONE = new PodNetwork() {
         @Override
         public Map<String, String> variables(Pod pod) {
@@ -25,15 +25,15 @@ public interface PodNetwork {
     /** Opens node ports at these addresses of the node, besides loopback. */
     default void openNodePortsAt(List<String> addresses) {}
 
-    /** Variables for a pod's containers, which their own take precedence over. */
+    /** Returns the service variables for a pod. A container's own variables take precedence. */
     Map<String, String> variables(Pod pod) throws InterruptedException;
 
     /**
-     * The files by which programs of the pod find names, such as {@code /etc/resolv.conf}.
+     * Writes a pod's DNS configuration files, such as {@code /etc/resolv.conf}.
      *
-     * @param directory where the files may be kept as long as the pod lives; need not exist
-     * @return what to show in place of the machine's files; nothing if these will do
-     * @throws IOException if they cannot be written
+     * @param directory where to keep them for the pod's lifetime; need not exist
+     * @return the mounts that replace the host's files; empty if those suffice
+     * @throws IOException if the files cannot be written
      */
     List<Mount> names(Pod pod, Path directory) throws IOException, InterruptedException;
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Tells on the node's object whether services can be reached there, and why not. */
+/** Maintains the Node condition that reports whether Services are reachable there. */
 final class ReachabilityCondition implements AutoCloseable {
     /** The condition's type. */
     static final String TYPE = "highlander.plexobject.io/ServicesReachable";
@@ -37,7 +37,7 @@ final class ReachabilityCondition implements AutoCloseable {
         controller.start();
     }
 
-    /** Sets the condition; returns whether it differs from what was said before. */
+    /** Sets the condition, and returns whether it changed. */
     boolean set(boolean reachable, String reason, String message) {
         Answer next = new Answer(reachable, reason, message);
         boolean changed = !next.equals(answer);
@@ -68,7 +68,7 @@ final class ReachabilityCondition implements AutoCloseable {
             return Outcome.done();
         } catch (KubernetesClientException e) {
             if (e.getCode() == 404) {
-                return Outcome.again(UNTIL_REGISTERED); // the node agent makes it
+                return Outcome.again(UNTIL_REGISTERED); // the node agent has yet to register the Node
             }
             throw e;
         }

@@ -14,18 +14,18 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A {@code resolv.conf}: whom to ask for names, and how. Pure.
+ * A parsed {@code resolv.conf}. Pure.
  *
- * @param servers addresses of name servers
- * @param searches domains in which short names are looked for
- * @param options as {@code ndots:5}, by their first part
+ * @param servers the name servers' addresses
+ * @param searches the search domains
+ * @param options options such as {@code ndots:5}, by name
  */
 record ResolverFile(List<String> servers, List<String> searches, Map<String, String> options) {
-    /** What the C library reads of each. */
+    /** The resolver's limits on name servers and search domains. */
     private static final int MOST_SERVERS = 3;
     private static final int MOST_SEARCHES = 32;
 
-    /** Reads the machine's own; what is not known is left out. */
+    /** Parses a file, ignoring unknown directives. */
     static ResolverFile read(String text) {
         List<String> servers = new ArrayList<>();
         List<String> searches = new ArrayList<>();
@@ -42,7 +42,7 @@ record ResolverFile(List<String> servers, List<String> searches, Map<String, Str
                 }
                 case "options" -> values.forEach(option -> option(option, options));
                 default -> {
-                    // a comment, or something for others
+                    // a comment or an unknown directive
                 }
             }
         }
@@ -50,9 +50,9 @@ record ResolverFile(List<String> servers, List<String> searches, Map<String, Str
     }
 
     /**
-     * What a pod's programs shall read, by its DNS policy.
+     * Derives a pod's configuration from this one, by its dnsPolicy and dnsConfig.
      *
-     * @param cluster the address of the cluster's name server
+     * @param cluster the cluster DNS address
      */
     ResolverFile of(Pod pod, String cluster) {
         String policy = requireNonNullElse(pod.getSpec().getDnsPolicy(), "ClusterFirst");

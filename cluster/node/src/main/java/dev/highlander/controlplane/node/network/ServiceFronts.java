@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens for every service where it should, and leads to the pods that it has at the time.
+ * The service proxy, like kube-proxy in userspace mode: listens on each Service's ports and forwards to its current
+ * endpoints.
  *
- * <p>A front without pods has no listener: clients are refused at once, as by Kubernetes.
+ * <p>A port without endpoints has no listener, so connections are refused at once, as in Kubernetes.
  */
 final class ServiceFronts implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServiceFronts.class);
@@ -37,7 +38,7 @@ final class ServiceFronts implements AutoCloseable {
     private final Events events;
     private final Controller<NamespacedName> controller;
     private final Map<NamespacedName, Served> open = new ConcurrentHashMap<>();
-    /** Where it was tried to listen in vain. */
+    /** The addresses that could not be bound. */
     private final Set<Listen> refused = ConcurrentHashMap.newKeySet();
     /** Guarded by this. */
     private boolean started;
@@ -54,9 +55,9 @@ final class ServiceFronts implements AutoCloseable {
     }
 
     /**
-     * Begins to listen, if this has not begun yet.
+     * Starts the proxy. Idempotent.
      *
-     * @param machine takes the services' addresses; null if that is not allowed: then only node ports are served
+     * @param machine adds cluster IPs to loopback; null if that is not permitted, so that only node ports are served
      */
     synchronized void start(@Nullable LoopbackAddresses machine) {
         if (!started) {
@@ -74,7 +75,7 @@ final class ServiceFronts implements AutoCloseable {
         }
     }
 
-    /** Whether it was tried to listen there in vain. */
+    /** Whether binding this address has failed. */
     boolean refused(Optional<Listen> front) {
         return front.filter(refused::contains).isPresent();
     }
@@ -118,7 +119,7 @@ final class ServiceFronts implements AutoCloseable {
         }
         boolean complete = true;
         try {
-            // Added anew before every listener: another cluster on this machine may have taken it for a leftover.
+            // Add the route before each new listener: another cluster on this machine may have removed it as stale.
             if (machine != null && !served.address.isEmpty() && !(served.address.equals(before)
                     && served.fronts.keySet().containsAll(wanted.keySet()))) {
                 machine.add(served.address);
@@ -135,7 +136,7 @@ final class ServiceFronts implements AutoCloseable {
         return complete ? Outcome.done() : Outcome.again(AGAIN);
     }
 
-    /** Whether somebody listens at the front and leads to its pods. */
+    /** Opens a listener if necessary and updates its backends. Returns false if it cannot be opened. */
     private boolean lead(Service service, Front front, Served served) {
         Listening listening = served.fronts.get(front.listen());
         if (listening == null) {
@@ -156,9 +157,9 @@ final class ServiceFronts implements AutoCloseable {
         return true;
     }
 
-    /** What stands for a service; touched by the one thread at a time that has the service in hand. */
+    /** One Service's listeners. Used only by the worker that is reconciling the Service. */
     private static final class Served {
-        /** The address that the machine has for it; empty if none. */
+        /** The cluster IP that was added to loopback; empty if none. */
         private String address = "";
         private final Map<Listen, Listening> fronts = new HashMap<>();
 

@@ -30,22 +30,21 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Has the services of a cluster answer on this machine, whose network a node's pods share or are routed through.
- *
+ * Provides cluster IPs and cluster DNS on this machine, whose network the pods share or are routed through.
  * <ol>
- * <li>The machine takes the services' addresses on loopback, if it may.
- * <li>At each port of a service somebody listens who passes connections on to the service's pods ({@link ServiceFronts}).
- * <li>A name server listens at the address of the service {@code kube-dns}, and pods are told to ask it.
+ * <li>Cluster IPs are added to loopback, if permitted.
+ * <li>A userspace proxy forwards each Service port to its endpoints.
+ * <li>A DNS server listens on the {@code kube-dns} Service's address, and pods are configured to use it.
  * </ol>
  *
- * <p>Whatever of this is not possible is left out, and a condition of the node says what and why. Of several nodes of a cluster on one machine
- * the one that has the name server's port does it for all; the others wait for it to go. Nothing of the machine is changed but the addresses
- * on loopback, which go at the end or, after a kill, with the next start.
+ * <p>Steps that are not possible are skipped, and a Node condition says why. If a cluster has several nodes on one
+ * machine, the one that binds the DNS port serves all, and the others stand by. The loopback routes are the only change
+ * to the machine. They are removed on close or, after a kill, at the next start.
  */
 public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServiceNetwork.class);
     private static final Path ETC = Path.of("/etc");
-    /** Pods that start with the cluster wait so long for services to be known. */
+    /** How long a pod that starts with the cluster waits for the service network. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Duration AGAIN = Duration.ofSeconds(5);
 
@@ -61,7 +60,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     private final Thread worker;
     private volatile @Nullable LoopbackAddresses addresses;
     private volatile @Nullable NameServer names;
-    /** Where pods ask for names; empty if nobody answers them. */
+    /** The cluster DNS address; empty if no server is available. */
     private volatile String nameServer = "";
 
     private ServiceNetwork(KubernetesClient client, String node, ServiceRange range, List<Path> programs,
@@ -76,18 +75,18 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     }
 
     /**
-     * Begins in the background.
+     * Starts in the background.
      *
-     * @param client stays the caller's; may write services, events and the node's status
-     * @param node the name of the node whose pods these are
-     * @param range the addresses of the cluster's services
+     * @param client must be allowed to write Services, events and the Node's status; the caller closes it
+     * @param node this node's name
+     * @param range the service IP range
      */
     public static ServiceNetwork start(KubernetesClient client, String node, ServiceRange range, InstantSource clock,
             TimeSource time) {
         return start(client, node, range, LoopbackAddresses.PLACES, clock, time);
     }
 
-    /** On a machine whose program {@code ip} is at one of these places. */
+    /** Starts with the given search paths for {@code ip}. */
     static ServiceNetwork start(KubernetesClient client, String node, ServiceRange range, List<Path> programs,
             InstantSource clock, TimeSource time) {
         ServiceNetwork network = new ServiceNetwork(client, node, range, programs, clock, time);
@@ -105,7 +104,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         awaitDecision();
         Map<String, String> variables = ServiceVariables.of(pod, view.services());
         if (addresses == null || fronts.refused(view.apiServer())) {
-            // Who can't be reached as a service can be reached where it is.
+            // The API server's cluster IP is unreachable, so give pods its real address.
             view.apiServerItself().ifPresent(
                     place -> ServiceVariables.reach(place.address(), place.port(), variables));
         }
@@ -118,7 +117,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         return files.write(pod, nameServer, directory);
     }
 
-    /** Services answer no more, and the machine has its own addresses only. Idempotent. */
+    /** Stops the proxy and the DNS server, and removes the loopback routes. Idempotent. */
     @Override
     public void close() {
         worker.interrupt();
@@ -161,7 +160,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         }
     }
 
-    /** Whether there is nothing left to wait for. */
+    /** Tries to set up the network. Returns false if it should be retried. */
     private boolean begin() throws InterruptedException {
         try {
             refuseWithinAnother();
@@ -195,7 +194,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         }
         nameServer = service.address();
         fronts.start(open);
-        // Containers need not wait for the library that reads questions to be loaded.
+        // Containers need not wait for the DNS library to load.
         decided.countDown();
         resolution.complete(new Resolution(new ClusterZone(view), view.identity(),
                 new Upstream(ServiceNetwork::machinesServers, NameServer.PORT)));
@@ -203,7 +202,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         return true;
     }
 
-    /** Somebody else has the name server's port. */
+    /** Handles a DNS port that another process has bound. */
     private boolean leave(LoopbackAddresses open, NameService service, String why) {
         if (service.answersFor(view.identity())) {
             nameServer = service.address();
@@ -223,7 +222,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         }
     }
 
-    /** Whoever runs a cluster within a cluster must not take the outer one's addresses away from the machine. */
+    /** Refuses to run inside another cluster with the same range, whose cluster IPs the routes would shadow. */
     private void refuseWithinAnother() throws NotAllowedException, IOException {
         for (String server : machinesServers()) {
             if (range.contains(server)) {

@@ -13,15 +13,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The variables by which containers are told of services, as a kubelet names them: {@code WEB_SERVICE_HOST}, {@code WEB_SERVICE_PORT} and the
- * older ones of container links. Pure.
+ * Builds the kubelet's service environment variables: {@code WEB_SERVICE_HOST}, {@code WEB_SERVICE_PORT} and the legacy
+ * Docker link variables. Pure.
  */
 final class ServiceVariables {
     private static final String API = "kubernetes";
 
     private ServiceVariables() {}
 
-    /** The services of the pod's namespace, unless it wants none of them, and always the API server. */
+    /**
+     * Returns the variables for the API server and, unless enableServiceLinks is false, the Services in the pod's
+     * namespace.
+     */
     static Map<String, String> of(Pod pod, Collection<Service> services) {
         boolean links = !Boolean.FALSE.equals(pod.getSpec().getEnableServiceLinks());
         String namespace = pod.getMetadata().getNamespace();
@@ -69,7 +72,7 @@ final class ServiceVariables {
         }
     }
 
-    /** Another place of the API server, for who can't reach its service. */
+    /** Points the API server's variables at its real address, for when its cluster IP is unreachable. */
     static void reach(String address, int port, Map<String, String> variables) {
         variables.keySet().removeIf(name -> name.startsWith("KUBERNETES_PORT"));
         variables.put("KUBERNETES_SERVICE_HOST", address);

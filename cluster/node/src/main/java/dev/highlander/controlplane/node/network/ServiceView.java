@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Local copies of services, their endpoint slices and the namespaces. Thread-safe. */
+/** The informer caches of Services, EndpointSlices and Namespaces. Thread-safe. */
 final class ServiceView implements ClusterZone.Directory {
     private static final String OWNER = "kubernetes.io/service-name";
     private static final String BY_SERVICE = "service";
@@ -39,7 +39,7 @@ final class ServiceView implements ClusterZone.Directory {
         this.namespaces = informers.watch(client, Namespace.class).start();
     }
 
-    /** Tells of every service that is new, changed, or has other pods behind it. */
+    /** Reports each Service whose spec or endpoints change. */
     void follow(Consumer<NamespacedName> changed) {
         services.feed(service -> List.of(NamespacedName.of(service)), changed);
         slices.feed(ServiceView::ownerOf, changed);
@@ -74,13 +74,13 @@ final class ServiceView implements ClusterZone.Directory {
         return namespaces.get(name) != null;
     }
 
-    /** What no other cluster has. */
+    /** Returns the cluster's identity: the UID of {@code kube-system}. */
     String identity() {
         Namespace system = namespaces.get("kube-system");
         return system == null ? "unknown" : system.getMetadata().getUid();
     }
 
-    /** Where the API server answers as a service, if it is one. */
+    /** Returns the address of the {@code kubernetes} Service, if it exists. */
     Optional<Listen> apiServer() {
         Service service = service(API);
         return service == null || !Front.hasAddress(service) || service.getSpec().getPorts().isEmpty()
@@ -89,7 +89,7 @@ final class ServiceView implements ClusterZone.Directory {
                         service.getSpec().getPorts().getFirst().getPort()));
     }
 
-    /** Where the API server listens itself. */
+    /** Returns the API server's real endpoint. */
     Optional<Backend> apiServerItself() {
         Service service = service(API);
         return service == null

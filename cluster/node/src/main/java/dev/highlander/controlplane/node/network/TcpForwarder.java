@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes streams on. Each direction ends by itself, as between the two ends without somebody in the middle; a side that breaks off has the
- * other broken off as well, so that nobody takes half an answer for a whole one.
+ * A TCP proxy. It propagates half-closes, and turns an error on one side into a reset on the other, so that a truncated
+ * response does not look complete.
  */
 final class TcpForwarder implements Forwarder {
     private static final Logger log = LoggerFactory.getLogger(TcpForwarder.class);
@@ -74,7 +74,7 @@ final class TcpForwarder implements Forwarder {
                             server.socket().getLocalSocketAddress(), e.toString());
                 }
                 failing = true;
-                // Most likely there are too many open files: asking again at once would only take the processor, too.
+                // Probably out of file descriptors. Pause to avoid a busy loop.
                 LockSupport.parkNanos(PAUSE);
             }
         }
@@ -86,17 +86,17 @@ final class TcpForwarder implements Forwarder {
             reset(client);
             return;
         }
-        // Who ends last closes both.
+        // The direction that ends last closes both sockets.
         AtomicInteger ended = new AtomicInteger();
         Thread.ofVirtual().name("service-answers").start(() -> pass(pod, client, ended));
         pass(client, pod, ended);
     }
 
-    /** The first pod that answers, or null. */
+    /** Connects to the first backend that accepts; null if none does. */
     private @Nullable SocketChannel connect(SocketChannel client) {
         InetSocketAddress from = (InetSocketAddress) client.socket().getRemoteSocketAddress();
         if (from == null) {
-            return null; // it has gone already
+            return null; // the client has disconnected
         }
         for (Backend backend : backends.choose(from.getAddress())) {
             try {

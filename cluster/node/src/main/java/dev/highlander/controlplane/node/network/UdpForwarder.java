@@ -18,20 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes datagrams on. Each client has a socket of its own towards its pod, so that answers find their way back, until neither has said
- * anything for a while.
+ * A UDP proxy. Each client gets its own socket to a backend, so that responses can be routed back. The socket closes
+ * after a minute without a response.
  */
 final class UdpForwarder implements Forwarder {
     private static final Logger log = LoggerFactory.getLogger(UdpForwarder.class);
     private static final int LARGEST = 65_535;
     private static final Duration SILENCE = Duration.ofMinutes(1);
-    /** Whoever was silent for the longest makes room. */
+    /** The session limit. The least recently active client is evicted. */
     private static final int MOST_CLIENTS = 1000;
 
     private final DatagramSocket socket;
     private final Backends backends;
     private final Listening listening = new Listening();
-    /** Guarded by itself; in the order of the last datagram. */
+    /** In LRU order. Guarded by itself. */
     private final Map<SocketAddress, DatagramSocket> clients = new LinkedHashMap<>(16, 0.75f, true);
 
     private UdpForwarder(DatagramSocket socket, Backends backends) {
@@ -67,7 +67,7 @@ final class UdpForwarder implements Forwarder {
                     pod.send(new DatagramPacket(buffer, packet.getOffset(), packet.getLength()));
                 }
             } catch (IOException e) {
-                // A pod that is not there any more, for example; datagrams may be lost.
+                // For example, the pod is gone. UDP permits loss.
                 log.debug("a datagram to a service was lost: {}", e.toString());
             }
         }

@@ -1,9 +1,6 @@
 /**
- * Services on one machine: their addresses answer, their names are known, and containers are told of both.
- *
- * <p>In come services and endpoint slices, by an ordinary client of the API server; out go listeners on loopback that pass connections on to
- * pods, a name server, and for each pod variables and the files by which programs find names. What the machine does not allow is told
- * in a condition of the node.
+ * Service networking on one machine: a userspace proxy for cluster IPs, node ports and host ports, a DNS server, and
+ * each pod's service variables and DNS files. A Node condition reports what the machine does not permit.
  */
 @NullMarked
 package dev.highlander.controlplane.node.network;

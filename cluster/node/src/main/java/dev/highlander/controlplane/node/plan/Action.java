@@ -4,34 +4,29 @@ import dev.highlander.controlplane.node.runtime.Attempt;
 import io.fabric8.kubernetes.api.model.Container;
 import java.time.Duration;
 
-/** Something to do with a container now. */
+/** An action to perform on a container. */
 public sealed interface Action {
     /**
-     * Start it.
+     * Start the container.
      *
-     * @param container its specification
-     * @param attempt   which run
-     * @param streak    how many runs in a row ended soon
-     * @param init      whether it belongs to the init containers
+     * @param streak the number of consecutive short runs, which determines the crash backoff
+     * @param init whether it is an init container
      */
     record Start(Container container, Attempt attempt, int streak, boolean init) implements Action {}
 
     /**
-     * End it; to be said again until it has ended.
+     * Terminate the container. Repeated in each plan until it has exited.
      *
-     * @param container its specification
-     * @param attempt   which run
-     * @param grace     how long it may take
-     * @param message   why, for the event
+     * @param grace the grace period
+     * @param message the event's message
      */
     record Stop(Container container, Attempt attempt, Duration grace, String message) implements Action {}
 
     /**
-     * Tell that it waits for its next run.
+     * Report that the container is in crash backoff.
      *
-     * @param container its specification
-     * @param attempt   the run that ended
-     * @param message   how long
+     * @param attempt the attempt that exited
+     * @param message describes the delay
      */
     record BackOff(Container container, Attempt attempt, String message) implements Action {}
 }

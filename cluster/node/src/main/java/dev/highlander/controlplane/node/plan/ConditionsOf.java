@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A pod's conditions: those that a node owns, in a kubelet's order, and all others as they were. */
+/** Computes the pod conditions that the node owns, in the kubelet's order, and preserves all others. */
 final class ConditionsOf {
-    /** Says what of a pod's wishes its machine cannot fulfil; only there when there is something to say. */
+    /** The condition that lists requested features that the machine lacks. Present only if there are any. */
     static final String COMPLETE = "highlander.plexobject.io/RuntimeComplete";
 
-    /** Tells controllers that a pod has not failed by its own fault. */
+    /** The condition that tells controllers that a disruption, not the pod itself, caused its failure. */
     private static final String DISRUPTION = "DisruptionTarget";
 
     private static final Set<String> OWN = Set.of("PodReadyToStartContainers", "Initialized", "Ready",
@@ -89,7 +89,7 @@ final class ConditionsOf {
                 : new Verdict(false, "ContainersNotReady", "containers with unready status: " + names(counted));
     }
 
-    /** Conditions that others promised to set before the pod counts as ready. */
+    /** Evaluates the pod's readiness gates. */
     private Verdict gates() {
         List<PodReadinessGate> gates = view.pod().getSpec().getReadinessGates();
         for (PodReadinessGate gate : gates == null ? List.<PodReadinessGate>of() : gates) {

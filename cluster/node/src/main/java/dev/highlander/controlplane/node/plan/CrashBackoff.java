@@ -5,8 +5,8 @@ import dev.highlander.ownership.internal.ExponentialBackoff;
 import java.time.Duration;
 
 /**
- * How long a container that ended waits for its next run: not at all the first time, then 10 s, doubling to 5 min; forgotten by a run
- * of 10 min. A function of what the runtime keeps (the streak), so an agent that comes back goes on where the last one was.
+ * The CrashLoopBackOff delay: none for the first restart, then 10 s, doubling to 5 min. A run of 10 min resets it. It
+ * depends only on the streak that the runtime stores, so it survives an agent restart.
  */
 final class CrashBackoff {
     private static final Duration FIRST = Duration.ofSeconds(10);
@@ -15,18 +15,18 @@ final class CrashBackoff {
 
     private CrashBackoff() {}
 
-    /** The streak of the run that follows an ended one. */
+    /** Returns the streak of the attempt after the given one. */
     static int nextStreak(ContainerState.Exited ended) {
         Duration ran = Duration.between(ended.startedAt(), ended.finishedAt());
         return ran.compareTo(FORGOTTEN_AFTER) > 0 ? 1 : Math.min(ended.streak(), Integer.MAX_VALUE - 1) + 1;
     }
 
-    /** How long a run of that streak waits after the end of the one before. */
+    /** Returns the restart delay for a streak. */
     static Duration delay(int streak) {
         return streak <= 1 ? Duration.ZERO : ExponentialBackoff.doubling(FIRST, LONGEST).delay(streak - 1);
     }
 
-    /** As Go prints it, which is what users of kubectl read: {@code 10s}, {@code 1m20s}, {@code 5m0s}. */
+    /** Formats a duration as Go does: {@code 10s}, {@code 1m20s}, {@code 5m0s}. */
     static String print(Duration delay) {
         return delay.toMinutes() == 0 ? delay.toSeconds() + "s" : delay.toMinutes() + "m" + delay.toSecondsPart() + "s";
     }

@@ -7,16 +7,16 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Optional;
 
-/** Containers that were added to look into a running pod; they run once and count for nothing. Pure. */
+/** Reads a pod's ephemeral (debug) containers, which never restart and do not affect its phase or readiness. Pure. */
 public final class EphemeralContainers {
     private EphemeralContainers() {}
 
-    /** Those of a pod, in the form of all others. */
+    /** Returns a pod's ephemeral containers as ordinary container specs. */
     public static List<Container> of(Pod pod) {
         return all(pod).stream().map(EphemeralContainers::container).toList();
     }
 
-    /** The container whose processes one of them wants to see; empty when it names none, or is not one of them. */
+    /** Returns an ephemeral container's targetContainerName, if any. */
     public static Optional<String> target(Pod pod, String name) {
         return all(pod).stream().filter(container -> name.equals(container.getName()))
                 .map(EphemeralContainer::getTargetContainerName).filter(target -> target != null && !target.isEmpty())

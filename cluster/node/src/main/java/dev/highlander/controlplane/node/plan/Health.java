@@ -3,15 +3,15 @@ package dev.highlander.controlplane.node.plan;
 import java.util.Optional;
 
 /**
- * What the probes say of a running container.
+ * A running container's probe results.
  *
- * @param started whether it has started, as far as its startup probe can tell
- * @param ready   whether it may get traffic
- * @param verdict why it must be ended and run again; empty while it need not
+ * @param started whether the startup probe has succeeded
+ * @param ready whether the readiness probe succeeds
+ * @param verdict why the container must be restarted, if it must
  */
 public record Health(boolean started, boolean ready, Optional<String> verdict) {
-    /** Of a container without probes. */
+    /** The health of a container without probes. */
     public static final Health GOOD = new Health(true, true, Optional.empty());
-    /** Before the first word of a startup probe. */
+    /** The health before the startup probe has succeeded. */
     public static final Health STARTING = new Health(false, false, Optional.empty());
 }

@@ -17,10 +17,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order in which a pod's containers start and end.
+ * Decides which of a pod's containers to start and stop.
  *
- * <p>Init containers one after the other, each to its success; one with restart policy {@code Always} (a sidecar) only until it has
- * started, then it stays. Then all others together. Containers that were added to look into the pod run once, whenever they come. At the end the others first, then the sidecars from the last to the first.
+ * <p>Init containers run in sequence, each until it succeeds. A sidecar (an init container with restart policy
+ * {@code Always}) only has to start, and keeps running. Then all app containers start together. Ephemeral containers
+ * run once, when they are added. On termination, sidecars stop last, in reverse order.
  */
 final class Lifecycle {
     private static final Duration DEFAULT_GRACE = Duration.ofSeconds(30);
@@ -48,7 +49,7 @@ final class Lifecycle {
         this.restartPolicy = spec.getRestartPolicy() == null ? "Always" : spec.getRestartPolicy();
     }
 
-    /** Fills the results below. */
+    /** Computes the results that the accessors below return. */
     void decide() {
         initialized = initDone();
         initFailed = !mainsStarted() && inits.stream().filter(init -> !sidecar(init)).anyMatch(this::failedForGood);
@@ -72,7 +73,7 @@ final class Lifecycle {
         return actions;
     }
 
-    /** Why containers that do not run wait, by name. */
+    /** The waiting reasons, by container name. */
     Map<String, Obstacle> waiting() {
         return waiting;
     }
@@ -82,7 +83,7 @@ final class Lifecycle {
         return wait == null ? Optional.empty() : Optional.of(wait.isNegative() ? Duration.ZERO : wait);
     }
 
-    /** Whether all init containers have done what they are for. */
+    /** Whether all init containers have succeeded and all sidecars have started. */
     boolean initialized() {
         return initialized;
     }
@@ -113,7 +114,7 @@ final class Lifecycle {
                 .anyMatch(history -> !(history.current() instanceof ContainerState.Exited));
     }
 
-    /** Whether all is to end, whatever containers do. */
+    /** Whether the pod must terminate, regardless of its containers' states. */
     boolean ending() {
         return deleting() || terminal() || expired() || view.refusal().isPresent();
     }
@@ -122,13 +123,13 @@ final class Lifecycle {
         return pod.getMetadata().getDeletionTimestamp() != null;
     }
 
-    /** Whether the API server already has the pod's last phase, which is never left. */
+    /** Whether the stored phase is terminal, which is irreversible. */
     boolean terminal() {
         String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
         return "Succeeded".equals(phase) || "Failed".equals(phase);
     }
 
-    /** Whether the pod has been active for longer than it may. */
+    /** Whether activeDeadlineSeconds has passed. */
     boolean expired() {
         return deadline().filter(end -> !view.now().isBefore(end)).isPresent();
     }
@@ -147,7 +148,7 @@ final class Lifecycle {
         return view.health().getOrDefault(container.getName(), Health.STARTING);
     }
 
-    /** Whether every container has ended and none comes again. */
+    /** Whether all app containers have exited and none will restart. */
     private boolean mainsCompleted() {
         return initialized && !mains.isEmpty() && mains.stream().allMatch(this::over);
     }
@@ -162,7 +163,7 @@ final class Lifecycle {
     }
 
     private boolean initDone() {
-        // Once a main container was started its predecessors are done, even if a sidecar is just coming back.
+        // Once an app container has started, initialization is complete, even while a sidecar restarts.
         return mainsStarted() || inits.stream().allMatch(init -> sidecar(init)
                 ? current(init) instanceof ContainerState.Running && health(init).started()
                 : current(init) instanceof ContainerState.Exited exited && exited.exitCode() == 0);
@@ -196,7 +197,7 @@ final class Lifecycle {
         switch (current(container)) {
             case null -> startUnlessHindered(container, 0, 0, init);
             case ContainerState.Creating _ -> {
-                // On its way; the runtime tells us when that changes.
+                // The runtime reports when it has started.
             }
             case ContainerState.Running running -> health(container).verdict().ifPresent(verdict -> actions
                     .add(new Action.Stop(container, running.attempt(), probeGrace(container), verdict)));
@@ -217,7 +218,7 @@ final class Lifecycle {
     }
 
     private void runAgain(Container container, ContainerState.Exited exited, boolean init) {
-        // A run that the node itself ended, to be shut down, is no crash.
+        // A termination by node shutdown does not count as a crash.
         int streak = view.excused().contains(exited.attempt()) ? 0 : CrashBackoff.nextStreak(exited);
         Duration delay = CrashBackoff.delay(streak);
         Instant ready = exited.finishedAt().plus(delay);
@@ -251,7 +252,7 @@ final class Lifecycle {
         actions.add(new Action.Start(container, attempt, streak, init));
     }
 
-    /** Others first; when none of them lives the last sidecar, and so on. */
+    /** Stops all other containers first, then the sidecars one at a time in reverse order. */
     private void endAll(Duration grace) {
         boolean othersLive = false;
         for (Container container : mains) {

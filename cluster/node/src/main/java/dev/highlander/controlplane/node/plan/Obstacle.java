@@ -3,10 +3,10 @@ package dev.highlander.controlplane.node.plan;
 import java.time.Instant;
 
 /**
- * Why a container, or all of a pod, could not be started.
+ * Why a container or a whole pod cannot start yet.
  *
- * @param reason  one word, as a waiting reason
- * @param message what is in the way
- * @param until   when to try again
+ * @param reason the container's waiting reason
+ * @param message the waiting message
+ * @param until when to retry
  */
 public record Obstacle(String reason, String message, Instant until) {}

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What to do with a pod, and what to say of it.
+ * The container actions and the status that one reconciliation of a pod yields.
  *
- * @param actions  to do now
- * @param status   the pod's whole status
- * @param again    when to decide anew even if nothing changes
- * @param finished whether the pod is being deleted and nothing of it lives
+ * @param actions the actions to perform now
+ * @param status the pod's complete status
+ * @param again the requeue delay, if any
+ * @param finished whether the pod is being deleted and no container is running
  */
 public record PodPlan(List<Action> actions, PodStatus status, Optional<Duration> again, boolean finished) {
-    /** Decides; a function of its argument alone. */
+    /** Computes the plan. A pure function. */
     public static PodPlan decide(PodView observed) {
         PodView view = observed.failedIfInterrupted();
         Lifecycle lifecycle = new Lifecycle(view);

@@ -13,22 +13,22 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Everything a decision about a pod depends on.
+ * The input of {@link PodPlan#decide}.
  *
- * @param pod         as the API server has it
- * @param containers  as the runtime has them, by name
- * @param health      what probes say of running containers, by name
- * @param obstacles   what kept containers from starting, by name
- * @param preparation what keeps the whole pod from starting, such as a volume that cannot be made
- * @param refusal     why it is not run at all
- * @param prepared    whether everything containers need is there
- * @param startTime   when this node took the pod on
- * @param address     the node's address
- * @param podAddress  the pod's address
- * @param scheme      of container ids, such as {@code process}
- * @param lacks       what of the pod's wishes the machine cannot fulfil, in words; empty when nothing
- * @param excused     runs that ended because the node was shut down
- * @param now         wall time
+ * @param pod the pod from the API server
+ * @param containers the runtime's container states, by name
+ * @param health the probe results of running containers, by name
+ * @param obstacles why containers could not start, by name
+ * @param preparation what blocks the whole pod, such as a volume failure
+ * @param refusal why the pod was rejected or evicted
+ * @param prepared whether the pod is ready to start containers
+ * @param startTime when this node accepted the pod
+ * @param address the host IP
+ * @param podAddress the pod IP
+ * @param scheme the scheme of container IDs, such as {@code process}
+ * @param lacks describes the requested features that the machine lacks; empty if none
+ * @param excused the attempts that a node shutdown terminated
+ * @param now the wall clock time
  */
 public record PodView(Pod pod, Map<String, ContainerHistory> containers, Map<String, Health> health,
         Map<String, Obstacle> obstacles, Optional<Obstacle> preparation, Optional<Refusal> refusal, boolean prepared,

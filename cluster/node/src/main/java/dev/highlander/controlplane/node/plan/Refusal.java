@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Why a pod is not run here, or no more: it ends as failed.
+ * Why the node rejects or evicts a pod, which then fails.
  *
- * @param reason  one word, as a pod's reason
- * @param message what was found and expected
- * @param grace   how long what runs of it may take to end; empty for the pod's own grace
+ * @param reason the pod's {@code status.reason}
+ * @param message the pod's {@code status.message}
+ * @param grace a limit on the grace period; empty to use the pod's own
  */
 public record Refusal(String reason, String message, Optional<Duration> grace) {
-    /** With the pod's own grace. */
+    /** Uses the pod's own grace period. */
     public Refusal(String reason, String message) {
         this(reason, message, Optional.empty());
     }

@@ -17,7 +17,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** A pod's status, as a kubelet words it. Made without the model's builders where each pod comes by: they copy all below them, twice. */
+/** Computes a pod's status as the kubelet does. The hot path avoids fabric8's builders, which deep-copy twice. */
 final class StatusOf {
     private final PodView view;
     private final Lifecycle lifecycle;
@@ -55,7 +55,7 @@ final class StatusOf {
         return status;
     }
 
-    /** Shares all parts with it; they are replaced, never changed. */
+    /** Returns a shallow copy of the stored status. Its fields are replaced, never modified. */
     private PodStatus copyOfLastReported() {
         PodStatus copy = new PodStatus(before.getAllocatedResources(), before.getConditions(),
                 before.getContainerStatuses(), before.getEphemeralContainerStatuses(),
@@ -69,14 +69,16 @@ final class StatusOf {
         return copy;
     }
 
-    /** As long as nothing of a pod has ever run it can't be reached: a simulated one that is stuck never can. */
+    /**
+     * Whether no container has ever run. Such a pod is unreachable and reports no IP; a stuck simulated pod stays so.
+     */
     private boolean beingCreated() {
         return !view.containers().isEmpty() && view.containers().values().stream()
                 .allMatch(container -> container.current() instanceof ContainerState.Creating creating
                         && creating.attempt().number() == 0);
     }
 
-    /** The phases of a kubelet ({@code getPhase}): counted over main containers. */
+    /** Computes the phase from the app containers, like the kubelet's {@code getPhase}. */
     private String phase() {
         if (lifecycle.terminal()) {
             return before.getPhase();
@@ -115,7 +117,7 @@ final class StatusOf {
         }
         boolean allEnded = running == 0 && ended > 0;
         if (!allEnded || lifecycle.restartPolicy().equals("Always") || lifecycle.lives()) {
-            return "Running"; // sidecars that still end count as running
+            return "Running"; // terminating sidecars count as running
         }
         if (succeeded == ended) {
             return "Succeeded";
@@ -183,7 +185,7 @@ final class StatusOf {
         }
     }
 
-    /** Nobody asks whether it is ready or has started. */
+    /** An ephemeral container is never ready, and has no {@code started} field. */
     private ContainerStatus statusOfEphemeral(Container container) {
         return new ContainerStatusBuilder(statusOf(container, false)).withReady(false).withStarted(null).build();
     }

@@ -1,8 +1,6 @@
 /**
- * What to do with a pod, and what to say of it: pure.
- *
- * <p>In: the pod as the API server has it, its containers as the runtime has them, probes' verdicts, the time. Out: containers to
- * start and to stop, and the pod's status. The rules are those of a kubelet, cited where they are carried out.
+ * The kubelet's decisions as pure functions. From a pod, its containers' states, probe results and the time, they
+ * compute the containers to start and stop and the pod's status.
  */
 @NullMarked
 package dev.highlander.controlplane.node.plan;

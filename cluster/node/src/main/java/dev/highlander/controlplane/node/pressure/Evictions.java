@@ -14,18 +14,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Which pod has to go, and what it is told. Pure. */
+/** Ranks pods for node-pressure eviction, checks storage limits, and builds the kubelet's messages. Pure. */
 public final class Evictions {
-    /** A pod's reason when it was evicted. */
+    /** The {@code status.reason} of an evicted pod. */
     public static final String REASON = "Evicted";
-    /** From here on a pod is critical: the priority of {@code system-cluster-critical}. */
+    /** The lowest critical priority, that of {@code system-cluster-critical}. */
     private static final int CRITICAL = 2_000_000_000;
     private static final List<String> UNITS = List.of("", "Ki", "Mi", "Gi", "Ti");
     private static final int STEP = 1024;
 
     private Evictions() {}
 
-    /** Whether a pod is never evicted: the cluster needs it, or a file on the node wants it. */
+    /** Whether a pod is exempt from eviction, because it is static or has a critical priority. */
     public static boolean isCritical(Pod pod) {
         boolean fromFile = pod.getMetadata().getAnnotations() != null
                 && pod.getMetadata().getAnnotations().containsKey("kubernetes.io/config.mirror");
@@ -34,8 +34,8 @@ public final class Evictions {
     }
 
     /**
-     * The pod to evict first: one that uses more than it has asked for before one that does not, then by lower priority, then by how much
-     * more it uses.
+     * Returns the pod to evict first: pods above their requests come first, then lower priority, then the largest
+     * excess.
      */
     public static Optional<PodUse> first(Signal signal, Collection<PodUse> uses) {
         return uses.stream().filter(use -> !isCritical(use.pod()))
@@ -43,7 +43,7 @@ public final class Evictions {
                         .thenComparing(Comparator.comparingLong((PodUse use) -> use.excess(signal)).reversed()));
     }
 
-    /** What an evicted pod is told. */
+    /** Builds an evicted pod's status message. */
     public static String message(Signal signal, Pressure pressure, PodUse use) {
         StringBuilder text = new StringBuilder("The node was low on resource: ").append(signal.resource())
                 .append(". ");
@@ -65,7 +65,10 @@ public final class Evictions {
         return text.toString();
     }
 
-    /** Why a pod is not let in under pressure; empty if it is. One that has asked for resources suffers no lack of memory. */
+    /**
+     * Returns why node pressure prevents a pod's admission, if it does. Memory pressure alone rejects only BestEffort
+     * pods.
+     */
     public static Optional<String> objection(Pod pod, Set<Signal> told) {
         boolean modest = !"BestEffort".equals(pod.getStatus() == null ? null : pod.getStatus().getQosClass());
         boolean memoryOnly = told.equals(Set.of(Signal.MEMORY));
@@ -85,13 +88,13 @@ public final class Evictions {
                                 || one.getEffect().equals("NoSchedule")));
     }
 
-    /** Whether a pod has a limit for what it writes, so that somebody must look. */
+    /** Whether a pod has an ephemeral storage or emptyDir size limit to enforce. */
     public static boolean isBounded(Pod pod) {
         return volumes(pod).stream().anyMatch(volume -> sizeLimit(volume) != null) || pod.getSpec().getContainers()
                 .stream().anyMatch(container -> PodUse.limited(container, Signal.DISK) > 0);
     }
 
-    /** What a pod has written beyond its limits: in a volume, in a container, in all; empty if it has kept them. */
+    /** Returns the message for an exceeded volume, container or pod storage limit; empty if none is exceeded. */
     public static Optional<String> overrun(PodUse use) {
         for (Volume volume : volumes(use.pod())) {
             Quantity limit = sizeLimit(volume);

@@ -7,26 +7,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pod uses of something.
+ * A pod's memory or disk usage.
  *
- * @param pod the pod
- * @param containers in bytes, by container
- * @param volumes in bytes, by volume; empty for memory
+ * @param containers the bytes used, by container
+ * @param volumes the bytes used, by volume; empty for memory
  */
 public record PodUse(Pod pod, Map<String, Long> containers, Map<String, Long> volumes) {
-    /** Copies the maps. */
     public PodUse {
         containers = Map.copyOf(containers);
         volumes = Map.copyOf(volumes);
     }
 
-    /** All of it, in bytes. */
+    /** The total usage, in bytes. */
     long total() {
         return containers.values().stream().mapToLong(Long::longValue).sum()
                 + volumes.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** By how much it is more than the pod has asked for; negative if it is less. */
+    /** Returns usage minus requests. */
     long excess(Signal signal) {
         return total() - pod.getSpec().getContainers().stream().mapToLong(container -> requested(container, signal))
                 .sum();

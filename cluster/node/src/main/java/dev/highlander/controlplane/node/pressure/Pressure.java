@@ -10,28 +10,28 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Under what pressure a node is: what it was last seen to lack, and what it says of itself.
+ * A node's memory and disk pressure.
  *
- * <p>The condition outlasts the lack by five minutes: otherwise the scheduler would at once send the next pod that is evicted.
+ * <p>A pressure condition outlasts the shortage by five minutes, so that the scheduler does not immediately place
+ * another pod that would be evicted.
  *
- * @param lacking what is missing now, with the threshold in bytes
- * @param left what was left when it was looked
- * @param seen when each was last missing
+ * @param lacking the signals that are below their threshold now, with that threshold in bytes
+ * @param left the last measurements
+ * @param seen when each signal was last below its threshold
  */
 public record Pressure(Map<Signal, Long> lacking, Map<Signal, Reserve> left, Map<Signal, Instant> seen) {
-    /** Nothing has been looked at yet. */
+    /** The state before the first measurement. */
     public static final Pressure NONE = new Pressure(Map.of(), Map.of(), Map.of());
     /** A kubelet's {@code evictionPressureTransitionPeriod}. */
     private static final Duration LASTING = Duration.ofMinutes(5);
 
-    /** Copies the maps. */
     public Pressure {
         lacking = Map.copyOf(lacking);
         left = Map.copyOf(left);
         seen = Map.copyOf(seen);
     }
 
-    /** What follows from another look. */
+    /** Returns the state after a new measurement. */
     public Pressure next(Thresholds thresholds, Map<Signal, Reserve> now, Instant at) {
         Map<Signal, Long> missing = new EnumMap<>(Signal.class);
         Map<Signal, Instant> last = new EnumMap<>(Signal.class);
@@ -47,12 +47,12 @@ public record Pressure(Map<Signal, Long> lacking, Map<Signal, Reserve> left, Map
         return new Pressure(missing, now, last);
     }
 
-    /** What the node's conditions tell. */
+    /** Returns the signals whose Node condition is true. */
     public Set<Signal> told() {
         return seen.isEmpty() ? EnumSet.noneOf(Signal.class) : EnumSet.copyOf(seen.keySet());
     }
 
-    /** For what a pod must go now; memory first, as it can bring the machine down. */
+    /** Returns the signal to evict for now. Memory comes first, because running out can bring the machine down. */
     public Optional<Signal> urgent() {
         return lacking.keySet().stream().min(Comparator.naturalOrder());
     }

@@ -1,9 +1,4 @@
 package dev.highlander.controlplane.node.pressure;
 
-/**
- * What is left of something.
- *
- * @param available in bytes
- * @param total all that there is, in bytes
- */
+/** The available and total amounts of a resource, in bytes. */
 public record Reserve(long available, long total) {}

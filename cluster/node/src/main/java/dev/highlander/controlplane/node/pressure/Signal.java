@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node.pressure;
 
-/** Something that can run out. */
+/** An eviction signal. */
 public enum Signal {
     /** The machine's memory. */
     MEMORY("memory.available", "memory", "MemoryPressure"),
@@ -17,17 +17,17 @@ public enum Signal {
         this.condition = condition;
     }
 
-    /** What it is called in thresholds. */
+    /** The signal's name in {@code --eviction-hard}. */
     public String word() {
         return word;
     }
 
-    /** What pods ask for of it. */
+    /** The corresponding resource name in pod requests. */
     public String resource() {
         return resource;
     }
 
-    /** The node's condition that tells of it. */
+    /** The corresponding Node condition. */
     public String condition() {
         return condition;
     }

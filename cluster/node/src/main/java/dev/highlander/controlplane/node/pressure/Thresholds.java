@@ -8,27 +8,26 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * How little may be left before pods are evicted.
+ * The hard eviction thresholds.
  *
- * @param limits for each signal that is looked at: a quantity of bytes ({@code 100Mi}), or a share of all ({@code 10%})
+ * @param limits the minimum available amount per signal: a quantity ({@code 100Mi}) or a percentage ({@code 10%})
  */
 public record Thresholds(Map<Signal, String> limits) {
-    /** A kubelet's own, for a machine that is there for its pods. */
+    /** The kubelet's defaults, for a dedicated node. */
     public static final Thresholds OF_A_NODE = parse("memory.available<100Mi,nodefs.available<10%");
-    /** For a machine that is there for somebody: a tenth of a large disk is no emergency. */
+    /** The defaults for a workstation, where less than 10% of a large disk is no emergency. */
     public static final Thresholds OF_A_DESKTOP = parse("memory.available<100Mi,nodefs.available<1Gi");
 
     private static final String EXPECTED = "expected memory.available<100Mi or nodefs.available<10%, separated by commas";
 
-    /** Copies the map. */
     public Thresholds {
         limits = Map.copyOf(limits);
     }
 
     /**
-     * Reads them as a kubelet's {@code --eviction-hard}; an empty text evicts nobody.
+     * Parses the syntax of the kubelet's {@code --eviction-hard}. An empty string disables eviction.
      *
-     * @throws IllegalArgumentException saying what was expected
+     * @throws IllegalArgumentException if it is invalid
      */
     public static Thresholds parse(String text) {
         Map<Signal, String> limits = new EnumMap<>(Signal.class);
@@ -46,7 +45,7 @@ public record Thresholds(Map<Signal, String> limits) {
         return new Thresholds(limits);
     }
 
-    /** How many bytes must be left of so many; empty if the text is no limit. */
+    /** Resolves a quantity or percentage to bytes; empty if it is invalid. */
     private static Optional<Long> bytes(String limit, long total) {
         try {
             if (limit.endsWith("%")) {

@@ -1,10 +1,9 @@
 package dev.highlander.controlplane.node.probe;
 
 /**
- * What came of a probe or a hook.
+ * The result of a probe or hook.
  *
- * @param success whether it went well
- * @param output  what to tell a user of it; may be empty
+ * @param output the output or error to show the user; may be empty
  */
 record Answer(boolean success, String output) {
     private static final int LONGEST = 10 * 1024;

@@ -18,9 +18,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The probes of one run of one container, from its start to {@link #close()}.
+ * Runs the probes of one container attempt until {@link #close()}.
  *
- * <p>Each probe is asked at its own period, never twice at once. The startup probe holds the others back until it succeeds.
+ * <p>Each probe runs at its own period, and never overlaps itself. Liveness and readiness probes wait for the startup
+ * probe to succeed.
  */
 public final class ContainerProbes implements AutoCloseable {
     private final Attempt attempt;
@@ -42,11 +43,11 @@ public final class ContainerProbes implements AutoCloseable {
     private Optional<String> fatalFailure = Optional.empty();
 
     /**
-     * Probes that do not run yet.
+     * Creates the probes without starting them.
      *
      * @param changed called when {@link #health()} may have changed; must not block
-     * @param events  takes reason and message of a warning
-     * @param wasReady whether the container was ready when an earlier agent last said so
+     * @param events receives the reason and message of warnings
+     * @param wasReady whether an earlier agent last reported the container as ready
      */
     public ContainerProbes(Attempt attempt, Container container, Prober prober, TimeSource time, Runnable changed,
             BiConsumer<String, String> events, boolean wasReady) {
@@ -64,18 +65,17 @@ public final class ContainerProbes implements AutoCloseable {
         }
     }
 
-    /** Which run this is about. */
     public Attempt attempt() {
         return attempt;
     }
 
-    /** Begins to ask; a container that began some time ago has used up that much of its initial delays. */
+    /** Starts probing. Initial delays count from the container's start time. */
     public void start(Instant startedAt, InstantSource clock) {
         Duration age = Duration.between(startedAt, clock.instant());
         probes.forEach((kind, probe) -> schedule(kind, seconds(probe.getInitialDelaySeconds(), 0).minus(age)));
     }
 
-    /** What the answers so far add up to. */
+    /** Returns the combined probe results. */
     public synchronized Health health() {
         ProbeState startup = states.get(ProbeState.Kind.STARTUP);
         ProbeState liveness = states.get(ProbeState.Kind.LIVENESS);
@@ -121,7 +121,7 @@ public final class ContainerProbes implements AutoCloseable {
 
     private synchronized void ask(ProbeState.Kind kind) {
         if (closed || health().verdict().isPresent()) {
-            return; // sentenced: no more questions
+            return; // the container is about to be killed
         }
         boolean held = kind != ProbeState.Kind.STARTUP && !health().started();
         boolean past = kind == ProbeState.Kind.STARTUP && health().started();

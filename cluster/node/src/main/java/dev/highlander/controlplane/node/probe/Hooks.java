@@ -10,15 +10,15 @@ import java.util.Optional;
 public final class Hooks {
     private final Prober prober;
 
-    /** Hooks that ask as probes do. */
+    /** Runs hooks with the prober's exec and HTTP handlers. */
     public Hooks(Prober prober) {
         this.prober = prober;
     }
 
     /**
-     * Runs a hook and waits for it, within a bound.
+     * Runs a hook and waits for it, with a timeout.
      *
-     * @return what went wrong; empty when it went well
+     * @return the error; empty on success
      */
     public Optional<String> run(Attempt attempt, Container container, LifecycleHandler hook, Duration bound)
             throws InterruptedException {
@@ -31,7 +31,7 @@ public final class Hooks {
         } else if (hook.getSleep() != null) {
             Long seconds = hook.getSleep().getSeconds();
             Duration wanted = Duration.ofSeconds(seconds == null ? 0 : seconds);
-            Thread.sleep(wanted.compareTo(bound) < 0 ? wanted : bound); // what the user asked for
+            Thread.sleep(wanted.compareTo(bound) < 0 ? wanted : bound); // the hook's sleep action
             answer = Answer.good("");
         } else {
             answer = Answer.bad("the hook has none of exec, httpGet and sleep");

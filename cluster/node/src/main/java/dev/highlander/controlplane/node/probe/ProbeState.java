@@ -1,30 +1,25 @@
 package dev.highlander.controlplane.node.probe;
 
 /**
- * What one probe's answers add up to: the verdict changes only after so many equal answers in a row. Pure.
+ * Applies a probe's success and failure thresholds to its results. Pure.
  *
- * @param verdict the verdict so far
- * @param last    the latest answer
- * @param run     how many answers like the latest came in a row; 0 before the first
+ * @param verdict the effective result
+ * @param last the latest result
+ * @param run the number of consecutive results equal to the latest; 0 before the first
  */
 record ProbeState(Verdict verdict, boolean last, int run) {
-    /** What is believed. */
+    /** A probe's effective result. */
     enum Verdict {
-        /** Not known yet: before a startup probe's first verdict. */
+        /** A startup probe has reached neither threshold yet. */
         UNKNOWN,
-        /** All is well. */
         SUCCESS,
-        /** It is not. */
         FAILURE
     }
 
-    /** A kind of probe: what is believed before the first answer. */
+    /** A probe type, with its verdict before the first result. */
     enum Kind {
-        /** Has it started? The other two wait for it. */
         STARTUP(Verdict.UNKNOWN),
-        /** Is it alive? Innocent until proven dead. */
         LIVENESS(Verdict.SUCCESS),
-        /** May it get traffic? Not before it says so. */
         READINESS(Verdict.FAILURE);
 
         private final Verdict initial;
@@ -33,7 +28,7 @@ record ProbeState(Verdict verdict, boolean last, int run) {
             this.initial = initial;
         }
 
-        /** As it stands in events. */
+        /** The probe type's name in events. */
         String title() {
             return switch (this) {
                 case STARTUP -> "Startup";
@@ -47,12 +42,12 @@ record ProbeState(Verdict verdict, boolean last, int run) {
         return new ProbeState(kind.initial, false, 0);
     }
 
-    /** For a readiness probe of a container that was ready before we came: it stays so until a probe says otherwise. */
+    /** Restores a verdict after an agent restart. It holds until the probe's threshold overturns it. */
     static ProbeState believed(boolean good) {
         return new ProbeState(good ? Verdict.SUCCESS : Verdict.FAILURE, good, 0);
     }
 
-    /** The state after one more answer; thresholds are at least 1. */
+    /** Returns the state after one more result. Thresholds are at least 1. */
     ProbeState after(boolean success, int successThreshold, int failureThreshold) {
         int inARow = run > 0 && last == success ? run + 1 : 1;
         int needed = Math.max(1, success ? successThreshold : failureThreshold);

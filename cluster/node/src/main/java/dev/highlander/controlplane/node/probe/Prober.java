@@ -38,10 +38,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Probes containers by command, TCP, HTTP or gRPC. Thread-safe; close it to let its connections go. */
+/** Runs exec, TCP, HTTP and gRPC probes. Thread-safe; close it to release its connections. */
 public final class Prober implements AutoCloseable {
     private static final int LONGEST_BODY = 10 * 1024;
-    /** Set by the client itself; users' values would be refused. */
+    /** Restricted headers, which the JDK's client sets itself and rejects from callers. */
     private static final Set<String> OWN_HEADERS = Set.of("host", "connection", "content-length", "expect", "upgrade");
 
     private final ContainerRuntime runtime;
@@ -49,10 +49,10 @@ public final class Prober implements AutoCloseable {
     private final HttpClient http;
 
     /**
-     * A prober.
+     * Creates a prober.
      *
-     * @param runtime where commands run
-     * @param address where containers listen that have no address of their own, unless a probe names a host
+     * @param runtime runs exec probes
+     * @param address the default host for pods without their own IP
      */
     public Prober(ContainerRuntime runtime, String address) {
         this.runtime = runtime;
@@ -69,7 +69,7 @@ public final class Prober implements AutoCloseable {
         http.shutdownNow();
     }
 
-    /** Runs a command; success is exit code 0 within the time. */
+    /** Runs an exec probe, which succeeds on exit code 0 within the timeout. */
     Answer exec(Attempt attempt, ExecAction action, Duration timeout) throws InterruptedException {
         List<String> command = action.getCommand() == null ? List.of() : action.getCommand();
         if (command.isEmpty()) {
@@ -94,7 +94,7 @@ public final class Prober implements AutoCloseable {
         }
     }
 
-    /** Connects; success is a connection. */
+    /** Runs a TCP probe, which succeeds if it can connect. */
     Answer tcp(Attempt attempt, Container container, TCPSocketAction action, Duration timeout) {
         String host = host(attempt, action.getHost());
         try (Socket socket = new Socket()) {
@@ -105,7 +105,7 @@ public final class Prober implements AutoCloseable {
         }
     }
 
-    /** Gets; success is a status from 200 to 399. The certificate of an HTTPS server is not checked, as with Kubernetes. */
+    /** Runs an HTTP probe, which succeeds on status 200 to 399. As in Kubernetes, certificates are not verified. */
     Answer http(Attempt attempt, Container container, HTTPGetAction action, Duration timeout)
             throws InterruptedException {
         try {
@@ -130,7 +130,7 @@ public final class Prober implements AutoCloseable {
                 action.getService() == null ? "" : action.getService(), timeout);
     }
 
-    /** The port of that number or name. */
+    /** Resolves a numeric or named container port. */
     static int port(Container container, @Nullable IntOrString port) {
         if (port == null) {
             throw new IllegalArgumentException("no port was given");
@@ -191,7 +191,10 @@ public final class Prober implements AutoCloseable {
         }
     }
 
-    /** Believes every server: a probe asks whether somebody answers, not who. An extended manager, so that names are not checked. */
+    /**
+     * Trusts every server, because a probe checks health and not identity. As an extended trust manager, it also skips
+     * hostname verification.
+     */
     private static final class Gullible extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}

@@ -1,8 +1,6 @@
 /**
- * Probes and hooks: questions put to a running container, and what follows from the answers.
- *
- * <p>In: a container's probes, and a way to run them. Out: {@link dev.highlander.controlplane.node.plan.Health}. The thresholds are a
- * pure state machine; the rest opens sockets and runs commands.
+ * Startup, liveness and readiness probes, and lifecycle hooks. Their results are combined into a
+ * {@link dev.highlander.controlplane.node.plan.Health}.
  */
 @NullMarked
 package dev.highlander.controlplane.node.probe;

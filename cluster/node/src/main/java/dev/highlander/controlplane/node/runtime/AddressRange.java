@@ -4,16 +4,15 @@ import java.util.Objects;
 import java.util.OptionalInt;
 
 /**
- * IPv4 addresses that begin alike, written as in RFC 4632: {@code 10.96.0.0/16}.
+ * An IPv4 CIDR block (RFC 4632), such as {@code 10.96.0.0/16}.
  *
- * @param base the first address as a number
- * @param bits how many leading bits all addresses share: 8 to 28
+ * @param base the network address
+ * @param bits the prefix length, 8 to 28
  */
 public record AddressRange(int base, int bits) {
     private static final int WIDEST = 8;
     private static final int NARROWEST = 28;
 
-    /** Checks the parts. */
     public AddressRange {
         if (bits < WIDEST || bits > NARROWEST || (base & ((1 << (Integer.SIZE - bits)) - 1)) != 0) {
             throw new IllegalArgumentException("'" + text(base) + "/" + bits
@@ -22,9 +21,9 @@ public record AddressRange(int base, int bits) {
     }
 
     /**
-     * Reads a range.
+     * Parses CIDR notation.
      *
-     * @throws IllegalArgumentException if it is none, saying what was expected
+     * @throws IllegalArgumentException if it is invalid
      */
     public static AddressRange parse(String text) {
         int slash = text.indexOf('/');
@@ -42,7 +41,7 @@ public record AddressRange(int base, int bits) {
     }
 
     /**
-     * One of the addresses.
+     * Returns the address at an index.
      *
      * @param index from 0 to below {@link #size}
      */
@@ -50,13 +49,13 @@ public record AddressRange(int base, int bits) {
         return text(base + Objects.checkIndex(index, size()));
     }
 
-    /** Whether an address is one of them; anything but an IPv4 address is not. */
+    /** Whether the range contains the address. False for anything but an IPv4 address. */
     public boolean contains(String address) {
         OptionalInt number = number(address);
         return number.isPresent() && (number.getAsInt() ^ base) >>> (Integer.SIZE - bits) == 0;
     }
 
-    /** Whether an address is in both. */
+    /** Whether the ranges share an address. */
     public boolean overlaps(AddressRange other) {
         return contains(other.address(0)) || other.contains(address(0));
     }

@@ -1,13 +1,13 @@
 package dev.highlander.controlplane.node.runtime;
 
 /**
- * Whether somebody may speak to a container's main process.
+ * A container's stdin and TTY settings.
  *
- * @param input    whether it reads what they send; else its standard input is empty
- * @param once     whether its input ends with the first of them who leaves
- * @param terminal whether it has a terminal, which takes both outputs
+ * @param input {@code stdin}; if false, standard input is empty
+ * @param once {@code stdinOnce}: stdin closes when the first attached client disconnects
+ * @param terminal {@code tty}, which merges stdout and stderr
  */
 public record Console(boolean input, boolean once, boolean terminal) {
-    /** Nobody may. */
+    /** No stdin and no TTY. */
     public static final Console NONE = new Console(false, false, false);
 }

@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Something that runs containers, and knows by itself what it runs.
+ * Runs containers and is the source of truth for their state, like a CRI runtime.
  *
- * <p>An {@link Attempt} is started at most once, whatever dies in between: a second {@link #start} of the same attempt is refused,
- * and what {@link #list} says after a restart of the agent is the truth. Methods may block and may be called from many
- * threads, but those that change one container from one thread at a time. I/O errors come as {@link IOException}: try again.
+ * <p>An {@link Attempt} is started at most once, even across crashes: a second {@link #start} is refused, and
+ * {@link #list} is accurate after an agent restart. Methods may block and may be called concurrently, but only one
+ * thread at a time may modify a given container. An {@link IOException} is retryable.
  */
 public interface ContainerRuntime extends AutoCloseable {
     /** The scheme of container ids and the version, such as {@code process://1.0}. */
@@ -37,13 +37,13 @@ public interface ContainerRuntime extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** What this machine lacks; empty when all that the runtime knows is there. */
+    /** Returns the features that this machine does not support. */
     Set<Lack> lacks();
 
     /**
-     * Remembers a pod before anything of it is started. Keeps the first record when there is one.
+     * Records a pod before any of its containers starts. An existing record is kept.
      *
-     * @return the record that is kept
+     * @return the stored record
      */
     PodRecord open(PodRecord pod) throws IOException;
 
@@ -56,28 +56,28 @@ public interface ContainerRuntime extends AutoCloseable {
     /** The directory for a pod's volumes; removed with the pod. */
     Path volumes(PodUid pod);
 
-    /** The directory with what a container has written outside of volumes, logs included; empty where nobody can tell. */
+    /** Returns the directory with a container's logs and other files outside volumes; empty if unknown. */
     default Optional<Path> files(PodUid pod, String container) {
         return Optional.empty();
     }
 
     /**
-     * Makes the network of a pod that was opened, unless it is there.
+     * Creates an opened pod's network, unless it exists.
      *
-     * @throws IOException when that is not possible now
+     * @throws IOException on a retryable failure
      */
     default void openNetwork(PodUid pod, PodNetwork network) throws IOException, InterruptedException {}
 
-    /** The address at which a pod is reached; empty when that is its node's. */
+    /** Returns the pod IP; empty if the pod uses the node's address. */
     default Optional<String> address(PodUid pod) {
         return Optional.empty();
     }
 
     /**
-     * Sees to it that a container's image is there, without waiting for it. To be asked again until it is ready; whoever asks hears of
-     * the end by {@link #onChange}, too.
+     * Starts pulling an image if necessary, without blocking. Poll it until it is ready; {@link #onChange} also signals
+     * the end of a pull.
      *
-     * @param attempt for which run; a policy may want the image fetched for each
+     * @param attempt the attempt, because the pull policy may require a pull for each
      */
     default ImageState image(Attempt attempt, Image image) throws IOException {
         return new ImageState.Ready("");
@@ -91,10 +91,10 @@ public interface ContainerRuntime extends AutoCloseable {
      */
     void start(Launch launch) throws StartRefused, IOException, InterruptedException;
 
-    /** Changes what a running container may use; does nothing when it does not run, or where there are no limits. */
+    /** Updates a running container's limits. Does nothing if it is not running or limits are unsupported. */
     default void limit(Attempt attempt, Limits limits) throws IOException {}
 
-    /** Asks a container's main process to end (SIGTERM); does not wait. Nothing happens when it does not run. */
+    /** Sends SIGTERM to a container's main process, without waiting. Does nothing if it is not running. */
     void terminate(Attempt attempt) throws IOException;
 
     /** Whether a shutdown of the machine or the service signalled an exited container directly, bypassing the agent. */
@@ -102,17 +102,17 @@ public interface ContainerRuntime extends AutoCloseable {
         return false;
     }
 
-    /** Ends every process of a container (SIGKILL) and waits until none is left. */
+    /** Sends SIGKILL to all of a container's processes, and waits until they are gone. */
     void kill(Attempt attempt) throws IOException, InterruptedException;
 
     /**
-     * Waits for a container's end.
+     * Waits for a container to exit.
      *
-     * @return whether it has ended
+     * @return false on timeout
      */
     boolean awaitExit(Attempt attempt, Duration timeout) throws IOException, InterruptedException;
 
-    /** Asks, waits for the grace, then ends by force; when it returns nothing of the container is left. */
+    /** Terminates a container, and kills it after the grace period. Returns once all its processes are gone. */
     default void stop(Attempt attempt, Duration grace) throws IOException, InterruptedException {
         terminate(attempt);
         if (!awaitExit(attempt, grace)) {
@@ -134,10 +134,10 @@ public interface ContainerRuntime extends AutoCloseable {
     }
 
     /**
-     * Joins the streams of a running container's main process, from now on.
+     * Attaches to a running container's main process.
      *
-     * @param console as it was launched, but without input for a visitor who only looks
-     * @throws StartRefused when the container does not run
+     * @param console the container's settings, without input if the client does not attach stdin
+     * @throws StartRefused if the container is not running
      */
     Execution attach(Attempt attempt, Console console) throws StartRefused, IOException;
 
@@ -151,23 +151,23 @@ public interface ContainerRuntime extends AutoCloseable {
     }
 
     /**
-     * What an attempt has written.
+     * Opens an attempt's log.
      *
-     * @param options which part; that it may be of an earlier run has been heeded by whoever chose the attempt
-     * @return the log, which any thread may close; empty when nothing is kept of the attempt
+     * @param options the log options; the caller handles {@code previous} by choosing the attempt
+     * @return the log, which any thread may close; empty if the attempt is no longer kept
      */
     Optional<InputStream> log(Attempt attempt, LogOptions options) throws IOException;
 
-    /** What a running container uses; empty when it does not run. */
+    /** Returns a container's resource usage; empty if it is not running. */
     Optional<Stats> stats(Attempt attempt) throws IOException;
 
-    /** Ends what still runs of a pod by force and forgets it with all it wrote. Idempotent. */
+    /** Kills a pod's remaining containers and deletes its state and files. Idempotent. */
     void remove(PodUid pod) throws IOException, InterruptedException;
 
-    /** Names whom to tell when something of a pod may have changed; calls may be doubled and, rarely, missing. */
+    /** Registers a listener for pod changes. Notifications may be duplicated and, rarely, lost. */
     void onChange(Consumer<PodUid> listener);
 
-    /** Lets go of the containers; they run on where the runtime can do that. */
+    /** Closes the runtime. Containers keep running if it supports that. */
     @Override
     void close();
 }

@@ -2,43 +2,37 @@ package dev.highlander.controlplane.node.runtime;
 
 import java.time.Instant;
 
-/** The newest run of a container, as its runtime knows it. */
+/** The state of one container attempt in the runtime. */
 public sealed interface ContainerState {
-    /** Which run this is. */
     Attempt attempt();
 
-    /** How many runs in a row, this one included, followed a run that ended soon. */
+    /** The number of consecutive restarts after short runs, which determines the crash backoff. */
     int streak();
 
     /**
-     * Asked for, and not yet running.
+     * Created but not yet running.
      *
-     * @param attempt which run
-     * @param streak  see {@link ContainerState#streak()}
+     * @param streak see {@link ContainerState#streak()}
      */
     record Creating(Attempt attempt, int streak) implements ContainerState {}
 
     /**
-     * Running, or ending: as long as any of its processes lives.
+     * Running or terminating: at least one of its processes exists.
      *
-     * @param attempt   which run
-     * @param streak    see {@link ContainerState#streak()}
-     * @param id        the runtime's own name of this run, without a scheme
-     * @param startedAt when it began
+     * @param streak see {@link ContainerState#streak()}
+     * @param id the container ID, without a scheme
      */
     record Running(Attempt attempt, int streak, String id, Instant startedAt) implements ContainerState {}
 
     /**
-     * Ended, with nothing left of it.
+     * Exited, with no process left.
      *
-     * @param attempt    which run
-     * @param streak     see {@link ContainerState#streak()}
-     * @param id         the runtime's own name of this run, without a scheme; may be empty when it never ran
-     * @param startedAt  when it began
-     * @param finishedAt when it ended
-     * @param exitCode   0 to 255; 128 + n after signal n
-     * @param reason     {@code Completed}, {@code Error}, {@code OOMKilled}, {@code StartError} or {@code ContainerStatusUnknown}
-     * @param message    more about the reason; may be empty
+     * @param streak see {@link ContainerState#streak()}
+     * @param id the container ID, without a scheme; may be empty if it never ran
+     * @param exitCode 0 to 255; 128 + n after signal n
+     * @param reason {@code Completed}, {@code Error}, {@code OOMKilled}, {@code StartError} or
+     *     {@code ContainerStatusUnknown}
+     * @param message details; may be empty
      */
     record Exited(Attempt attempt, int streak, String id, Instant startedAt, Instant finishedAt, int exitCode,
             String reason,

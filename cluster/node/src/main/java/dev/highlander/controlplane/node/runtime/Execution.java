@@ -7,34 +7,31 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * A process of a container whose streams are at hand: a command that runs beside the main process, which ends when this is closed, or the
- * main process itself, which does not. The streams may be pipes, which hold up a thread of the machine: read and write them on
- * platform threads.
+ * An exec or attach session. Closing it kills an exec command, but only detaches from a main process. The streams may
+ * be pipes, which block an OS thread, so use them on platform threads.
  */
 public interface Execution extends AutoCloseable {
-    /** What the process reads; close it to say that there is no more. */
+    /** The process's stdin. Close it to send EOF. */
     OutputStream input();
 
-    /** What the process writes to its standard output, or to its terminal. */
+    /** The process's stdout, or its terminal's output. */
     InputStream output();
 
-    /** What the process writes to its standard error; nothing when it has a terminal. */
+    /** The process's stderr; empty if it has a terminal. */
     InputStream error();
 
     /**
-     * Waits for the end.
+     * Waits for the session to end.
      *
-     * @param timeout how long at most
-     * @return the exit code, 128 + n after signal n, 127 when there is no such program and 126 when it can't be run; 0 at the end of a
-     *         main process, or when its visitor has said all; empty when it still runs
-     * @throws InterruptedException when the waiting thread is interrupted
+     * @return empty on timeout. For exec, the exit code: 128 + n after signal n, 127 if the program is missing, 126 if
+     *     it cannot be run. For attach, 0 once the process exits or the client detaches
      */
     OptionalInt await(Duration timeout) throws InterruptedException;
 
-    /** Tells the terminal its size in characters; does nothing without one. */
+    /** Sets the terminal's size in characters. Does nothing without a terminal. */
     void resize(int columns, int rows) throws IOException, InterruptedException;
 
-    /** Ends a command and everything it started, at once; lets go of a main process. Idempotent, from any thread. */
+    /** Kills an exec command and its descendants, or detaches from a main process. Idempotent and thread-safe. */
     @Override
     void close();
 }

@@ -3,36 +3,35 @@ package dev.highlander.controlplane.node.runtime;
 import java.util.List;
 
 /**
- * An image and how to come by it.
+ * A container image and how to pull it.
  *
- * @param reference   its name, as the user wrote it
- * @param policy      when to fetch it
- * @param credentials who may fetch it: contents of secrets of type {@code kubernetes.io/dockerconfigjson}
+ * @param reference the image reference, as the user wrote it
+ * @param policy the pull policy
+ * @param credentials the contents of {@code kubernetes.io/dockerconfigjson} Secrets
  */
 public record Image(String reference, Policy policy, List<String> credentials) {
-    /** Copies the credentials. */
     public Image {
         credentials = List.copyOf(credentials);
     }
 
-    /** An image that is taken from where it is, or fetched without credentials. */
+    /** Returns an image with the IfNotPresent policy and no credentials. */
     public static Image named(String reference) {
         return new Image(reference, Policy.IF_NOT_PRESENT, List.of());
     }
 
-    /** The credentials are secret. */
+    /** Omits the credentials. */
     @Override
     public String toString() {
         return reference + " (" + policy + ")";
     }
 
-    /** When to fetch an image. */
+    /** The image pull policy. */
     public enum Policy {
-        /** Before each start. */
+        /** Pull before each start. */
         ALWAYS,
-        /** When it is not there. */
+        /** Pull only a missing image. */
         IF_NOT_PRESENT,
-        /** Never. */
+        /** Never pull. */
         NEVER
     }
 }

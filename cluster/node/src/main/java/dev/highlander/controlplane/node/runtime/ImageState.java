@@ -1,26 +1,26 @@
 package dev.highlander.controlplane.node.runtime;
 
-/** Whether a container's image is there. */
+/** The availability of a container's image. */
 public sealed interface ImageState {
     /**
-     * It is.
+     * The image is present.
      *
-     * @param event what to tell the user of how it came; empty for nothing
+     * @param event the message of the Pulled event; empty for none
      */
     record Ready(String event) implements ImageState {}
 
     /**
-     * It is being fetched.
+     * The image is being pulled.
      *
-     * @param begun whether by this question
+     * @param begun whether this call started the pull
      */
     record Underway(boolean begun) implements ImageState {}
 
     /**
-     * It cannot be had now.
+     * The image is unavailable.
      *
-     * @param reason  one word, as a container's waiting reason
-     * @param message what is in the way
+     * @param reason the container's waiting reason
+     * @param message the waiting message
      */
     record Missing(String reason, String message) implements ImageState {}
 }

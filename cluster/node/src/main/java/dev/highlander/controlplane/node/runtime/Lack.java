@@ -1,14 +1,16 @@
 package dev.highlander.controlplane.node.runtime;
 
-/** What a machine may refuse to a runtime; a pod that wants it runs without, and is told so. */
+/**
+ * A feature that a machine may not support. A pod that requests it runs without it, and gets a condition that says so.
+ */
 public enum Lack {
-    /** Private mounts: volumes do not appear at their mount paths. */
+    /** Mount namespaces. Without them, volumes do not appear at their mount paths. */
     MOUNTS("volumes do not appear at their mount paths, their directories are in HIGHLANDER_MOUNT_… variables; no file system is read-only"),
-    /** Private process numbers: containers see the machine's processes. */
+    /** PID namespaces. Without them, containers see the host's processes. */
     PROCESSES("containers see the machine's processes"),
-    /** Limits of memory and processor time. */
+    /** Memory and CPU limits (cgroups). */
     LIMITS("limits of memory and cpu are not enforced"),
-    /** Another user than the agent's own. */
+    /** Running as a user other than the agent's. */
     USERS("containers run as the user of the agent"),
     /** Terminals for containers and commands. */
     TERMINALS("containers get no terminal");
@@ -19,7 +21,7 @@ public enum Lack {
         this.meaning = meaning;
     }
 
-    /** What follows from it, for a user to read. */
+    /** Describes the consequence for the user. */
     public String meaning() {
         return meaning;
     }

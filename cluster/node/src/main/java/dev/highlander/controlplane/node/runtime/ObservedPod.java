@@ -3,18 +3,17 @@ package dev.highlander.controlplane.node.runtime;
 import java.util.Map;
 
 /**
- * A pod as its runtime keeps it.
+ * A pod's state in the runtime.
  *
- * @param record     what was remembered when the pod was opened
- * @param containers by name: those that were ever started
+ * @param record the record stored when the pod was opened
+ * @param containers the containers that were ever started, by name
  */
 public record ObservedPod(PodRecord record, Map<String, ContainerHistory> containers) {
-    /** Copies the map. */
     public ObservedPod {
         containers = Map.copyOf(containers);
     }
 
-    /** Whether any container of the pod still lives or is about to. */
+    /** Whether any container is running or being created. */
     public boolean lives() {
         return containers.values().stream().anyMatch(history -> !(history.current() instanceof ContainerState.Exited));
     }

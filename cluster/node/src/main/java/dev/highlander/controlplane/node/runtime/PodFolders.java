@@ -18,14 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A folder for each pod that a runtime has taken on, with the pod's record in {@code pod.json} and its volumes. */
+/** A runtime's pod directories, each with the pod's record in {@code pod.json} and its volumes. */
 public final class PodFolders {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String DOOMED = ".doomed-";
 
     private final Path pods;
 
-    /** The folders below a directory, which is made when it is missing. */
+    /** Keeps the pod directories under {@code root}, creating it if necessary. */
     public PodFolders(Path root) throws IOException {
         this.pods = Files.createDirectories(root.toAbsolutePath().normalize().resolve("pods"));
     }
@@ -33,7 +33,7 @@ public final class PodFolders {
     /** The form of {@code pod.json}; times in milliseconds. */
     private record Stored(String namespace, String name, long epoch, long grace, long startTime) {}
 
-    /** Where all folders are. */
+    /** The parent of all pod directories. */
     public Path pods() {
         return pods;
     }
@@ -53,7 +53,7 @@ public final class PodFolders {
         return names(pods).stream().filter(name -> !name.startsWith(".")).map(PodUid::new).sorted().toList();
     }
 
-    /** What was remembered of a pod. */
+    /** Reads a pod's record, if it exists. */
     public Optional<PodRecord> record(PodUid uid) throws IOException {
         try {
             Stored stored = JSON.readValue(Files.readAllBytes(pod(uid).resolve("pod.json")), Stored.class);
@@ -65,9 +65,9 @@ public final class PodFolders {
     }
 
     /**
-     * Remembers a pod, unless it is known, so that its record is there whole or not at all, also after a power failure.
+     * Stores a pod's record unless one exists. The write is atomic, even across a power failure.
      *
-     * @return the record that is kept
+     * @return the stored record
      */
     public PodRecord open(PodRecord pod) throws IOException {
         Optional<PodRecord> known = record(pod.uid());
@@ -92,7 +92,10 @@ public final class PodFolders {
         return pod;
     }
 
-    /** Deletes a pod's folder: first out of sight, at once, so that nobody who comes late writes into what is being deleted. */
+    /**
+     * Deletes a pod's directory. It is first renamed atomically, so that late writers cannot add files during the
+     * deletion.
+     */
     public void delete(PodUid uid) throws IOException {
         MemoryDirectory.delete(volumes(uid));
         Path doomed = pods.resolve(DOOMED + uid.value());
@@ -103,7 +106,7 @@ public final class PodFolders {
         FileTree.delete(doomed);
     }
 
-    /** Deletes what an earlier life had begun to delete. */
+    /** Completes deletions that an earlier process began. */
     public void deleteDoomed() throws IOException {
         for (String name : names(pods)) {
             if (name.startsWith(DOOMED)) {
@@ -112,7 +115,7 @@ public final class PodFolders {
         }
     }
 
-    /** What a directory holds; nothing when there is none. */
+    /** Lists a directory's entries; empty if it does not exist. */
     public static List<String> names(Path directory) throws IOException {
         List<String> names = new ArrayList<>();
         try (var entries = Files.newDirectoryStream(directory)) {

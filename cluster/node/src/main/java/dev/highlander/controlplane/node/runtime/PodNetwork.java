@@ -4,19 +4,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a pod's containers have in common on the network.
+ * A pod's sandbox configuration.
  *
- * @param hostName    their host name
- * @param ofMachine   whether they use the machine's network
- * @param hosts       further names that they know, each as {@code NAME:ADDRESS}
- * @param nameServers whom they ask for names; empty: whom the machine asks
- * @param searches    domains that names may stand in
- * @param hostIpc     whether they use the machine's IPC namespace
- * @param sysctls     kernel parameters of their network and IPC namespaces
+ * @param ofMachine {@code hostNetwork}
+ * @param hosts the host aliases, each as {@code NAME:ADDRESS}
+ * @param nameServers the DNS servers; empty for the host's
+ * @param searches the DNS search domains
+ * @param hostIpc whether to use the host's IPC namespace
+ * @param sysctls the kernel parameters of the network and IPC namespaces
  */
 public record PodNetwork(String hostName, boolean ofMachine, List<String> hosts, List<String> nameServers,
         List<String> searches, boolean hostIpc, Map<String, String> sysctls) {
-    /** Copies the lists. */
     public PodNetwork {
         hosts = List.copyOf(hosts);
         nameServers = List.copyOf(nameServers);
@@ -24,7 +22,7 @@ public record PodNetwork(String hostName, boolean ofMachine, List<String> hosts,
         sysctls = Map.copyOf(sysctls);
     }
 
-    /** With an IPC namespace of their own and default kernel parameters. */
+    /** Uses a private IPC namespace and no sysctls. */
     public PodNetwork(String hostName, boolean ofMachine, List<String> hosts, List<String> nameServers,
             List<String> searches) {
         this(hostName, ofMachine, hosts, nameServers, searches, false, Map.of());

@@ -16,21 +16,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Connections within another network: a thread of its own enters it by {@code setns}, see setns(2), and makes the socket there. A socket
- * keeps the network in which it was made, whoever uses it later.
+ * Opens connections inside another network namespace. A dedicated thread enters it with setns(2) and creates the
+ * socket, which stays in that namespace whichever thread uses it later.
  */
 public final class PodSockets {
     private PodSockets() {}
 
     /**
-     * Connects to a port on loopback in a network.
+     * Connects to a loopback port in a network namespace.
      *
-     * @param namespace a file that stands for the network, such as {@code /proc/PID/ns/net}
-     * @throws IOException when nothing listens there, or we may not enter the network
+     * @param namespace the namespace file, such as {@code /proc/PID/ns/net}
+     * @throws IOException if nothing listens there, or entering the namespace is not permitted
      */
     public static Socket connect(Path namespace, int port) throws IOException {
         CompletableFuture<Socket> socket = new CompletableFuture<>();
-        // The thread stays in that network, so it must not do anything else afterwards.
+        // The thread stays in that namespace, so it must not be reused.
         Thread.ofPlatform().daemon().name("node-pod-socket").start(() -> {
             try {
                 enter(namespace.toString());

@@ -6,17 +6,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a container runs.
+ * A container's image, command line and environment.
  *
- * @param image            what it is made of
- * @param command          the program, perhaps with arguments; empty: what the image says
- * @param arguments        further arguments; empty, when the command is empty too: what the image says
- * @param environment      variables in the order in which they were given
- * @param workingDirectory absolute path; empty: what the image says, or a fresh directory of the container's own
+ * @param command the entrypoint; empty for the image's
+ * @param arguments the arguments; the image's apply if both these and the command are empty
+ * @param environment the variables, in definition order
+ * @param workingDirectory an absolute path; empty for the image's, or a fresh private directory
  */
 public record Program(Image image, List<String> command, List<String> arguments, Map<String, String> environment,
         Optional<String> workingDirectory) {
-    /** Copies the lists. */
     public Program {
         command = List.copyOf(command);
         arguments = List.copyOf(arguments);

@@ -8,20 +8,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What came of a short-lived program of the machine, such as {@code ip}.
+ * The result of a short-lived host command, such as {@code ip}.
  *
- * @param exitCode its own; as in a shell, 127 if it could not be started, and 137 if it was killed for taking too long
- * @param output its standard output; in those two cases what went wrong
+ * @param exitCode the exit code; as in a shell, 127 if it could not start and 137 if it was killed on timeout
+ * @param output its stdout or, in those two cases, the error
  */
 public record ProgramResult(int exitCode, String output) {
     private static final int NOT_STARTED = 127;
     private static final int KILLED = 137;
 
     /**
-     * Runs a program without input. It is killed, with its descendants, when the time is over.
+     * Runs a command without input, and kills it and its descendants on timeout.
      *
-     * @param program whose standard error is discarded or joined with its output
-     * @throws InterruptedException only once it has ended, so that no change to the machine is left half done
+     * @param program must discard stderr or merge it into stdout
+     * @param patience the timeout
+     * @throws InterruptedException only after the command has ended, so that no system change is left half done
      */
     public static ProgramResult of(ProcessBuilder program, Duration patience) throws InterruptedException {
         Process process;
@@ -30,7 +31,7 @@ public record ProgramResult(int exitCode, String output) {
         } catch (IOException e) {
             return new ProgramResult(NOT_STARTED, String.valueOf(e.getMessage()));
         }
-        // On another thread, as reading a pipe knows no time limit.
+        // Read on another thread, because a pipe read has no timeout.
         CompletableFuture<ProgramResult> end = new CompletableFuture<>();
         Thread.ofPlatform().name("program-output").daemon().start(() -> end.complete(awaitEnd(process)));
         ProgramResult late = new ProgramResult(KILLED, "it did not end within " + patience.toMillis() + " ms");

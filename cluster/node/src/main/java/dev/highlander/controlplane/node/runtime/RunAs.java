@@ -4,18 +4,17 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * As whom a container's processes run.
+ * The user and groups of a container's processes.
  *
- * @param uid               user id; empty: the agent's own
- * @param gid               group id; empty: the user id's own number when {@code uid} is given, else the agent's
- * @param groups            further groups; only with {@code uid} or {@code gid}
- * @param noNewPrivileges   whether set-uid programs lose their power
+ * @param uid the user ID; empty for the agent's
+ * @param gid the group ID; if empty, equal to {@code uid} when that is set, else the agent's
+ * @param groups the supplementary groups; only with {@code uid} or {@code gid}
+ * @param noNewPrivileges whether to set no_new_privs, which disables setuid programs
  */
 public record RunAs(OptionalLong uid, OptionalLong gid, List<Long> groups, boolean noNewPrivileges) {
-    /** As the agent itself. */
+    /** The agent's own user. */
     public static final RunAs AGENT = new RunAs(OptionalLong.empty(), OptionalLong.empty(), List.of(), false);
 
-    /** Copies the groups. */
     public RunAs {
         groups = List.copyOf(groups);
     }

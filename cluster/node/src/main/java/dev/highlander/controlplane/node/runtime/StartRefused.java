@@ -7,10 +7,10 @@ public final class StartRefused extends Exception {
     private final String reason;
 
     /**
-     * A refusal.
+     * Creates the error.
      *
-     * @param reason  one word in capitals and small letters, as a container's waiting reason
-     * @param message what was attempted and what is in the way
+     * @param reason the container's waiting reason, in CamelCase
+     * @param message the waiting message
      */
     public StartRefused(String reason, String message) {
         super(message);
@@ -18,18 +18,17 @@ public final class StartRefused extends Exception {
     }
 
     /**
-     * A refusal that comes from elsewhere.
+     * Creates the error with a cause.
      *
-     * @param reason  one word in capitals and small letters, as a container's waiting reason
-     * @param message what was attempted and what is in the way
-     * @param cause   where it comes from
+     * @param reason the container's waiting reason, in CamelCase
+     * @param message the waiting message
      */
     public StartRefused(String reason, String message, Throwable cause) {
         super(message, cause);
         this.reason = reason;
     }
 
-    /** One word, as a container's waiting reason. */
+    /** Returns the container's waiting reason. */
     public String reason() {
         return reason;
     }

@@ -1,10 +1,10 @@
 package dev.highlander.controlplane.node.runtime;
 
 /**
- * What a container uses.
+ * A container's resource usage.
  *
- * @param cpuNanos    processor time since it began, in nanoseconds
- * @param memoryBytes resident memory in bytes
- * @param processes   number of processes
+ * @param cpuNanos the CPU time since it started, in nanoseconds
+ * @param memoryBytes the resident memory in bytes
+ * @param processes the number of processes
  */
 public record Stats(long cpuNanos, long memoryBytes, int processes) {}

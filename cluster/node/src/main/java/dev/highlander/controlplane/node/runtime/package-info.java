@@ -1,8 +1,8 @@
 /**
- * What a node agent needs of something that runs containers, and the words for it.
+ * The container runtime interface and its data types.
  *
- * <p>In: a {@link dev.highlander.controlplane.node.runtime.Launch}, with nothing left to look up. Out: what runs and what has
- * ended, read from where it is kept and never from the agent's memory. Knows nothing of the API server.
+ * <p>A runtime starts a fully resolved {@link dev.highlander.controlplane.node.runtime.Launch}, and reports container
+ * states from its own persistent records. It knows nothing of the API server.
  */
 @NullMarked
 package dev.highlander.controlplane.node.runtime;

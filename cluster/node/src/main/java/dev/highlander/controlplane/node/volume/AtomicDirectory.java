@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A directory whose files change all at once: each set of files stands in a directory of its own, {@code ..data} is a link to the
- * newest, and each name is a link through it. A reader that opened {@code ..data} keeps seeing one set.
+ * A directory whose files are updated atomically. Each version is a subdirectory, {@code ..data} links to the newest,
+ * and each file is a link through it. A reader that opened {@code ..data} keeps seeing one version.
  */
 final class AtomicDirectory {
     private static final String DATA = "..data";
@@ -35,7 +35,7 @@ final class AtomicDirectory {
     }
 
     /**
-     * Makes the directory hold these files.
+     * Replaces the contents.
      *
      * @return whether anything changed
      */
@@ -62,7 +62,7 @@ final class AtomicDirectory {
         try (var sets = Files.newDirectoryStream(root, "..set-*")) {
             for (Path set : sets) {
                 if (!Optional.of(set).equals(now)) {
-                    FileTree.delete(set); // the one before, or one that was never finished
+                    FileTree.delete(set); // the previous version, or an incomplete one
                 }
             }
         }
@@ -94,7 +94,7 @@ final class AtomicDirectory {
             permit(above, 0755);
         }
         Files.write(path, file.bytes());
-        // A group that shall read gets the right to, as with Kubernetes.
+        // The fsGroup gets read permission, as in Kubernetes.
         permit(path, group.isPresent() ? file.mode() | 0040 : file.mode());
     }
 

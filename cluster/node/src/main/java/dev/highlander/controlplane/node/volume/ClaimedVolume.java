@@ -11,11 +11,11 @@ import io.fabric8.kubernetes.api.model.Volume;
 import java.util.List;
 import java.util.Optional;
 
-/** What stands behind a pod's volume that is a claim. */
+/** Resolves pod volumes that refer to a PersistentVolumeClaim. */
 public final class ClaimedVolume {
     private ClaimedVolume() {}
 
-    /** The name of the claim that a volume stands for; empty when it is of another kind. */
+    /** The name of the volume's claim; empty for other volume types. */
     public static Optional<String> claimOf(Pod pod, Volume volume) {
         if (volume.getPersistentVolumeClaim() != null) {
             return Optional.of(volume.getPersistentVolumeClaim().getClaimName());
@@ -25,7 +25,7 @@ public final class ClaimedVolume {
                 : Optional.of(pod.getMetadata().getName() + "-" + volume.getName());
     }
 
-    /** Whether the pod asked for the claim's volume to be read only, wherever it is mounted. */
+    /** Whether the pod's volume source is read-only, which applies to all its mounts. */
     static boolean isReadOnly(Pod pod, String name) {
         return pod.getSpec().getVolumes().stream()
                 .anyMatch(volume -> volume.getName().equals(name) && volume.getPersistentVolumeClaim() != null
@@ -33,10 +33,10 @@ public final class ClaimedVolume {
     }
 
     /**
-     * The persistent volume that a claim has got.
+     * Finds the PersistentVolume bound to the claim.
      *
-     * @return one of a kind that this node can mount: {@code hostPath} or {@code local}
-     * @throws VolumeUnavailable it has none yet, or none that this pod may use here
+     * @return a {@code hostPath} or {@code local} volume
+     * @throws VolumeUnavailable if the claim is unbound, or the pod cannot use the volume on this node
      */
     static PersistentVolume find(Pod pod, Volume volume, References references) throws VolumeUnavailable {
         String name = claimOf(pod, volume).orElseThrow();
@@ -46,7 +46,7 @@ public final class ClaimedVolume {
         if (volume.getEphemeral() != null && !belongs(claim, pod)) {
             throw unavailable(volume, "persistentvolumeclaim \"" + name + "\" was not made for this pod");
         }
-        // Whoever runs keeps its volume until it ends; nobody else may begin on one that is about to go.
+        // A running pod keeps its volume, but no pod may start on a claim that is being deleted.
         boolean runs = pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase());
         if (claim.getMetadata().getDeletionTimestamp() != null && !runs) {
             throw unavailable(volume, "persistentvolumeclaim \"" + name + "\" is being deleted");

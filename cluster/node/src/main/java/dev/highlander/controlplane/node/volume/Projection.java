@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Which files a volume of config maps, secrets, tokens and pod fields holds. */
+/** Computes the files of a configMap, secret, downwardAPI or projected volume. */
 final class Projection {
     private static final int DEFAULT_MODE = 0644;
 
@@ -37,13 +37,8 @@ final class Projection {
         this.namespace = fields.pod().getMetadata().getNamespace();
     }
 
-    /**
-     * A file.
-     *
-     * @param bytes what it holds
-     * @param mode  its permission bits
-     */
-    // Equality is spelt out below: by content.
+    /** A file's contents and permission bits. */
+    // equals and hashCode compare the contents.
     @SuppressWarnings("ArrayRecordComponent")
     record ProjectedFile(byte[] bytes, int mode) {
         @Override

@@ -4,13 +4,13 @@ import dev.highlander.controlplane.node.env.ConfigurationMissing;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ServiceAccountTokenProjection;
 
-/** Gives pods tokens of their service accounts. */
+/** Issues service account tokens for pods. */
 @FunctionalInterface
 public interface Tokens {
     /**
-     * A token that is still good for a while: the same one as before, or a new one.
+     * Returns a cached or new token that is not about to expire.
      *
-     * @throws ConfigurationMissing when the API server gives none
+     * @throws ConfigurationMissing if the API server does not issue one
      */
     String token(Pod pod, ServiceAccountTokenProjection wish) throws ConfigurationMissing;
 }

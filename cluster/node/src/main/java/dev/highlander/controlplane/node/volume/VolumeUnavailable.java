@@ -1,10 +1,10 @@
 package dev.highlander.controlplane.node.volume;
 
-/** A volume cannot be made now; it may be possible later. */
+/** A volume cannot be set up; a retry may succeed. */
 public final class VolumeUnavailable extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Says which volume, and what is in the way. */
+    /** The message should name the volume and the cause. */
     public VolumeUnavailable(String message) {
         super(message);
     }

@@ -22,24 +22,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Makes a pod's volumes and keeps those up to date that are made of objects. */
+/** Sets up a pod's volumes and refreshes those projected from API objects. */
 public final class Volumes {
     private final References references;
     private final Tokens tokens;
 
-    /** Volumes made of what these give. */
     public Volumes(References references, Tokens tokens) {
         this.references = references;
         this.tokens = tokens;
     }
 
     /**
-     * Makes what is missing and updates what has changed. Idempotent.
+     * Creates missing volumes and updates changed ones. Idempotent.
      *
-     * @param root directory of the pod's volumes
-     * @param before where they were found the last time; empty at first. What a claim has got stays the same for all the pod's life
-     * @return where each volume is, by name
-     * @throws VolumeUnavailable when one cannot be made; others may have been
+     * @param root the directory of the pod's volumes
+     * @param before the previous result, empty at first; a claim's path is fixed for the pod's lifetime
+     * @return each volume's path, by name
+     * @throws VolumeUnavailable if one cannot be set up; others may have been
      */
     public Map<String, Path> prepare(PodFields fields, Path root, Map<String, Path> before)
             throws VolumeUnavailable, IOException {
@@ -70,7 +69,7 @@ public final class Volumes {
         return paths;
     }
 
-    /** What of the pod's volumes a container sees where. */
+    /** Resolves a container's volume mounts. */
     public static List<Mount> mounts(Pod pod, Container container, Map<String, Path> volumes, Environment environment)
             throws VolumeUnavailable, IOException {
         List<Mount> mounts = new ArrayList<>();
@@ -117,7 +116,7 @@ public final class Volumes {
         return mount.getSubPath() == null ? "" : mount.getSubPath();
     }
 
-    /** The place inside a volume, made when missing; links are followed now, and may not lead out. */
+    /** Resolves a subPath, creating it if missing. Symbolic links are followed now and must stay within the volume. */
     private static Path within(Path volume, String subPath) throws VolumeUnavailable, IOException {
         if (subPath.isEmpty()) {
             return volume;

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.util.Optional;
 
-/** A cluster in which nothing is found; a test says what is there after all. */
+/** References that find nothing; tests override what they need. */
 public class NoObjects implements References {
     @Override
     public Optional<ConfigMap> configMap(String namespace, String name) {

@@ -179,7 +179,7 @@ class SimulatedFleetTest {
         time.pass(span);
     }
 
-    /** For what happens after some time that the test need not know. */
+    /** Advances the clock until the condition holds. */
     private void passUntil(java.util.concurrent.Callable<Boolean> condition) {
         await().atMost(BOUND).until(() -> {
             pass(Duration.ofSeconds(1));

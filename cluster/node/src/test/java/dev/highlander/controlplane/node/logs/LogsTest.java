@@ -149,7 +149,7 @@ class LogsTest {
 
             @Override
             public long await(long seen, Duration timeout) throws InterruptedException {
-                new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS); // no news, ever
+                new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS); // never changes
                 return seen;
             }
         };

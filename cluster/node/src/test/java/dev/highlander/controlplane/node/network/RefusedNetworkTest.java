@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A machine that does not let us have addresses, as most do whose user is not root. */
+/** A host on which addresses cannot be added, as is usual without root. */
 class RefusedNetworkTest {
     private static final Duration BOUND = Duration.ofSeconds(20);
     private static final String NODE = "here";

@@ -12,7 +12,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** A pod lives through chance: whatever happens, some things never do. */
+/** Checks a pod's invariants under random events. */
 class PodSimulationTest {
     private static final Instant BEGIN = Instant.parse("2026-01-02T03:04:05Z");
     private static final List<String> POLICIES = List.of("Always", "OnFailure", "Never");

@@ -43,7 +43,7 @@ class ProbeStateTest {
         assertThat(after(Kind.STARTUP, 1, 2, false, true).verdict()).isEqualTo(Verdict.SUCCESS);
     }
 
-    /** The verdict is the side of the last run of equal answers that was long enough. */
+    /** The verdict follows the last run of equal results that reached its threshold. */
     @Property(seed = "1")
     void theVerdictIsThatOfTheLastLongRun(@ForAll List<Boolean> answers,
             @ForAll @IntRange(min = 1, max = 4) int success,

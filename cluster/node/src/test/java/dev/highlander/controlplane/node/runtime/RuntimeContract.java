@@ -19,7 +19,7 @@ public abstract class RuntimeContract {
     protected final PodUid pod = new PodUid(UUID.randomUUID().toString());
     protected ContainerRuntime runtime = open();
 
-    /** The runtime under test, with what it kept so far. */
+    /** Opens the runtime under test on its existing state. */
     protected abstract ContainerRuntime open();
 
     protected abstract Launch runsForEver(Attempt attempt);

@@ -16,9 +16,9 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.TextParseException;
 
 /**
- * What is known of the names in {@code cluster.local}. It only looks; how answers are written is {@link ZoneAnswers}' matter.
+ * Looks up names in the {@code cluster.local} zone, without building DNS messages.
  *
- * @param cluster where to look
+ * @param cluster the source of Services and endpoints
  */
 public record ClusterZone(Directory cluster) {
     /** The cluster's services. */
@@ -38,36 +38,31 @@ public record ClusterZone(Directory cluster) {
         boolean hasNamespace(String name);
     }
 
-    /** The domain. */
+    /** The cluster domain. */
     static final Name ORIGIN = Name.fromConstantString("cluster.local.");
 
-    /** What a name stands for. */
+    /** The result of a lookup. */
     sealed interface Meaning {
-        /** There is no such name. */
+        /** The name does not exist (NXDOMAIN). */
         record Nothing() implements Meaning {}
 
-        /** There are names below it, but it has no records itself. */
+        /** An empty non-terminal: the name has children but no records. */
         record Domain() implements Meaning {}
 
-        /** IPv4 addresses. */
+        /** A records. */
         record Hosts(List<String> addresses) implements Meaning {}
 
-        /** Another name. */
+        /** A CNAME record. */
         record Alias(Name target) implements Meaning {}
 
-        /** Places that offer a port. */
+        /** SRV records. */
         record Places(List<Place> all) implements Meaning {}
     }
 
-    /**
-     * A host and port.
-     *
-     * @param host the host's name
-     * @param address its address
-     */
+    /** An SRV target: its host name, address and port. */
     record Place(Name host, String address, int port) {}
 
-    /** What the name stands for whose labels these are, without the domain's own. */
+    /** Looks up a name, given its labels without the cluster domain. */
     Meaning look(List<String> labels) {
         int size = labels.size();
         String kind = size == 0 ? "" : labels.getLast();
@@ -99,7 +94,7 @@ public record ClusterZone(Directory cluster) {
         };
     }
 
-    /** {@code 10-0-0-1.default.pod}: whoever knows the address may ask for its name. */
+    /** Resolves {@code 10-0-0-1.default.pod} to the address in the name, without checking that the pod exists. */
     private Meaning pod(List<String> labels) {
         if (labels.size() < 3) {
             return labels.size() == 1 || cluster.hasNamespace(labels.getFirst())
@@ -125,7 +120,7 @@ public record ClusterZone(Directory cluster) {
         return addresses.isEmpty() ? new Meaning.Nothing() : new Meaning.Hosts(List.copyOf(addresses));
     }
 
-    /** One pod of a service without an address, by its host name or its address. */
+    /** Resolves one endpoint of a headless Service, by its hostname or dashed address. */
     private Meaning host(Service service, String host) {
         LinkedHashSet<String> addresses = new LinkedHashSet<>();
         if (isHeadless(service)) {
@@ -138,7 +133,7 @@ public record ClusterZone(Directory cluster) {
         return addresses.isEmpty() ? new Meaning.Nothing() : new Meaning.Hosts(List.copyOf(addresses));
     }
 
-    /** {@code _http._tcp}: a port by its name. */
+    /** Resolves an SRV name such as {@code _http._tcp}. */
     private Meaning port(Service service, String port, String protocol) {
         if (!port.startsWith("_") || !protocol.startsWith("_")) {
             return new Meaning.Nothing();
@@ -167,7 +162,7 @@ public record ClusterZone(Directory cluster) {
         return places.isEmpty() ? new Meaning.Nothing() : new Meaning.Places(places);
     }
 
-    /** The name of the service that has an address, or null. */
+    /** Returns the name of the Service with this cluster IP, or null. */
     @Nullable
     Name at(String address) {
         Service service = cluster.at(address);
@@ -194,7 +189,7 @@ public record ClusterZone(Directory cluster) {
         }
     }
 
-    /** The name of one pod within its service: its host name if it has one, or its address. */
+    /** Returns an endpoint's DNS label: its hostname, or else its dashed address. */
     private static String label(Endpoint endpoint) {
         String host = endpoint.getHostname();
         return host == null || host.isEmpty() ? endpoint.getAddresses().getFirst().replace('.', '-') : host;

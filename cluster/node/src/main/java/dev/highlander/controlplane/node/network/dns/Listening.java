@@ -3,13 +3,13 @@ package dev.highlander.controlplane.node.network.dns;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The thread that waits at a socket. The JDK leaves the closing of a socket to whoever waits at it, so the address is free only when that
- * thread has ended.
+ * A listener thread. The JDK defers closing a socket to the thread that is blocked on it, so the address is free only
+ * once that thread has exited.
  */
 public final class Listening {
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-    /** Runs a loop that ends when its socket is closed; once. */
+    /** Starts a loop that ends when its socket is closed. Call it only once. */
     public void start(String name, Runnable loop) {
         Thread.ofVirtual().name(name).start(() -> {
             try {
@@ -20,7 +20,7 @@ public final class Listening {
         });
     }
 
-    /** Returns when the loop has ended, also to a thread that is interrupted, as those are that close. */
+    /** Waits for the loop to end. Uninterruptible, because closing threads are often interrupted. */
     public void awaitEnd() {
         ended.join();
     }

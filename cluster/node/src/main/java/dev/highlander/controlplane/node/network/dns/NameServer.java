@@ -15,13 +15,13 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cluster's name server: listens for questions, in datagrams and in streams, and sends what {@link Resolution} answers. */
+/** The cluster DNS server: receives queries over UDP and TCP, and passes them to {@link Resolution}. */
 public final class NameServer implements AutoCloseable {
-    /** The port of the domain name system. */
+    /** The standard DNS port. */
     public static final int PORT = 53;
     private static final Logger log = LoggerFactory.getLogger(NameServer.class);
     private static final int LARGEST = 65_535;
-    /** What comes while so many questions are being answered is lost; resolvers ask again. */
+    /** The limit on concurrent UDP queries. Further ones are dropped, and resolvers retry. */
     private static final int MOST_AT_ONCE = 512;
     private static final int SILENCE = (int) Duration.ofSeconds(10).toMillis();
 
@@ -40,12 +40,12 @@ public final class NameServer implements AutoCloseable {
     }
 
     /**
-     * Begins to listen.
+     * Starts listening.
      *
-     * @param address an address of this machine
-     * @param port {@link #PORT}, or 0 for any that is free
-     * @param resolution answers questions; they wait for it
-     * @throws java.net.BindException if somebody else listens there, or we may not
+     * @param address a local address
+     * @param port {@link #PORT}, or 0 for a free port
+     * @param resolution the resolver; queries wait until it is available
+     * @throws java.net.BindException if the port is in use or not permitted
      */
     public static NameServer open(InetAddress address, int port, CompletableFuture<Resolution> resolution)
             throws IOException {
@@ -65,7 +65,6 @@ public final class NameServer implements AutoCloseable {
         return server;
     }
 
-    /** Where it listens. */
     public int port() {
         return datagrams.getLocalPort();
     }

@@ -12,13 +12,16 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
-/** Questions of ours to other name servers. */
+/** Queries to other DNS servers. */
 public final class Questions {
     private static final Logger log = LoggerFactory.getLogger(Questions.class);
 
     private Questions() {}
 
-    /** Which cluster a name server answers for, if it is one of ours and answers. */
+    /**
+     * Returns the identity of the cluster that a Highlander DNS server serves; empty for any other server or on
+     * failure.
+     */
     public static Optional<String> identityAt(String address, int port) {
         Message query = Message.newQuery(Record.newRecord(ClusterZone.ORIGIN, Type.TXT, DClass.IN));
         try {

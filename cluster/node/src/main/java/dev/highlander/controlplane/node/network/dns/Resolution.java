@@ -13,10 +13,10 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Answers questions: those about the cluster itself, the others by the machine's name servers, whose answers pass unchanged. */
+/** The DNS resolver: answers queries for cluster names, and forwards all others to the host's name servers. */
 public final class Resolution {
     private static final Logger log = LoggerFactory.getLogger(Resolution.class);
-    /** What fits into a datagram for who does not say more (RFC 1035). */
+    /** The maximum UDP response size without EDNS (RFC 1035). */
     private static final int USUAL_DATAGRAM = 512;
     private static final int LARGEST = 65_535;
 
@@ -24,16 +24,16 @@ public final class Resolution {
     private final Upstream upstream;
 
     /**
-     * Wires the parts.
+     * Creates a resolver.
      *
-     * @param identity which cluster this is; told to who asks {@code cluster.local} for texts
+     * @param identity the cluster's identity, served as the TXT record of {@code cluster.local}
      */
     public Resolution(ClusterZone zone, String identity, Upstream upstream) {
         this.zone = new ZoneAnswers(zone, identity);
         this.upstream = upstream;
     }
 
-    /** The answer to a message as it came; empty if it was none. */
+    /** Returns the response to a query, both in wire format; empty if the query is malformed. */
     byte[] answer(byte[] bytes, boolean stream) {
         Message query;
         try {
@@ -62,7 +62,7 @@ public final class Resolution {
         return answer.toWire(room);
     }
 
-    /** The C library does not ask for what an alias leads to: it expects to be told at once. */
+    /** Adds the records of a CNAME's target, because libc's stub resolver does not follow CNAMEs itself. */
     private void follow(Message answer, Record question) {
         if (question.getType() == Type.CNAME || answer.getSection(Section.ANSWER).isEmpty()
                 || !(answer.getSection(Section.ANSWER).getFirst() instanceof CNAMERecord alias)) {
@@ -71,7 +71,7 @@ public final class Resolution {
         Name target = alias.getTarget();
         Message next = Message.newQuery(Record.newRecord(target, question.getType(), DClass.IN));
         try {
-            // An alias within the cluster leads to no further one: a service that names itself would lead round for ever.
+            // Follow only one CNAME within the cluster, so that a Service that names itself cannot loop.
             Message found = ZoneAnswers.concerns(target)
                     ? zone.answer(next)
                     : new Message(upstream.ask(next.toWire(), false));

@@ -4,7 +4,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Messages in a stream: each has its length before it (RFC 1035, 4.2.2). */
+/** The framing of DNS over TCP: each message has a length prefix (RFC 1035, 4.2.2). */
 final class StreamMessages {
     private StreamMessages() {}
 
@@ -19,7 +19,9 @@ final class StreamMessages {
         return message;
     }
 
-    /** Writes a message in one piece, so that it does not wait for the other side to have seen its length. */
+    /**
+     * Writes the length and the message together, so that the message does not wait for the prefix to be acknowledged.
+     */
     static void write(byte[] message, OutputStream out) throws IOException {
         byte[] framed = new byte[message.length + 2];
         framed[0] = (byte) (message.length >> 8);

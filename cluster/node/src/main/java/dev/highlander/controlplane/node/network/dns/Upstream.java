@@ -12,11 +12,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the machine's own name servers, one after the other, twice. */
+/** Forwards queries to the host's name servers, trying each in order, for two rounds. */
 public final class Upstream {
     private static final Logger log = LoggerFactory.getLogger(Upstream.class);
     private static final int ROUNDS = 2;
-    /** The C library waits 5 s for us. */
+    /** The timeout per server, in milliseconds. libc waits 5 s for our response. */
     private static final int PATIENCE = (int) Duration.ofSeconds(2).toMillis();
     private static final int LARGEST = 65_535;
 
@@ -24,17 +24,17 @@ public final class Upstream {
     private final int port;
 
     /**
-     * Asks these servers.
+     * Creates a forwarder.
      *
-     * @param servers their addresses, as they are now: a machine may change its network
-     * @param port where they listen
+     * @param servers supplies the current addresses, which can change with the host's network
+     * @param port the servers' port
      */
     public Upstream(Supplier<List<String>> servers, int port) {
         this.servers = servers;
         this.port = port;
     }
 
-    /** The answer to a message, both as they are on the wire; empty if nobody answers. */
+    /** Returns the response to a query, both in wire format; empty if no server responds. */
     byte[] ask(byte[] query, boolean stream) {
         List<String> all = servers.get();
         for (int round = 0; round < ROUNDS; round++) {
@@ -52,7 +52,7 @@ public final class Upstream {
 
     private static byte[] askInDatagram(byte[] query, InetSocketAddress server) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
-            // Connected: only this server's answers arrive.
+            // A connected socket receives only this server's responses.
             socket.connect(server);
             socket.setSoTimeout(PATIENCE);
             socket.send(new DatagramPacket(query, query.length));

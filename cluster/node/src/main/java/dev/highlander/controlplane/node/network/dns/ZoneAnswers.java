@@ -24,11 +24,11 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
-/** Writes answers from what a {@link ClusterZone} says. */
+/** Builds DNS responses from {@link ClusterZone} lookups. */
 final class ZoneAnswers {
-    /** Seconds for which an answer may be remembered, as of CoreDNS: pods come and go. */
+    /** The TTL in seconds. It is short, as in CoreDNS, because pods change often. */
     private static final long REMEMBER = 5;
-    /** What others may send us at once without a stream. */
+    /** The advertised EDNS UDP payload size. */
     private static final int PAYLOAD = 1232;
     private static final Name ADDRESS = Name.fromConstantString("in-addr.arpa.");
     private static final Name SERVER = Name.fromConstantString("ns.dns.cluster.local.");
@@ -38,21 +38,21 @@ final class ZoneAnswers {
     private final String identity;
 
     /**
-     * Answers for a zone.
+     * Creates the responder.
      *
-     * @param identity which cluster this is, told to who asks {@code cluster.local} for texts
+     * @param identity the cluster's identity, served as the TXT record of {@code cluster.local}
      */
     ZoneAnswers(ClusterZone zone, String identity) {
         this.zone = zone;
         this.identity = identity;
     }
 
-    /** Whether a name is the cluster's. */
+    /** Whether a name is in the cluster domain. */
     static boolean concerns(Name name) {
         return name.subdomain(ClusterZone.ORIGIN);
     }
 
-    /** The answer to whose address that is, or null if it is none of the cluster's services. */
+    /** Answers a PTR query for a cluster IP. Returns null for any other query. */
     @Nullable
     Message reverse(Message query) {
         Name name = query.getQuestion().getName();
@@ -70,7 +70,7 @@ final class ZoneAnswers {
         return answer;
     }
 
-    /** The answer, without what an alias leads to outside of the cluster. */
+    /** Answers a query, without following CNAMEs. */
     Message answer(Message query) {
         Record question = query.getQuestion();
         Name name = question.getName();
@@ -108,7 +108,7 @@ final class ZoneAnswers {
         return answer;
     }
 
-    /** An empty answer to a query. */
+    /** Returns an empty response to a query. */
     static Message reply(Message query) {
         Message reply = new Message(query.getHeader().getID());
         reply.getHeader().setFlag(Flags.QR);
@@ -134,7 +134,7 @@ final class ZoneAnswers {
         }
     }
 
-    /** The labels below the cluster's domain, in small letters. */
+    /** Returns the labels below the cluster domain, in lower case. */
     private static List<String> labels(Name name) {
         List<String> labels = new ArrayList<>();
         int own = name.labels() - ClusterZone.ORIGIN.labels();

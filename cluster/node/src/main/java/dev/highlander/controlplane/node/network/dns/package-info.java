@@ -1,9 +1,6 @@
 /**
- * Names of services and pods: {@code web.default.svc.cluster.local} and its like, by Kubernetes' specification of DNS-based service
- * discovery 1.1.
- *
- * <p>In: questions of the domain name system, services and their endpoint slices. Out: answers; what is not of the cluster is asked of the
- * machine's own name servers.
+ * Cluster DNS for names such as {@code web.default.svc.cluster.local}, following Kubernetes' DNS-based service
+ * discovery specification 1.1. Other queries are forwarded to the host's name servers.
  */
 @NullMarked
 package dev.highlander.controlplane.node.network.dns;

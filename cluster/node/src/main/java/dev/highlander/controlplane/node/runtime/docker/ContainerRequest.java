@@ -16,22 +16,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** What the engine is told to make of a launch. */
+/** Translates a {@link Launch} into Docker's create-container request. */
 final class ContainerRequest {
     static final long CPU_PERIOD_MICROS = 100_000;
-    /** A weight of 1024 stands for one core. */
+    /** The CPU shares of one core. */
     private static final long CORE_WEIGHT = 1024;
     private static final int LEAST_WEIGHT = 2;
 
     private ContainerRequest() {}
 
     /**
-     * Fills a command in.
+     * Fills in a create command.
      *
-     * @param command   made with the image's name
-     * @param owner     see {@link Labels#OWNER}
-     * @param companion the engine's id of the container whose processes this one sees; empty for none
-     * @param ipcMode   in the engine's notation
+     * @param command already has the image
+     * @param owner see {@link Labels#OWNER}
+     * @param companion the container whose PID namespace to join; empty for none
+     * @param ipcMode in Docker's notation
      */
     static void fill(CreateContainerCmd command, Launch launch, String owner, String companion, String ipcMode)
             throws StartRefused {
@@ -40,7 +40,7 @@ final class ContainerRequest {
                         .map(variable -> variable.getKey() + "=" + variable.getValue()).toList())
                 .withStdinOpen(launch.console().input()).withStdInOnce(launch.console().once())
                 .withTty(launch.console().terminal()).withHostConfig(host(launch, companion).withIpcMode(ipcMode));
-        // A command of one's own replaces the image's arguments, too.
+        // An explicit command also overrides the image's arguments.
         if (!launch.program().command().isEmpty()) {
             command.withEntrypoint(launch.program().command()).withCmd(launch.program().arguments());
         } else if (!launch.program().arguments().isEmpty()) {
@@ -78,7 +78,7 @@ final class ContainerRequest {
 
     private static void limit(HostConfig host, Limits limits) {
         if (limits.memoryBytes() > 0) {
-            // The same with swap: none is used, as in Kubernetes.
+            // An equal memory+swap limit disables swap, as in Kubernetes.
             host.withMemory(limits.memoryBytes()).withMemorySwap(limits.memoryBytes());
         }
         if (limits.cpuMillis() > 0) {
@@ -87,12 +87,12 @@ final class ContainerRequest {
         host.withCpuShares(shares(limits));
     }
 
-    /** Processor time in each period, in microseconds; 0 for all there is. */
+    /** Returns the CFS quota in microseconds; 0 for unlimited. */
     static long quota(Limits limits) {
         return limits.cpuMillis() * CPU_PERIOD_MICROS / 1000;
     }
 
-    /** The weight against others. */
+    /** Returns the CPU shares. */
     static int shares(Limits limits) {
         return (int) Math.max(LEAST_WEIGHT, limits.cpuRequestMillis() * CORE_WEIGHT / 1000);
     }

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A command in a container of the engine. */
+/** An exec session in a Docker container. */
 final class DockerExecution implements Execution {
     private static final Logger log = LoggerFactory.getLogger(DockerExecution.class);
-    /** The engine does not tell of an end; it must be asked. */
+    /** The polling interval, because Docker does not signal the end of an exec. */
     private static final Duration LOOK = Duration.ofMillis(20);
 
     private final DockerClient engine;
@@ -65,7 +65,10 @@ final class DockerExecution implements Execution {
         engine.resizeExecCmd(id).withSize(rows, columns).exec();
     }
 
-    /** The engine leaves a command alone whose client has gone, and cannot be told to end it: so the machine is. */
+    /**
+     * Kills the command by its host PID. Docker neither stops an exec when its client disconnects nor has an API to do
+     * so.
+     */
     @Override
     public void close() {
         try {

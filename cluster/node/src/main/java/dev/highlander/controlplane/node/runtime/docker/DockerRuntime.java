@@ -52,14 +52,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs containers by a Docker engine of this machine.
+ * Runs containers in the local Docker engine.
  *
- * <p>How a container is never run twice, whatever dies when:
+ * <p>No attempt runs twice, whenever the agent crashes:
  * <ol>
- * <li>An attempt's container has a name of its own, and the engine makes no second one of that name.
- * <li>It is made, then started by its name. An agent that begins removes those that were made and never started; the engine refuses to
- * remove one that has been started meanwhile, and a start that comes late finds no such name.
- * <li>The next attempt is made only when the one before has ended.
+ * <li>Each attempt has a unique container name, and Docker rejects duplicates.
+ * <li>A container is created, then started by name. A new agent removes those that were created but never started.
+ *     Docker refuses that removal if one has started meanwhile, and a late start finds no container.
+ * <li>The next attempt is created only after the previous one has exited.
  * </ol>
  */
 public final class DockerRuntime implements ContainerRuntime {
@@ -91,22 +91,21 @@ public final class DockerRuntime implements ContainerRuntime {
     }
 
     /**
-     * Where an engine would listen that could be used.
+     * Finds the local Docker socket.
      *
-     * @param host what the environment's {@code DOCKER_HOST} says; empty for the usual place
-     * @return its socket; empty when there is none on this machine
+     * @param host the value of {@code DOCKER_HOST}; empty for the default
+     * @return empty if there is no local socket
      */
     public static Optional<Path> socket(String host) {
         return Engine.socket(host);
     }
 
     /**
-     * Connects to the engine, and adopts what it still runs for us.
+     * Connects to Docker and adopts our running containers.
      *
-     * @param directory where volumes and records are kept, which the engine must see under the same path; nobody else may use it at the
-     *                  same time
-     * @param socket    where the engine listens
-     * @throws IOException when no engine answers there, or the directory cannot be used
+     * @param directory the exclusive directory for volumes and records, which Docker must see at the same path
+     * @param socket Docker's socket
+     * @throws IOException if Docker does not respond, or the directory is unusable
      */
     public static DockerRuntime open(Path directory, Path socket) throws IOException {
         DockerRuntime runtime = new DockerRuntime(directory, Engine.connect(socket));
@@ -236,7 +235,7 @@ public final class DockerRuntime implements ContainerRuntime {
         } catch (NotModifiedException _) {
             log.debug("container {} runs already", attempt);
         } catch (DockerException e) {
-            // What the engine could not start it keeps, with the reason; anything else was lost on the way.
+            // Docker records a failed start in the container's state. Otherwise the request itself was lost.
             if (!(state(attempt) instanceof ContainerState.Exited)) {
                 throw new IOException("container " + attempt + " was not started: " + e.getMessage(), e);
             }
@@ -269,7 +268,7 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public void terminate(Attempt attempt) {
-        // The image may name another signal; docker-java knows no word for it.
+        // The image may set a StopSignal, for which docker-java has no accessor.
         Object signal = inspect(attempt).map(found -> found.getConfig().getRawValues().get("StopSignal")).orElse(null);
         signal(attempt, signal instanceof String name && !name.isEmpty() ? name : "SIGTERM");
     }
@@ -303,7 +302,7 @@ public final class DockerRuntime implements ContainerRuntime {
             if (left <= 0) {
                 return false;
             }
-            // The bound covers an event that got lost.
+            // The timeout covers a lost event.
             events.await(seen, Duration.ofNanos(Math.min(left, Duration.ofSeconds(1).toNanos())));
         }
     }

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A visitor of a container's main process; {@code AttachedProcess} of the process runtime says when a visit is over. */
+/**
+ * An attach session to a Docker container. It ends under the same conditions as the process runtime's
+ * {@code AttachedProcess}.
+ */
 final class DockerVisit implements Execution {
     private static final Logger log = LoggerFactory.getLogger(DockerVisit.class);
     private static final Duration LOOK = Duration.ofMillis(200);

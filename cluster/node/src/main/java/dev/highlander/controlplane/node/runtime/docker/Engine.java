@@ -12,23 +12,22 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A Docker engine of this machine, reached by its socket: volumes are folders that it must see, too.
+ * A client of the local Docker engine. The engine must be local, because volumes are host directories.
  *
- * @param socket where it listens
- * @param client docker-java's client of it
+ * @param socket its Unix socket
  */
 record Engine(Path socket, DockerClient client) implements AutoCloseable {
     private static final String SCHEME = "unix://";
     private static final Path USUAL = Path.of("/var/run/docker.sock");
-    /** Each container that is followed or waited for takes a connection. */
+    /** Each followed log and each wait holds a connection. */
     private static final int CONNECTIONS = 1_000;
     private static final Duration ANSWER = Duration.ofMinutes(2);
 
     /**
-     * Where an engine would listen.
+     * Finds the local Docker socket.
      *
-     * @param host what {@code DOCKER_HOST} says; empty for the usual place
-     * @return the socket; empty when there is none, or the host is another machine
+     * @param host the value of {@code DOCKER_HOST}; empty for the default
+     * @return empty if the socket does not exist or the host is remote
      */
     static Optional<Path> socket(String host) {
         if (!host.isEmpty() && !host.startsWith(SCHEME)) {
@@ -39,9 +38,9 @@ record Engine(Path socket, DockerClient client) implements AutoCloseable {
     }
 
     /**
-     * Connects.
+     * Connects and pings the engine.
      *
-     * @throws IOException when no engine answers there
+     * @throws IOException if it does not respond
      */
     static Engine connect(Path socket) throws IOException {
         DockerClientConfig config = DefaultDockerClientConfig.createDefaultConfigBuilder()

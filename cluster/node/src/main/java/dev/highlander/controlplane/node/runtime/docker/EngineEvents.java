@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hears from the engine when something happens to our containers, and wakes whoever waits for that. */
+/** Watches Docker's event stream for our containers, and notifies the listener and waiting threads. */
 final class EngineEvents implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EngineEvents.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -43,7 +43,9 @@ final class EngineEvents implements AutoCloseable {
         return count;
     }
 
-    /** Waits for more events than so many, at most for a while; may return earlier, as whoever waits looks for itself anyway. */
+    /**
+     * Waits until the event count exceeds {@code seen}, or the timeout. It may return early; callers recheck the state.
+     */
     @SuppressWarnings("WaitNotInLoop")
     synchronized void await(long seen, Duration timeout) throws InterruptedException {
         if (count <= seen && timeout.toMillis() > 0) {
@@ -93,7 +95,7 @@ final class EngineEvents implements AutoCloseable {
         @Override
         public void onNext(Event event) {
             String action = String.valueOf(event.getAction());
-            // Commands of probes make events of their own, several each.
+            // Ignore exec events: each exec probe causes several.
             if (action.startsWith("exec_") || event.getActor() == null || event.getActor().getAttributes() == null) {
                 return;
             }

@@ -11,7 +11,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** A container's log as the engine sends it, made a stream; the engine waits while nobody reads. */
+/** Adapts Docker's log callbacks to an InputStream, with backpressure. */
 final class EngineLog extends InputStream implements ResultCallback<Frame> {
     private static final int AHEAD = 64;
     private static final byte[] END = {};
@@ -23,7 +23,7 @@ final class EngineLog extends InputStream implements ResultCallback<Frame> {
     private volatile boolean closed;
     private volatile @Nullable Closeable source;
 
-    /** A log that ends after so many bytes. */
+    /** Creates a stream that ends after {@code limit} bytes. */
     EngineLog(long limit) {
         this.left = limit;
     }
@@ -104,7 +104,7 @@ final class EngineLog extends InputStream implements ResultCallback<Frame> {
         }
     }
 
-    /** Lets reader and engine go, whichever waits. */
+    /** Closes the stream, unblocking both the reader and Docker's callback. */
     @Override
     public void close() throws IOException {
         closed = true;

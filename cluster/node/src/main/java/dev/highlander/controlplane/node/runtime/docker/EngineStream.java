@@ -21,16 +21,16 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to the engine that has become the streams of a process.
+ * A hijacked Docker connection that carries a process's standard streams.
  *
- * <p>With a terminal its bytes are the terminal's. Without one each piece of output has a head of eight bytes: which stream (1 or 2), three
- * zeros, the length. Whoever reads one of the two outputs reads for both.
+ * <p>With a TTY the bytes are raw. Otherwise each frame has an eight-byte header: the stream (1 or 2), three zeros, and
+ * the length. A reader of either output demultiplexes for both.
  */
 final class EngineStream implements AutoCloseable {
     private static final int OUTPUT = 1;
     private static final int ERROR = 2;
     private static final int HEAD = 64 << 10;
-    /** What may wait for the reader of one output while the other is read, in bytes. */
+    /** The buffer limit for one output while the other is being read, in bytes. */
     private static final int WAITING = 1 << 20;
     private static final byte[] NOTHING = {};
 
@@ -40,7 +40,7 @@ final class EngineStream implements AutoCloseable {
     private final boolean terminal;
     private final Half output = new Half(OUTPUT);
     private final Half error = new Half(ERROR);
-    // Guarded by this: both.
+    // Both fields are guarded by this.
     private boolean reading;
     private boolean ended;
 
@@ -52,13 +52,12 @@ final class EngineStream implements AutoCloseable {
     }
 
     /**
-     * Asks the engine for a process's streams.
+     * Sends an exec or attach request and upgrades the connection.
      *
-     * @param socket where the engine listens
-     * @param path the path that gives them
-     * @param body what to say with it, in JSON
-     * @param terminal whether the process has a terminal
-     * @throws IOException when the engine refuses, with what it says
+     * @param path the API path
+     * @param body the JSON request body
+     * @param terminal whether the process has a TTY
+     * @throws IOException with Docker's message if it rejects the request
      */
     static EngineStream open(Path socket, String path, String body, boolean terminal) throws IOException {
         SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
@@ -95,7 +94,7 @@ final class EngineStream implements AutoCloseable {
         return head.toString(StandardCharsets.ISO_8859_1);
     }
 
-    /** What the process reads; closing it says that there is no more. */
+    /** The process's stdin. Closing it sends EOF. */
     OutputStream input() {
         return input;
     }
@@ -138,11 +137,11 @@ final class EngineStream implements AutoCloseable {
         }
     }
 
-    /** A piece of output; read once and never compared. */
+    /** One frame. Never compared, so an array component is safe. */
     @SuppressWarnings("ArrayRecordComponent")
     private record Piece(Half half, byte[] bytes) {}
 
-    /** Reads the next piece; null at the end. */
+    /** Reads the next frame; null at EOF. */
     private @Nullable Piece next() throws IOException {
         if (terminal) {
             byte[] buffer = new byte[8 << 10];
@@ -158,7 +157,7 @@ final class EngineStream implements AutoCloseable {
         return new Piece(stream == ERROR ? error : output, source.readNBytes(length));
     }
 
-    /** One of the two outputs. */
+    /** Stdout or stderr. */
     private final class Half extends InputStream {
         private final int number;
         // Guarded by the outer object.
@@ -197,7 +196,7 @@ final class EngineStream implements AutoCloseable {
             return 0;
         }
 
-        /** Takes what has come; 0 if there is nothing yet, -1 at the end. */
+        /** Reads buffered bytes. Returns 0 if there are none yet, and -1 at EOF. */
         private int take(byte[] target, int from, int length) {
             while (position == piece.length && !pieces.isEmpty()) {
                 piece = pieces.remove();

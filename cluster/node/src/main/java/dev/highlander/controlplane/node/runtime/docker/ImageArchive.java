@@ -13,8 +13,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
- * An image of one layer in the form that engines load: a tar file with the layer, a configuration and a manifest. docker-java's other way,
- * the import of a file system, sends something else than it was given.
+ * Builds a single-layer image in the {@code docker load} format: a tar file with the layer, a config and a manifest.
+ * docker-java's file system import is not used, because it alters the data.
  */
 final class ImageArchive {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -22,11 +22,11 @@ final class ImageArchive {
     private ImageArchive() {}
 
     /**
-     * Packs an image.
+     * Builds the archive.
      *
-     * @param name         under which the engine will know it, with a tag
-     * @param architecture of its programs, in the words of Go: {@code amd64}, {@code arm64}
-     * @param layer        its files, as a tar file
+     * @param name the image's name and tag
+     * @param architecture a GOARCH name, such as {@code amd64}
+     * @param layer the layer as a tar file
      */
     static byte[] of(String name, String architecture, byte[] layer) throws IOException {
         Map<String, Object> config = Map.of("architecture", architecture, "os", "linux", "config", Map.of(), "rootfs",
@@ -37,7 +37,7 @@ final class ImageArchive {
                 JSON.writeValueAsBytes(manifest)));
     }
 
-    /** A tar file of programs. */
+    /** Builds a tar file in which all entries are executable. */
     static byte[] tar(Map<String, byte[]> files) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (TarArchiveOutputStream archive = new TarArchiveOutputStream(bytes, StandardCharsets.UTF_8.name())) {

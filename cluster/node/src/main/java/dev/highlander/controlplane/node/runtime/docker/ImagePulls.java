@@ -22,14 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches images, each once at a time however many wait for it, and after a failure only now and then: 10 s later, then twice as long each
- * time, up to 5 min, as a kubelet does.
+ * Pulls images, with one shared pull per image at a time. After a failure it backs off from 10 s, doubling to 5 min, as
+ * the kubelet does.
  */
 final class ImagePulls {
     private static final Logger log = LoggerFactory.getLogger(ImagePulls.class);
     private static final Duration FIRST_WAIT = Duration.ofSeconds(10);
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(5);
-    /** A name, perhaps with a registry before it, and a tag or digest behind it. */
+    /** An image reference: an optional registry, a name, and an optional tag and digest. */
     private static final Pattern REFERENCE = Pattern.compile(
             "([a-zA-Z0-9.-]+(:[0-9]+)?/)?[a-z0-9]+([._/-]+[a-z0-9]+)*(:[A-Za-z0-9_][A-Za-z0-9_.-]{0,127})?(@sha256:[0-9a-f]{64})?");
 
@@ -43,10 +43,10 @@ final class ImagePulls {
         this.changed = changed;
     }
 
-    /** What is known of fetching one image; guarded by the outer object. */
+    /** One image's pull state. Guarded by the enclosing instance. */
     private static final class Pull {
         private final Set<Attempt> waiting = new HashSet<>();
-        /** Those for whom it was fetched, and who have not asked since. */
+        /** The attempts whose pull has succeeded but that have not polled since. */
         private final Set<Attempt> served = new HashSet<>();
         private boolean underway;
         private int failures;
@@ -56,7 +56,7 @@ final class ImagePulls {
         private long took;
     }
 
-    /** Answers as {@link dev.highlander.controlplane.node.runtime.ContainerRuntime#image} says. */
+    /** Implements {@link dev.highlander.controlplane.node.runtime.ContainerRuntime#image}. */
     ImageState state(Attempt attempt, Image image) {
         String name = image.reference();
         if (!REFERENCE.matcher(name).matches()) {
@@ -129,7 +129,7 @@ final class ImagePulls {
         waited.forEach(attempt -> changed.accept(attempt.pod()));
     }
 
-    /** Why it did not come; null when it did. */
+    /** Pulls an image. Returns the error, or null on success. */
     private @Nullable String fetch(Image image) {
         String name = image.reference();
         boolean tagged = name.lastIndexOf(':') > name.lastIndexOf('/') || name.contains("@");
@@ -146,7 +146,7 @@ final class ImagePulls {
         }
     }
 
-    /** Listens to the engine while it fetches. */
+    /** Captures an error from the pull's progress stream. */
     private static final class Progress extends ResultCallback.Adapter<PullResponseItem> {
         private volatile @Nullable String failure;
 
@@ -158,7 +158,7 @@ final class ImagePulls {
         }
     }
 
-    /** Nobody asks for the pod any more. */
+    /** Drops the state of a removed pod. */
     synchronized void forget(PodUid pod) {
         pulls.values().removeIf(pull -> {
             pull.waiting.removeIf(attempt -> attempt.pod().equals(pod));

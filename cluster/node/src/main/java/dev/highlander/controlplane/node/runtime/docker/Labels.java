@@ -5,17 +5,17 @@ import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import java.util.Map;
 
-/** By what a container of the engine is known as one of ours. */
+/** The labels and names of our Docker containers. */
 final class Labels {
-    /** Whose it is: the runtime's directory, so that several may share an engine. */
+    /** The runtime's directory, which lets several runtimes share an engine. */
     static final String OWNER = "dev.highlander.owner";
-    /** The uid of its pod. */
+    /** The pod's UID. */
     static final String POD = "dev.highlander.pod";
-    /** The container's name in the pod; missing for the one that holds the pod's network. */
+    /** The container's name in the pod; absent on the pause container. */
     static final String CONTAINER = "dev.highlander.container";
-    /** Which run it is. */
+    /** The attempt number. */
     static final String ATTEMPT = "dev.highlander.attempt";
-    /** How many runs in a row ended soon. */
+    /** The number of consecutive short runs. */
     static final String STREAK = "dev.highlander.streak";
 
     private Labels() {}
@@ -30,7 +30,6 @@ final class Labels {
         return Map.of(OWNER, owner, POD, pod.value());
     }
 
-    /** Which run a container is. */
     static Attempt attempt(Map<String, String> labels) {
         return new Attempt(new PodUid(labels.getOrDefault(POD, "")), labels.getOrDefault(CONTAINER, ""),
                 Integer.parseInt(labels.getOrDefault(ATTEMPT, "0")));

@@ -12,17 +12,17 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The image of the container that holds a pod's network: one program that waits until it is killed.
+ * Builds the pause image, whose container holds a pod's namespaces, so that a node needs no registry for it.
  *
- * <p>It is made here, so that a node needs no registry for it: an ELF file of one segment, whose code asks the kernel to wait (system call
- * {@code pause}, or {@code ppoll} without anything to wait for where there is no {@code pause}), again and again.
+ * <p>It contains a single-segment ELF program that loops on the {@code pause} system call, or on an empty {@code ppoll}
+ * where {@code pause} does not exist.
  */
 final class PauseImage {
     private static final String NAME = "highlander-pause-1";
     private static final int ADDRESS = 0x400000;
     private static final int HEADERS = 64 + 56;
 
-    /** Processors that it is made for. */
+    /** The supported architectures. */
     private enum Processor {
         /** {@code mov eax, 34; syscall; jmp} to the beginning. */
         AMD64("amd64", 62, "b822000000" + "0f05" + "ebf7"),
@@ -52,7 +52,7 @@ final class PauseImage {
 
     private PauseImage() {}
 
-    /** The image's name, once the engine has it. */
+    /** Loads the image if Docker lacks it, and returns its name. */
     static String ensure(DockerClient engine) throws StartRefused, IOException {
         try {
             engine.inspectImageCmd(NAME).exec();
@@ -70,11 +70,11 @@ final class PauseImage {
         int size = HEADERS + code.length;
         ByteBuffer file = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
         file.put(new byte[]{0x7f, 'E', 'L', 'F', 2, 1, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0});
-        // An executable file of version 1 that begins behind its headers.
+        // The ELF header: an executable whose entry point follows the headers.
         file.putShort((short) 2).putShort((short) processor.machine).putInt(1).putLong(ADDRESS + HEADERS);
         file.putLong(64).putLong(0).putInt(0).putShort((short) 64).putShort((short) 56).putShort((short) 1);
         file.putShort((short) 0).putShort((short) 0).putShort((short) 0);
-        // The whole file as one segment to be read and run.
+        // The program header: the whole file is one readable, executable segment.
         file.putInt(1).putInt(5).putLong(0).putLong(ADDRESS).putLong(ADDRESS).putLong(size).putLong(size);
         file.putLong(0x1000);
         return file.put(code).array();

@@ -20,16 +20,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The network that a pod's containers share: that of a container which does nothing but hold it, so that it outlives those that come and
- * go.
- */
+/** Manages each pod's pause container, which holds its network namespace across container restarts. */
 final class PodNetworks {
     private static final String SHAREABLE = "shareable";
 
     private final DockerClient engine;
     private final String owner;
-    /** Pods with an address of their own, as far as it was asked for. */
+    /** A cache of pod IPs; an empty string if the pod has none. */
     private final Map<PodUid, String> addresses = new ConcurrentHashMap<>();
 
     PodNetworks(DockerClient engine, String owner) {
@@ -37,7 +34,7 @@ final class PodNetworks {
         this.owner = owner;
     }
 
-    /** Makes a pod's network, or finds it. */
+    /** Creates and starts the pause container if necessary. */
     void open(PodUid pod, PodNetwork network) throws StartRefused, IOException {
         String name = Labels.networkName(pod);
         InspectContainerResponse holder = inspect(name);
@@ -48,7 +45,7 @@ final class PodNetworks {
             try {
                 engine.startContainerCmd(name).exec();
             } catch (NotModifiedException _) {
-                // Somebody was faster.
+                // Started concurrently.
             }
             holder = inspect(name);
         }
@@ -68,7 +65,7 @@ final class PodNetworks {
         try {
             command.exec();
         } catch (ConflictException _) {
-            // Somebody was faster.
+            // Created concurrently.
         }
     }
 
@@ -112,7 +109,7 @@ final class PodNetworks {
         return Optional.empty();
     }
 
-    /** The process that holds the pod's network; empty when it does not run. */
+    /** Returns the pause container's PID; empty if it is not running. */
     Optional<Long> holder(PodUid pod) {
         return Optional.ofNullable(inspect(Labels.networkName(pod))).map(holder -> holder.getState().getPidLong())
                 .filter(pid -> pid > 0);

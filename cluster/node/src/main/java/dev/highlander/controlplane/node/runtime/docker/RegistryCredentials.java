@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds who may fetch an image, in the contents of secrets of type {@code kubernetes.io/dockerconfigjson}; pure. */
+/** Finds an image's registry credentials in {@code kubernetes.io/dockerconfigjson} Secrets. Pure. */
 final class RegistryCredentials {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String HUB = "docker.io";
 
     private RegistryCredentials() {}
 
-    /** The first that fit the registry of an image; what is malformed is passed over. */
+    /** Returns the first credentials for the image's registry, skipping Secrets that are not valid JSON. */
     static Optional<AuthConfig> of(String image, List<String> secrets) {
         String registry = registry(image);
         for (String secret : secrets) {
@@ -47,7 +47,7 @@ final class RegistryCredentials {
         String plain = key.replaceFirst("^https?://", "");
         int slash = plain.indexOf('/');
         String host = slash < 0 ? plain : plain.substring(0, slash);
-        // The hub is known by its old name in most files.
+        // Most files use Docker Hub's legacy name.
         return host.equals("index.docker.io") || host.equals("registry-1.docker.io") ? HUB : host;
     }
 

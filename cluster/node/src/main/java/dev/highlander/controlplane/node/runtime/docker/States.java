@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What the engine says of a container, in a runtime's words; pure. */
+/** Converts Docker's inspect response to a {@link ContainerState}. Pure. */
 final class States {
     private static final int START_ERROR = 128;
 
@@ -32,7 +32,7 @@ final class States {
                 boolean memory = Boolean.TRUE.equals(state.getOOMKilled());
                 Instant started = time(state.getStartedAt());
                 Instant finished = time(state.getFinishedAt());
-                // The engine notes the start when it hears of it, which can be after the end of who is quick.
+                // Docker records the start late, so a short-lived container can appear to finish before it started.
                 yield new ContainerState.Exited(attempt, streak, container.getId(), started,
                         finished.isBefore(started) ? started : finished, code,
                         memory ? "OOMKilled" : code == 0 ? "Completed" : "Error",

@@ -1,9 +1,9 @@
 /**
- * Containers of a Docker engine on this machine.
+ * The Docker runtime.
  *
- * <p>In: a launch. Out: containers whose labels say what they are; the engine's word is the truth, and memory holds nothing that could not
- * be asked again. What <a href="https://github.com/docker-java/docker-java">docker-java</a> does is left to it; only streams with an end of
- * their own input it does not know, so these are spoken here.
+ * <p>Containers are identified by their labels. The engine is the source of truth, and memory holds only caches. It
+ * uses <a href="https://github.com/docker-java/docker-java">docker-java</a> except for exec and attach streams, because
+ * that library cannot half-close stdin.
  */
 @NullMarked
 package dev.highlander.controlplane.node.runtime.docker;

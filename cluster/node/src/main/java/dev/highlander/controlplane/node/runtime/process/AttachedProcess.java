@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A visitor of a container's main process.
+ * An attach session to a container's main process.
  *
- * <p>When the visitor has said all, one of two things happens, as with other runtimes: a process that listens to one visitor only learns
- * that nothing more will come, and its output is followed to its end; any other process hears nothing of it, and the visit is over.
+ * <p>Closing stdin works as in other runtimes. With {@code stdinOnce} and no TTY, the process gets EOF and its output
+ * is followed until it exits. Otherwise the client detaches without the process noticing.
  */
 final class AttachedProcess implements Execution {
     private static final Logger log = LoggerFactory.getLogger(AttachedProcess.class);
-    /** How long an end may go unnoticed, as it is not our child. */
+    /** The polling interval for the exit, because the process is not our child. */
     private static final Duration LOOK = Duration.ofMillis(50);
 
     private final AttemptDirectory directory;
@@ -44,7 +44,7 @@ final class AttachedProcess implements Execution {
         this.collector = collector;
         this.output = collector.follow(false, fromBeginning);
         this.error = console.terminal() ? InputStream.nullInputStream() : collector.follow(true, fromBeginning);
-        // Open for reading as well, or this would wait for somebody who reads.
+        // Open the FIFO read-write, or the call would block until there is a reader.
         this.input = console.input() && Files.exists(pipe())
                 ? new Input(FileChannel.open(pipe(), StandardOpenOption.READ, StandardOpenOption.WRITE))
                 : OutputStream.nullOutputStream();
@@ -144,7 +144,10 @@ final class AttachedProcess implements Execution {
             }
         }
 
-        /** Lets go of the shell that holds the pipe open, see the supervisor's script; later visitors find no pipe. */
+        /**
+         * Sends EOF by releasing the shell that holds the FIFO open (see the supervisor's script). Later sessions get
+         * no stdin.
+         */
         private void endInput() throws IOException {
             Path end = directory.file("stdin.end");
             if (Files.exists(end)) {

@@ -16,25 +16,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of one attempt, which is its state.
+ * The directory that holds one attempt's entire state. Its files, in order of appearance:
+ * <ul>
+ * <li>{@code relay, init, launch, enter, streak}: written before the directory is renamed into place, so always
+ *     complete.
+ * <li>{@code reads, terminal}: written with them; markers for stdin and a TTY.
+ * <li>{@code claim}: created once, by a hard link. Holds the supervisor's PID, start time, session and boot ID, or
+ *     "void" if an agent has ensured that the attempt never runs.
+ * <li>{@code pid}: the main process's PID and start time.
+ * <li>{@code stdin, stdin.end}: FIFOs for the container's input and for signalling EOF.
+ * <li>{@code stdout, stderr}: the raw output, which the agent converts into {@code log/}.
+ * <li>{@code problem}: the launch script's error if the command could not run; otherwise empty.
+ * <li>{@code stopping}: the agent has sent SIGTERM to the main process.
+ * <li>{@code interrupted}: a shutdown has sent SIGTERM to the supervisor.
+ * <li>{@code exit}: the exit code, from the supervisor.
+ * <li>{@code ended}: the final state, written atomically by the agent once no process is left.
+ * </ul>
  *
- * <table>
- * <caption>Files, in the order in which they appear</caption>
- * <tr><td>{@code relay, init, launch, enter, streak}</td><td>written before the directory gets its name, so always whole</td></tr>
- * <tr><td>{@code reads, terminal}</td><td>written with them: that the container can be spoken to, and has a terminal</td></tr>
- * <tr><td>{@code claim}</td><td>made once, by a link: the supervisor's process, start time, session and boot; or "void", by an
- * agent that makes sure that nobody will ever run it</td></tr>
- * <tr><td>{@code pid}</td><td>the main process and its start time</td></tr>
- * <tr><td>{@code stdin, stdin.end}</td><td>pipes: what the container reads, and the word that nothing more will come</td></tr>
- * <tr><td>{@code stdout, stderr}</td><td>raw output; {@code log/} is what the agent made of it</td></tr>
- * <tr><td>{@code problem}</td><td>why the command could not be run, from the launch script; else empty</td></tr>
- * <tr><td>{@code stopping}</td><td>by the agent: it has sent SIGTERM to the main process</td></tr>
- * <tr><td>{@code interrupted}</td><td>by the supervisor: a shutdown has sent it SIGTERM</td></tr>
- * <tr><td>{@code exit}</td><td>the exit code, by the supervisor</td></tr>
- * <tr><td>{@code ended}</td><td>by the agent, by a rename, once nothing of the attempt lives: how it ended</td></tr>
- * </table>
- *
- * <p>After a power failure files may be empty; then the boot id differs or is missing, and the attempt has ended either way.
+ * <p>After a power failure files may be empty. The boot ID then differs or is missing, so the attempt counts as ended.
  */
 record AttemptDirectory(Attempt attempt, Path path) {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -46,7 +45,7 @@ record AttemptDirectory(Attempt attempt, Path path) {
     /** The main process. */
     record MainProcess(long pid, long start) {}
 
-    /** How it ended, as kept in {@code ended}; times in milliseconds since 1970. */
+    /** The final state in the {@code ended} file. Times are epoch milliseconds. */
     record Ending(String id, long startedAt, long finishedAt, int exitCode, String reason, String message) {}
 
     Path file(String name) {
@@ -124,7 +123,7 @@ record AttemptDirectory(Attempt attempt, Path path) {
         }
     }
 
-    /** The state as the files tell it. */
+    /** Derives the container state from the files. */
     ContainerState state() throws IOException {
         Ending ending = ending();
         if (ending != null) {
@@ -138,7 +137,7 @@ record AttemptDirectory(Attempt attempt, Path path) {
         return new ContainerState.Running(attempt, streak(), id(), timeOf("pid", Instant.EPOCH));
     }
 
-    /** Name of the run: process number, start time and boot together never come again. */
+    /** Returns the container ID. PID, start time and boot ID are unique together. */
     String id() throws IOException {
         Optional<Claim> claim = claim();
         Optional<MainProcess> main = mainProcess();
@@ -155,7 +154,7 @@ record AttemptDirectory(Attempt attempt, Path path) {
         } catch (NoSuchFileException _) {
             return null;
         } catch (com.fasterxml.jackson.core.JacksonException _) {
-            // Empty after a power failure: nothing of it can live.
+            // The file is empty after a power failure, which no process survives.
             return new Ending("", 0, 0, 137, "ContainerStatusUnknown",
                     "how it ended was lost with the machine's power");
         }

@@ -16,15 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the directories of attempts that have not ended: collects output when it grows, and settles what is over.
+ * Watches the directories of running attempts: collects new output, and finalizes attempts that have exited.
  *
- * <p>One thread, woken by the kernel (inotify). Once a second it also looks whether a supervisor has gone without a word, and
- * whether a wake-up was missed.
+ * <p>One thread waits on inotify. It also polls once a second, for killed supervisors and missed events.
  */
 final class AttemptWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AttemptWatch.class);
     private static final long SWEEP_MILLIS = 1000;
-    /** Wake-ups are taken in bunches, so that a container that writes without pause does not cost a core of ours. */
+    /**
+     * Events are batched over this interval, so that a container that logs continuously does not cost the agent a core.
+     */
     private static final long BUNCH_MILLIS = 10;
 
     private final WatchService service;
@@ -65,7 +66,7 @@ final class AttemptWatch implements AutoCloseable {
         return Optional.ofNullable(live.get(attempt)).map(Watched::output);
     }
 
-    /** Ends the watch of an attempt that is settled. */
+    /** Stops watching a finalized attempt. */
     void forget(Attempt attempt) {
         Watched watched = live.remove(attempt);
         if (watched != null) {
@@ -96,7 +97,7 @@ final class AttemptWatch implements AutoCloseable {
                 if (key != null) {
                     TimeUnit.MILLISECONDS.sleep(BUNCH_MILLIS);
                     key.pollEvents();
-                    key.reset(); // before looking: what comes after wakes us again
+                    key.reset(); // Reset first, so that later changes trigger another event.
                     Watched watched = byKey.get(key);
                     if (watched != null) {
                         look(watched);
@@ -129,7 +130,7 @@ final class AttemptWatch implements AutoCloseable {
         }
     }
 
-    /** A full disk fails every sweep. */
+    /** Logs only the first failure, because a full disk fails every poll. */
     private static void warnOnce(Watched watched, String format, IOException failure) {
         if (!watched.warned().getAndSet(true)) {
             log.warn(format, watched.directory().attempt(), failure.toString());

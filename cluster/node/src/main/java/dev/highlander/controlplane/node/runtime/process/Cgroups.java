@@ -17,13 +17,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Control groups of attempts: {@code highlander/POD/CONTAINER.NUMBER} in each hierarchy that we may write.
+ * Manages each attempt's cgroup, {@code highlander/POD/CONTAINER.NUMBER}, in every writable hierarchy.
  *
- * <p>Version 2 has one hierarchy for all controllers, version 1 one for each; see cgroups(7). Which one a machine has is its
- * own choice, and a container's engine often has version 1 with an empty version 2 beside it.
+ * <p>Supports cgroup v2, with its unified hierarchy, and v1, with one per controller; see cgroups(7). Inside a
+ * container, v1 often appears alongside an empty v2.
  */
 final class Cgroups {
-    /** None that we may write. */
+    /** No writable hierarchy. */
     static final Cgroups NONE = new Cgroups(Map.of(), false);
 
     private static final String OURS = "highlander";
@@ -61,15 +61,15 @@ final class Cgroups {
         return found.isEmpty() ? NONE : new Cgroups(found, false);
     }
 
-    /** Whether limits of memory and processor time can be set. */
+    /** Whether memory and CPU limits can be set. */
     boolean limits() {
         return roots.containsKey("memory") && roots.containsKey("cpu");
     }
 
     /**
-     * Makes the groups of an attempt.
+     * Creates an attempt's cgroups.
      *
-     * @return the files into which a process writes itself to join
+     * @return their {@code cgroup.procs} files
      */
     List<Path> create(Attempt attempt, Limits limits) throws IOException {
         for (Path root : distinctRoots()) {
@@ -84,7 +84,7 @@ final class Cgroups {
         return files(attempt);
     }
 
-    /** Sets what the processes of an attempt may use together, now and from now on. */
+    /** Sets an attempt's memory and CPU limits. */
     void limit(Attempt attempt, Limits limits) throws IOException {
         limitMemory(attempt, limits.memoryBytes());
         long shares = Math.clamp(limits.cpuRequestMillis() * 1024 / 1000, 2, 262_144);
@@ -109,7 +109,7 @@ final class Cgroups {
             return;
         }
         long limit = bytes > 0 ? bytes : -1;
-        // Memory may never be more than memory with swap: which of the two comes first depends on the direction.
+        // The memory limit must never exceed memory+swap, so the order depends on whether it grows or shrinks.
         try {
             set("memory", attempt, "memory.limit_in_bytes", limit);
             setIfPresent("memory", attempt, "memory.memsw.limit_in_bytes", limit);
@@ -119,12 +119,12 @@ final class Cgroups {
         }
     }
 
-    /** The files into which a process writes itself to join the groups of an attempt. */
+    /** Returns the {@code cgroup.procs} files of an attempt's cgroups. */
     List<Path> files(Attempt attempt) {
         return distinctRoots().stream().map(root -> group(root, attempt).resolve("cgroup.procs")).toList();
     }
 
-    /** Numbers of the processes in the attempt's groups. */
+    /** Returns the PIDs in an attempt's cgroups. */
     Collection<Long> processes(Attempt attempt) throws IOException {
         Collection<Long> pids = new TreeSet<>();
         for (Path root : distinctRoots()) {
@@ -134,7 +134,7 @@ final class Cgroups {
         return pids;
     }
 
-    /** How many processes of the attempt the kernel ended because memory ran out. */
+    /** Returns the attempt's number of OOM kills. */
     long memoryKills(Attempt attempt) throws IOException {
         Path root = roots.get("memory");
         if (root == null) {
@@ -152,7 +152,7 @@ final class Cgroups {
         return number("memory", attempt, unified ? "memory.current" : "memory.usage_in_bytes");
     }
 
-    /** Processor time used in nanoseconds; empty when unknown. */
+    /** The CPU time used in nanoseconds; empty if unknown. */
     Optional<Long> cpuNanos(Attempt attempt) throws IOException {
         if (!unified) {
             return number("cpuacct", attempt, "cpuacct.usage");
@@ -166,7 +166,7 @@ final class Cgroups {
                         .findFirst());
     }
 
-    /** Removes the groups of an attempt in which nothing runs any more, and the pod's when they were its last. */
+    /** Removes an exited attempt's cgroups, and the pod's if no other attempt remains. */
     void remove(Attempt attempt) throws IOException {
         for (Path root : distinctRoots()) {
             Files.deleteIfExists(group(root, attempt));
@@ -174,7 +174,7 @@ final class Cgroups {
         }
     }
 
-    /** Removes all groups of a pod in which nothing runs any more, also those of attempts that never came to be. */
+    /** Removes all cgroups of a stopped pod, including those of attempts that never started. */
     void removeAll(PodUid pod) throws IOException {
         for (Path root : distinctRoots()) {
             Path group = root.resolve(pod.value());
@@ -242,7 +242,7 @@ final class Cgroups {
         try {
             return Optional.of(Files.readString(file, StandardCharsets.US_ASCII));
         } catch (IOException e) {
-            // A group that goes while it is read says "no such device", not "no such file".
+            // Reading a cgroup during its removal fails with ENODEV instead of ENOENT.
             if (Files.notExists(file)) {
                 return Optional.empty();
             }
@@ -261,7 +261,7 @@ final class Cgroups {
             Files.writeString(root.resolve(OURS).resolve("cgroup.subtree_control"), "+memory +cpu");
             return true;
         } catch (IOException _) {
-            return false; // not ours to write: a machine without limits
+            return false; // not writable, so limits are unsupported
         }
     }
 

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A directory of the machine that containers are not to see: the cluster's data, with its keys and other pods' volumes. It is covered by a tmpfs that shows only
- * what a container needs of it. That prevents accidents; a container that runs as root can unmount the cover.
+ * Hides a host directory from containers: the cluster's data, with its keys and other pods' volumes. A tmpfs covers it
+ * and exposes only what the container needs. This prevents accidents, but a root container can unmount the cover.
  *
- * @param path without symbolic links
- * @param shared what every container sees of it
+ * @param path the directory's real path
+ * @param shared the paths within it that every container sees
  */
 record HiddenDirectory(Path path, List<Path> shared) {
     /**

@@ -3,13 +3,14 @@ package dev.highlander.controlplane.node.runtime.process;
 import java.util.List;
 
 /**
- * How a machine lets us separate a container from the rest, best first.
+ * A combination of Linux namespaces for isolating a container.
  *
- * @param name      for logs
- * @param unshare   command that begins the private namespaces, before the supervisor's own; empty for none
- * @param mounts    whether mounts are private
- * @param processes whether process numbers are private: then all of a container dies with its supervisor, by the kernel's hand
- * @param ownUser   whether this takes a user namespace, as for users without privileges
+ * @param name the name in logs
+ * @param unshare the command prefix that creates the namespaces; empty for none
+ * @param mounts whether there is a mount namespace
+ * @param processes whether there is a PID namespace, in which case the kernel kills all processes when the supervisor
+ *     dies
+ * @param ownUser whether there is a user namespace, as unprivileged users need
  */
 record Isolation(String name, List<String> unshare, boolean mounts, boolean processes, boolean ownUser) {
     static final Isolation NONE = new Isolation("none", List.of(), false, false, false);
@@ -18,7 +19,7 @@ record Isolation(String name, List<String> unshare, boolean mounts, boolean proc
 
     private static final List<String> USER = List.of("-U", "--preserve-credentials");
 
-    /** The ways to try, in this order, by somebody who is root or is not. */
+    /** Returns the combinations to try, strongest first. */
     static List<Isolation> candidates(boolean root) {
         return root
                 ? List.of(new Isolation("mount+pid", join(List.of("unshare", "-m"), PIDS), true, true, false),
@@ -30,15 +31,16 @@ record Isolation(String name, List<String> unshare, boolean mounts, boolean proc
                         new Isolation("user+mount", List.of("unshare", "-c", "--keep-caps", "-m"), true, false, true));
     }
 
-    /** Without private process numbers: for containers that want to see the machine's. */
+    /** Returns a copy without a PID namespace, for {@code hostPID}. */
     Isolation sharingProcesses() {
         return new Isolation(name, unshare.stream().filter(word -> !PIDS.contains(word)).toList(), mounts, false,
                 ownUser);
     }
 
     /**
-     * With the processes of a container that runs, by its main process. Without root these are all of the machine's, which include them:
-     * nsenter loses the capabilities that mounts need when it runs a command in another user namespace.
+     * Joins the PID namespace of a running container's main process. Without root it uses the host's, which includes
+     * those processes: nsenter loses the capabilities that mounts need when it runs a command in another user
+     * namespace.
      */
     Isolation joining(long pid) {
         if (ownUser) {
@@ -55,7 +57,7 @@ record Isolation(String name, List<String> unshare, boolean mounts, boolean proc
         }
         List<String> words = join(List.of("nsenter", "-t", Long.toString(pid)),
                 USER.subList(0, ownUser ? 2 : 0));
-        // And its working directory: ours may not be there.
+        // Take its working directory too, because ours may not exist there.
         words = join(words, List.of("-m", "-r", "-w"));
         return processes ? join(words, List.of("-p")) : words;
     }

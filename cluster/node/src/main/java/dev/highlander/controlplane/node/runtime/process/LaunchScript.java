@@ -14,25 +14,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The two scripts of an attempt, as text; pure.
+ * Generates an attempt's two shell scripts. Pure.
  *
- * <p>{@code launch} runs once, inside the private namespaces: it notes who it is, joins the control groups, mounts, and becomes
- * {@code enter}. {@code enter} sets directory, environment and user, and becomes the command; probes and hooks run it again
- * through {@code nsenter}. Both reach what they need by open files (3: where to say "ok", 8: where to say what is wrong, 9:
- * {@code enter} itself), because a volume may hide every path.
+ * <p>{@code launch} runs once inside the new namespaces: it joins the cgroups, records its PID, mounts, and execs
+ * {@code enter}. {@code enter} sets the directory, environment and user, and execs the command; probes and hooks rerun
+ * it through {@code nsenter}. A volume may hide any path, so both use inherited file descriptors: 3 to report "ok", 8
+ * for errors, and 9 for {@code enter} itself.
  */
 final class LaunchScript {
     /** Name of the variable that marks every process of an attempt. */
     static final String MARK = "HIGHLANDER_CONTAINER";
 
-    /** Name of the variable that says which exit code stands for a command that can't be run; unset: the usual ones. */
+    /** The variable that overrides the exit code for a command that cannot run, which is otherwise 126 or 127. */
     private static final String REFUSED = "HIGHLANDER_REFUSED";
     private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
     private static final String FAIL = "fail() { echo \"$1\" >&8; exit 128; }\n";
 
     private LaunchScript() {}
 
-    /** The script that prepares. {@code hiding} runs before the mounts. */
+    /** Generates the {@code launch} script. {@code hiding} runs before the mounts. */
     static String launch(Launch launch, Path directory, Isolation isolation, List<Path> cgroups, MountPlan mounts,
             String hiding) {
         StringBuilder script = new StringBuilder(1024);
@@ -44,12 +44,12 @@ final class LaunchScript {
                         """)
                 .append(FAIL);
         for (Path group : cgroups) {
-            // 0 stands for the writer, whose number here may be a private one.
+            // 0 means the writing process, whose PID may be namespaced.
             script.append("echo 0 > ").append(quote(group.toString()))
                     .append(" || fail 'cannot join its control group'\n");
         }
         script.append("echo \"$pid $start end\" > pid\n");
-        // A stop that came before the pid was known had nobody to signal.
+        // A stop that arrived before the PID was recorded could not send a signal.
         script.append("[ ! -e stopping ] || exit 143\n");
         if (isolation.processes()) {
             script.append("mount -t proc proc /proc || fail 'cannot mount /proc'\n");
@@ -63,7 +63,7 @@ final class LaunchScript {
         String readOnly = launch.rights().readOnlyRoot() && isolation.mounts()
                 ? ReadOnlyRoot.before(mounts.targets(), !root.isEmpty())
                 : "";
-        // What can't be run has never begun: "enter" is to say so by this exit code.
+        // Exit code 128 from "enter" marks a start error.
         script.append("export ").append(REFUSED).append("=128\nexec ").append(readOnly).append(root)
                 .append("sh /proc/self/fd/9");
         List<String> command = launch.program().words();
@@ -74,7 +74,7 @@ final class LaunchScript {
         return script.append('\n').toString();
     }
 
-    /** The script that becomes the command given as its arguments. */
+    /** Generates the {@code enter} script, which execs its arguments. */
     static String enter(Launch launch, Path directory, Isolation isolation, Machine machine) {
         StringBuilder script = new StringBuilder(1024);
         script.append("refused=${").append(REFUSED).append(":-}\nunset ").append(REFUSED).append("""
@@ -92,7 +92,7 @@ final class LaunchScript {
                             + "\") set in workingDir failed: no such directory"))
                     .append(" 126\n");
         }
-        // Variables of the shell's own making. The last of those that follow wins, whatever the shell's name for it was.
+        // Unset the shell's own variables first, so that the container's definitions below win.
         script.append("unset PWD OLDPWD SHLVL _\n");
         Map<String, String> environment = launch.program().environment();
         environment.forEach((name, value) -> {
@@ -122,25 +122,27 @@ final class LaunchScript {
         return script.append(" \"$@\" 3>&- 8>&- 9<&-\n").toString();
     }
 
-    /** Variables that name the directories of volumes, where these cannot be shown at their mount paths. */
+    /** Returns variables with the volumes' host paths, for machines without mount namespaces. */
     static Map<String, String> mountVariables(List<Mount> mounts) {
         return mounts.stream().collect(Collectors.toMap(
                 mount -> "HIGHLANDER_MOUNT_" + mount.volume().toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_"),
                 mount -> mount.source().toString(), (first, _) -> first, java.util.TreeMap::new));
     }
 
-    /** Quotes a word for the shell; nothing in it keeps a meaning. */
+    /** Quotes a word literally for the shell. */
     static String quote(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
     }
 
-    /** The programs that change user and odd variables on the way to the command. */
+    /**
+     * Returns the command prefix that changes user and capabilities, and sets variables whose names the shell rejects.
+     */
     private static List<String> becoming(Launch launch, Isolation isolation, Machine machine) {
         Tools tools = machine.tools();
         List<String> words = new ArrayList<>();
         RunAs runAs = launch.runAs();
         if (isolation.ownUser()) {
-            // The privileges that the mounts took end here.
+            // Drop the capabilities that were needed for mounting.
             words.addAll(List.of(tools.setpriv(), "--inh-caps=-all", "--ambient-caps=-all"));
         } else if (runAs.changesIdentity() || runAs.noNewPrivileges()) {
             words.add(tools.setpriv());
@@ -175,7 +177,7 @@ final class LaunchScript {
         return words;
     }
 
-    /** Those that root loses, then those that it keeps nevertheless, in the words of setpriv. */
+    /** Formats the dropped and then the added capabilities for setpriv. */
     private static String capabilities(Rights rights) {
         return Stream.concat(rights.dropped().stream().map(name -> "-" + capability(name)),
                 rights.added().stream().map(name -> "+" + capability(name))).collect(Collectors.joining(","));

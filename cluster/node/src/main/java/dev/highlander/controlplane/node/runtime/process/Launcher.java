@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Writes an attempt's directory, and starts the supervisor in it. */
 final class Launcher {
-    /** Mounting may hang (a network file system); a start that takes longer is given up. */
+    /** The start timeout, because a mount can hang on a network file system. */
     private static final int START_SECONDS = 30;
     private static final String INIT = ShellResource.read("init.sh");
     private static final String RELAY = ShellResource.read("relay.sh");
@@ -42,7 +42,7 @@ final class Launcher {
         this.networks = new OwnNetworks(directories.folders());
     }
 
-    /** Makes the directory: under another name first, so that under its own it is always whole. */
+    /** Creates the attempt's directory under a temporary name and renames it, so that it is always complete. */
     AttemptDirectory prepare(Launch launch) throws StartRefused, IOException {
         checkUser(launch.runAs());
         AttemptDirectory directory = directories.attempt(launch.attempt());
@@ -74,7 +74,7 @@ final class Launcher {
         for (String name : List.of("stdout", "stderr")) {
             write(draft.resolve(name), "");
         }
-        // Marks for the supervisor.
+        // Marker files for the supervisor.
         if (launch.console().input()) {
             Files.createFile(draft.resolve("reads"));
         }
@@ -93,8 +93,8 @@ final class Launcher {
      */
     boolean spawn(AttemptDirectory directory, Launch launch)
             throws StartRefused, IOException, InterruptedException {
-        // A child of ours that outlives us. A detached one (setsid -f) would take our ear with it: Java stops reading from a process
-        // when it ends, although others still hold its output.
+        // The supervisor is a direct child that outlives us. With setsid -f its "ok" would be lost, because Java stops
+        // reading a process's output when it exits, even if others still hold the pipe.
         List<String> words = new ArrayList<>(
                 List.of("setsid", "sh", directory.file("relay").toString(), directory.path().toString()));
         words.addAll(networks.entrance(launch.attempt().pod()));
@@ -115,14 +115,14 @@ final class Launcher {
         }
     }
 
-    /** What the supervisor wrote where nobody listens. */
+    /** Returns the supervisor's stderr, or a timeout message if it is empty. */
     String lastWords(AttemptDirectory directory) throws IOException {
         Path file = directory.file("supervisor");
         String words = Files.exists(file) ? Files.readString(file).strip() : "";
         return words.isEmpty() ? "it did not answer within " + START_SECONDS + " s" : words;
     }
 
-    /** Runs a command in the namespaces, groups, directory and environment of a running container. */
+    /** Runs a command in a running container's namespaces, cgroups, directory and environment. */
     Execution exec(AttemptDirectory directory, List<String> command, boolean terminal)
             throws StartRefused, IOException {
         long pid = directory.mainProcess().orElseThrow(
@@ -141,7 +141,7 @@ final class Launcher {
         List<String> beginning = new ArrayList<>(List.of("sh", "/proc/self/fd/9"));
         GuardLinks links = new GuardLinks(directory.path());
         beginning.addAll(links.exist() ? links.relocate(command) : command);
-        // The terminal is made inside: shells want to see the numbers of those who share it.
+        // Create the terminal inside the namespaces, because shells must see the PIDs that share it.
         words.addAll(terminal ? TerminalDevice.around(beginning) : beginning);
         ProcessBuilder builder = builder(words);
         if (terminal) {
@@ -184,7 +184,7 @@ final class Launcher {
         }
     }
 
-    /** Scripts hold secrets: nobody else may read them. */
+    /** Writes a file that only its owner can read, because the scripts contain secrets. */
     private static void write(Path file, String text) throws IOException {
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, text);

@@ -16,26 +16,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this machine lets us do, found out by trying it.
+ * The host's capabilities, detected by trying them.
  *
- * @param root      whether we may become other users
- * @param isolation the best separation that worked
- * @param cgroups   control groups that we may make
- * @param tools     programs found
- * @param boot      id of this boot: process numbers of another boot mean nothing
+ * @param root whether we may switch users
+ * @param isolation the strongest isolation that works
+ * @param cgroups the cgroups that we may create
+ * @param tools the programs found
+ * @param boot the boot ID; PIDs of another boot are meaningless
  */
 record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, String boot) {
-    /** The search path of containers that name none, and ours. */
+    /** The default search path of containers, also used for our own tools. */
     static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     private static final Logger log = LoggerFactory.getLogger(Machine.class);
-    /** For a program of the machine, which takes milliseconds unless it hangs. */
+    /** The timeout of a host tool, which takes milliseconds unless it hangs. */
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /**
-     * Tries everything once.
+     * Detects the capabilities.
      *
-     * @throws IOException when containers cannot be run at all, with what is missing
+     * @throws IOException if containers cannot run at all; the message names what is missing
      */
     static Machine detect() throws IOException, InterruptedException {
         if (!Files.isReadable(Path.of("/proc/self/stat"))) {
@@ -66,7 +66,7 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
         return machine;
     }
 
-    /** The same machine with less, as another machine may be. */
+    /** Returns a copy with other capabilities, to imitate a more restricted host. */
     Machine with(Isolation other, Cgroups groups) {
         return new Machine(root, other, groups, tools, boot);
     }
@@ -102,7 +102,7 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
                 : "root or unprivileged user namespaces (on Ubuntu: sysctl kernel.apparmor_restrict_unprivileged_userns=0)";
     }
 
-    /** The program script (util-linux) holds a terminal's other end; others of that name do not tell how a command ended. */
+    /** Checks for util-linux's {@code script}; other programs of that name do not return the command's exit code. */
     private static boolean givesTerminals() throws InterruptedException {
         return !which("stty").isEmpty()
                 && run(List.of("setsid", "-w", "script", "-qefc", "exit 3", "/dev/null")).exitCode() == 3;
@@ -130,7 +130,7 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
         return run(words).output();
     }
 
-    /** Runs a program in an environment of its own; what it says on standard error is dropped. */
+    /** Runs a program with a clean environment, and discards its stderr. */
     static ProgramResult run(List<String> words) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(words);
         builder.environment().clear();

@@ -23,10 +23,10 @@ record MountPlan(boolean mirrorRoot, List<Step> steps, Set<Path> known) {
         /** Create a mount point in a mirror, with its missing parents. */
         record Point(Path path, boolean directory) implements Step {}
 
-        /** Create a mount point in another volume, by its path on the machine: the container's view may be read-only. */
+        /** Create a mount point in another volume, by its host path, because the container's view may be read-only. */
         record PointInVolume(Path onMachine, boolean directory) implements Step {}
 
-        /** Show a source of the machine at a path. */
+        /** Bind-mount a host path. */
         record Bind(Path source, Path path, boolean readOnly) implements Step {}
     }
 

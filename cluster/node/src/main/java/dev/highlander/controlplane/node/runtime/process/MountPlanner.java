@@ -15,14 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Plans how volumes get to their mount paths without privileges and without a trace on the machine.
+ * Plans how to mount volumes without privileges and without changing the host.
  *
- * <p>A mount needs a file or directory to cover. Where the machine has none, or one of the wrong type, or a directory on the way that we
- * may not enter, the last usable directory is mirrored and the mount point is created in the mirror. An overlay would not do: the kernel
- * refuses it in a user namespace if the directory has submounts, and it hides those and disconnects sockets otherwise.
+ * <p>A mount needs a mount point. If the host has none, has one of the wrong type, or has an inaccessible directory on
+ * the path, the last usable directory is mirrored and the mount point is created in the mirror. An overlay would not
+ * do: the kernel rejects it in a user namespace if the directory has submounts, and otherwise it hides those and
+ * disconnects sockets.
  *
- * <p>Nothing can cover {@code /} for a process that already stands in it, so a mirror of {@code /} becomes a new root. A new root is also
- * built when a mount would hide or change a volume's source.
+ * <p>A mount over {@code /} does not affect a running process, so a mirror of {@code /} becomes a new root. A new root
+ * is also built when a mount would hide or change a volume's source.
  */
 final class MountPlanner {
     private static final Path ROOT = Path.of("/");
@@ -41,9 +42,9 @@ final class MountPlanner {
     }
 
     /**
-     * Plans by what the machine's file system holds now.
+     * Plans against the current state of the host's file system.
      *
-     * @param state the directory in which the node keeps its pods and their volumes
+     * @param state the directory with the node's pods and their volumes
      */
     static MountPlan plan(List<Mount> mounts, Path state) throws IOException {
         MountPlanner planner = new MountPlanner(state);

@@ -21,7 +21,7 @@ final class MountScript {
         StringBuilder script = new StringBuilder(MIRROR);
         // The container may run as another user, who must get through the directories made here.
         script.append("umask 022\nroot=\nscratch=").append(quote(directory.resolve("scratch").toString()));
-        // A user namespace knows no owner but us.
+        // Our user is the only one mapped in a user namespace.
         script.append("\nattributes=").append(isolation.ownUser() ? "mode=%a" : "mode=%a,uid=%u,gid=%g").append('\n');
         if (plan.mirrorRoot()) {
             script.append("root=").append(quote(directory.resolve("root").toString())).append('\n');
@@ -47,7 +47,7 @@ final class MountScript {
         };
     }
 
-    /** In a user namespace, flags that the machine's mount has may not be dropped by a remount. */
+    /** In a user namespace, a remount must keep the flags of the host's mount. */
     private static String remountReadOnly(String point) {
         return "{ mount -o remount,bind,ro " + point + " 2>/dev/null || mount -o remount,bind,ro,nosuid,nodev " + point
                 + "; }";

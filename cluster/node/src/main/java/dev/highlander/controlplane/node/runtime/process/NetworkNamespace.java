@@ -12,26 +12,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The kernel's side of a pod's own network: a named namespace (ip-netns(8)) with its own loopback, and a pair of virtual links (veth(4)) by
- * which the machine routes to it. All that is made bears the name or dies with the namespace, so {@link #delete} needs no record of how far a
- * killed process had come.
+ * A pod's named network namespace (ip-netns(8)), connected to the host by a veth(4) pair. Everything created either
+ * carries the name or disappears with the namespace, so {@link #delete} needs no record to clean up after a crash.
  *
  * @param name as {@code ip netns} lists it
  */
 record NetworkNamespace(String name) {
     private static final Logger log = LoggerFactory.getLogger(NetworkNamespace.class);
 
-    /** The machine's own address on every link, as an index in the range; pods have those after it, but for the last. */
+    /** The index in the range of the host's address on every link. Pods get the following ones, except the last. */
     private static final int GATEWAY = 1;
     private static final String LINK = "hl";
-    /** Locally administered. A link that is given none may get another from udev after the pod has learned the first. */
+    /** Locally administered. Without a fixed MAC address, udev may change it after the pod has cached it. */
     private static final String HARDWARE_ADDRESS = "02:48:4c:00:00:01";
 
     static NetworkNamespace of(PodUid pod) {
         return new NetworkNamespace("highlander-" + pod.value());
     }
 
-    /** Whether a link of the machine leads to a pod. */
+    /** Whether a host interface belongs to a pod. */
     static boolean isOurs(String link) {
         return link.matches(LINK + "[0-9a-f]{8}");
     }
@@ -40,16 +39,12 @@ record NetworkNamespace(String name) {
         return Path.of("/run/netns", name);
     }
 
-    /** What to put before a command that is to run inside. */
+    /** The prefix that runs a command in this namespace. */
     List<String> entrance() {
         return List.of("nsenter", "--net=" + file());
     }
 
-    /**
-     * Makes it; after a failure the caller deletes what there is of it.
-     *
-     * @return its address
-     */
+    /** Creates the namespace and returns its address. After a failure the caller must call {@link #delete}. */
     String create(AddressRange range) throws IOException, InterruptedException {
         run("ip netns add " + name);
         int index = claim(range);
@@ -64,7 +59,7 @@ record NetworkNamespace(String name) {
         inside("ip link set eth0 up");
         inside("ip route add default via " + gateway);
         if (hasFirewall()) {
-            // Appended: what the machine's operator forbids stays forbidden.
+            // Appended, so that the administrator's rules take precedence.
             String mark = " -m comment --comment " + name;
             run("iptables -w -A FORWARD -i " + link + mark + " -j ACCEPT");
             run("iptables -w -A FORWARD -o " + link + " -m conntrack --ctstate RELATED,ESTABLISHED" + mark
@@ -74,7 +69,7 @@ record NetworkNamespace(String name) {
         return address;
     }
 
-    /** Takes away whatever there is of it. Idempotent. */
+    /** Deletes the namespace, even if it is incomplete. Idempotent. */
     void delete() throws IOException, InterruptedException {
         if (!Files.exists(file())) {
             return;
@@ -84,7 +79,7 @@ record NetworkNamespace(String name) {
             deleteRules("nat", "POSTROUTING");
         }
         try {
-            // The kernel would do that too, but some time later, and the address is taken until then.
+            // The kernel would delete it asynchronously, and the address is taken until then.
             inside("ip link delete eth0");
         } catch (IOException e) {
             log.debug("network {} had no link yet: {}", name, e.getMessage());
@@ -92,7 +87,7 @@ record NetworkNamespace(String name) {
         run("ip netns delete " + name);
     }
 
-    /** Whether addresses can be translated for the way beyond this machine. */
+    /** Whether iptables is available for NAT. */
     static boolean hasFirewall() throws InterruptedException {
         try {
             run("iptables -w -t nat -S POSTROUTING");
@@ -102,7 +97,10 @@ record NetworkNamespace(String name) {
         }
     }
 
-    /** A link is named after its address, and the kernel gives a name to one link only: so all nodes of a machine can share a range. */
+    /**
+     * Allocates an address. Links are named after their address and link names are unique, so all nodes of a host can
+     * share a range.
+     */
     private int claim(AddressRange range) throws IOException, InterruptedException {
         int usable = range.size() - GATEWAY - 2;
         for (int tried = 0; tried < usable; tried++) {
@@ -137,7 +135,7 @@ record NetworkNamespace(String name) {
         run(String.join(" ", entrance()) + " " + command);
     }
 
-    /** Runs words that are parted by blanks, without a shell, and returns what they say. */
+    /** Runs a space-separated command without a shell, and returns its output. */
     private static String run(String command) throws IOException, InterruptedException {
         // Through env, as Java would search its own path, which often lacks /usr/sbin.
         ProcessBuilder builder = new ProcessBuilder("env", "-i", "PATH=" + Machine.PATH).redirectErrorStream(true);

@@ -20,24 +20,24 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the raw output of one attempt into its log.
+ * Converts the raw output of one attempt into its log.
  *
- * <p>The relay (relay.sh) appends a container's output to two files, whether or not an agent runs.
- * The collector reads them when they grow, stamps what is new with the file's time of modification, and gives the disk back by
- * punching holes behind itself. While no agent runs the raw files only grow; the next agent's collector goes on at the cursor.
+ * <p>The relay (relay.sh) appends a container's output to two files, whether or not an agent runs. The collector reads
+ * new data, timestamps it with the file's modification time, and frees disk space by punching holes. While no agent
+ * runs the raw files only grow; the next collector resumes at the cursor.
  */
 final class OutputCollector implements LogSource {
     private static final int CHUNK = 256 * 1024;
-    /** Raw bytes that may lie behind the reader before their disk space is given back. */
+    /** The number of consumed raw bytes after which their disk space is freed. */
     private static final long RECLAIM_AFTER = 4L << 20;
-    /** At most this much is read in one turn, so that others get theirs. */
+    /** The maximum bytes read in one turn, for fairness between containers. */
     private static final long TURN = 4L << 20;
 
     /** How much of a stream may be in its pipe and its relay. */
     private static final long IN_FLIGHT = 192 * 1024;
     /** How long one stream's relay is assumed to lag behind the other's at most. */
     private static final Duration RELAY_LAG = Duration.ofMillis(250);
-    /** The bound covers a wake-up that was missed. */
+    /** The poll interval, in case a wake-up is missed. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final AttemptDirectory directory;
@@ -50,10 +50,10 @@ final class OutputCollector implements LogSource {
     private long version;
     private final List<OutputFollower> followers = new ArrayList<>();
     private boolean visited;
-    /** Whether the last turn may have left something. */
+    /** Whether the last turn may have left unread data. */
     private boolean more;
     private @Nullable Deferred deferred;
-    /** A late wake-up must not make the log's directory again when the pod's is just being deleted. */
+    /** Keeps a late wake-up from recreating the log directory while the pod's is being deleted. */
     private boolean finished;
 
     /** Standard error up to {@code errorEnd} waits until standard output is collected up to {@code outputEnd}, or its burst ends. */
@@ -100,7 +100,7 @@ final class OutputCollector implements LogSource {
         }
     }
 
-    /** Whether nobody has come to follow before. Asked once for each visit. */
+    /** Returns true for the first attach session only. Call it once per session. */
     boolean isFirstVisit() {
         lock.lock();
         try {
@@ -113,9 +113,9 @@ final class OutputCollector implements LogSource {
     }
 
     /**
-     * Follows an output as it is written.
+     * Follows stdout or stderr.
      *
-     * @param fromBeginning whether to begin with what was written before, as far as none of it was given back to the disk
+     * @param fromBeginning whether to include earlier output, provided that none of it has been freed
      */
     OutputFollower follow(boolean standardError, boolean fromBeginning) throws IOException {
         lock.lock();
@@ -130,7 +130,7 @@ final class OutputCollector implements LogSource {
         }
     }
 
-    /** A follower needs nothing any more. */
+    /** Unregisters a follower. */
     void leave(OutputFollower follower) {
         lock.lock();
         try {
@@ -151,7 +151,7 @@ final class OutputCollector implements LogSource {
         }
     }
 
-    /** Waits until there is something for a follower, or the end, or for a while. */
+    /** Waits until the follower has data, the output ends, or the poll interval elapses. */
     void awaitGrowth(OutputFollower follower) throws IOException, InterruptedException {
         lock.lock();
         try {
@@ -165,15 +165,17 @@ final class OutputCollector implements LogSource {
     }
 
     /**
-     * Takes what is new.
+     * Collects new output.
      *
-     * @return whether more is waiting
+     * @return whether more may be pending
      */
     boolean collect() throws IOException {
         return collect(false);
     }
 
-    /** Takes all that is left, whole lines or not, and deletes the raw files. Nothing may write any more. */
+    /**
+     * Collects the remaining output, including partial lines, and deletes the raw files. All writers must have exited.
+     */
     void finish() throws IOException {
         lock.lock();
         try {
@@ -196,7 +198,7 @@ final class OutputCollector implements LogSource {
         }
     }
 
-    /** Lets go of the files; they are left as they are. */
+    /** Closes the files without deleting them. */
     void close() throws IOException {
         lock.lock();
         try {
@@ -223,7 +225,7 @@ final class OutputCollector implements LogSource {
             if (!output.grown() && !error.grown() && !last && !more) {
                 return false;
             }
-            news.signalAll(); // followers want half lines, too
+            news.signalAll(); // followers read partial lines too
             long before = output.offset + error.offset;
             takeTurn(writer, last);
             more = output.offset + error.offset > before;
@@ -242,13 +244,15 @@ final class OutputCollector implements LogSource {
         }
     }
 
-    /** From where on somebody still reads. */
+    /** The lowest offset that a follower still needs. */
     private long needed(boolean standardError) {
         return followers.stream().filter(follower -> follower.error() == standardError)
                 .mapToLong(OutputFollower::position).min().orElse(Long.MAX_VALUE);
     }
 
-    /** The order between the streams is not recorded. In doubt an error comes later, so that the log's tail has it. */
+    /**
+     * The order between the streams is not recorded. If in doubt stderr comes last, so that it is in the log's tail.
+     */
     private void takeTurn(LogWriter writer, boolean last) throws IOException {
         long errorEnd = error.size();
         long outputEnd = output.size();
@@ -320,7 +324,7 @@ final class OutputCollector implements LogSource {
         boolean grown() throws IOException {
             long size = size();
             if (size < offset) {
-                // A container that 0.5.0 started has the file itself, and "> /dev/stdout" truncates it.
+                // A container started by 0.5.0 writes to the file directly, and "> /dev/stdout" truncates it.
                 offset = 0;
                 reclaimed = 0;
             }
@@ -351,7 +355,7 @@ final class OutputCollector implements LogSource {
             }
         }
 
-        /** Gives back the disk space of what stands in the log by now, up to where it is still needed. */
+        /** Frees the disk space of data that is in the log and that no follower needs. */
         void reclaim(LogWriter log, long needed) throws IOException, InterruptedException {
             long end = Math.min(offset, needed);
             if (end - reclaimed < RECLAIM_AFTER) {
@@ -361,7 +365,8 @@ final class OutputCollector implements LogSource {
                     Long.toString(end), path.toString()));
             FileChannel open = open();
             if (result.exitCode() != 0 && open != null && open.size() == end) {
-                // No holes on this file system. What is written between these two lines is lost: rare, and better than a full disk.
+                // The file system has no hole punching. A write between the size check and the truncation is lost,
+                // which is rare and better than a full disk.
                 Files.newByteChannel(path, StandardOpenOption.WRITE).truncate(0).close();
                 offset = 0;
                 end = 0;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
-/** What a container writes to one of its outputs from now on, as it comes; ends with the container. */
+/** A live stream of a container's stdout or stderr; ends when the container exits. */
 final class OutputFollower extends InputStream {
     private final OutputCollector collector;
     private final boolean error;
@@ -30,7 +30,7 @@ final class OutputFollower extends InputStream {
         return error;
     }
 
-    /** How far it has come, in bytes; what lies behind is needed no more. */
+    /** The read offset in bytes; earlier data may be freed. */
     long position() {
         return position;
     }
@@ -49,11 +49,11 @@ final class OutputFollower extends InputStream {
         }
         try {
             while (true) {
-                // In this order: what is written before the end is seen must be read before we believe the end.
+                // Check for the end before reading, or the last write could be missed.
                 boolean last = collector.finished();
                 int count = file.read(ByteBuffer.wrap(target, from, length), position);
                 if (count > 0) {
-                    // Only the reader writes it, so nothing comes in between.
+                    // Only the reading thread writes it, so there is no race.
                     long next = position + count;
                     position = next;
                     return count;
@@ -71,7 +71,7 @@ final class OutputFollower extends InputStream {
         }
     }
 
-    /** Whether there may be something to read; a container that truncates its output begins anew. */
+    /** Whether there is unread data. Restarts at 0 if the container has truncated the file. */
     boolean behind() throws IOException {
         long size = file.size();
         if (size < position) {

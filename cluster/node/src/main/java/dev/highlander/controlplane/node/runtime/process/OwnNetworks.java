@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which pods have a network of their own, and at which address. A pod's folder is told the address last, so a network is whole if there are
- * both that file and the namespace, which a restart of the machine takes away. Calls for one pod come one after the other.
+ * Tracks pods' network namespaces and addresses. The address file is written last, so a network is complete if both
+ * that file and the namespace exist; a reboot removes the namespace. Calls for one pod must not be concurrent.
  */
 record OwnNetworks(PodFolders folders) {
     private static final Logger log = LoggerFactory.getLogger(OwnNetworks.class);
 
     /**
-     * Finds out whether pods can have addresses of a range here, by making a network and deleting it.
+     * Checks that pods can use a range, by creating and deleting a namespace.
      *
-     * @throws IOException if not, saying why
+     * @throws IOException with the reason if they cannot
      */
     static void check(AddressRange range) throws IOException, InterruptedException {
         boolean inUse = false;
@@ -40,7 +40,7 @@ record OwnNetworks(PodFolders folders) {
                 inUse = true;
             }
         }
-        // Pods that run are proof enough, and may have all addresses.
+        // Running pods prove that it works, and may have taken all addresses.
         if (!inUse) {
             tryOne(range);
         }
@@ -65,7 +65,7 @@ record OwnNetworks(PodFolders folders) {
         }
     }
 
-    /** Gives a pod its network, unless it has it. */
+    /** Creates the pod's network if it is missing. */
     void open(PodUid pod, AddressRange range) throws IOException, InterruptedException {
         if (of(pod).isEmpty()) {
             release(pod);
@@ -75,13 +75,13 @@ record OwnNetworks(PodFolders folders) {
         }
     }
 
-    /** Empty for a pod on the machine's network. */
+    /** Empty for a pod on the host network. */
     Optional<NetworkNamespace> of(PodUid pod) {
         return Optional.of(NetworkNamespace.of(pod))
                 .filter(network -> Files.exists(addressFile(pod)) && Files.exists(network.file()));
     }
 
-    /** Empty for a pod on the machine's network. */
+    /** Empty for a pod on the host network. */
     Optional<String> address(PodUid pod) {
         try {
             return of(pod).isEmpty() ? Optional.empty() : Optional.of(Files.readString(addressFile(pod)));
@@ -92,12 +92,12 @@ record OwnNetworks(PodFolders folders) {
         }
     }
 
-    /** What to put before a command of a pod. */
+    /** The prefix that runs a command in the pod's network. */
     List<String> entrance(PodUid pod) {
         return of(pod).map(NetworkNamespace::entrance).orElse(List.of());
     }
 
-    /** Gives back what a pod has, whole or not. Idempotent. */
+    /** Deletes the pod's network, even if it is incomplete. Idempotent. */
     void release(PodUid pod) throws IOException, InterruptedException {
         Files.deleteIfExists(addressFile(pod));
         NetworkNamespace.of(pod).delete();

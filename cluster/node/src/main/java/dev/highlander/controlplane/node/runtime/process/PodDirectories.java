@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Where attempts are: {@code pods/UID/containers/NAME/NUMBER/} below one directory. */
+/** The directory layout of attempts: {@code pods/UID/containers/NAME/NUMBER/}. */
 record PodDirectories(PodFolders folders) {
     PodDirectories(Path root) throws IOException {
         this(new PodFolders(root));

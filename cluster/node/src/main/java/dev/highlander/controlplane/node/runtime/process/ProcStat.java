@@ -9,21 +9,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One line of {@code /proc/PID/stat}, see proc_pid_stat(5).
+ * The contents of {@code /proc/PID/stat}, see proc_pid_stat(5).
  *
- * @param pid        process number
- * @param state      one letter; Z and X are dead
- * @param parent     the parent's number
- * @param session    number of the session's leader
- * @param terminal   device number of the controlling terminal; 0 for none
- * @param cpuTicks   processor time in ticks, in user and kernel mode
- * @param start      start time in ticks since boot: with the number it names a process for good (until the next boot)
- * @param pages      resident memory in pages
+ * @param state one letter; Z and X are dead
+ * @param parent the parent's PID
+ * @param session the session leader's PID
+ * @param terminal the device number of the controlling terminal; 0 for none
+ * @param cpuTicks user and system CPU time in ticks
+ * @param start the start time in ticks since boot; with the PID it identifies a process until the next boot
+ * @param pages resident memory in pages
  */
 record ProcStat(long pid, char state, long parent, long session, long terminal, long cpuTicks, long start, long pages) {
     private static final Path PROC = Path.of("/proc");
 
-    /** The process of that number, if there is one. */
     static Optional<ProcStat> of(long pid) {
         try {
             return Optional.of(parse(Files.readString(PROC.resolve(Long.toString(pid)).resolve("stat"),
@@ -45,7 +43,7 @@ record ProcStat(long pid, char state, long parent, long session, long terminal, 
     }
 
     static ProcStat parse(String line) {
-        // The name stands in parentheses and may itself hold parentheses and blanks.
+        // The name is in parentheses and may itself contain parentheses and spaces.
         int name = line.lastIndexOf(')');
         String[] fields = line.substring(name + 2).strip().split(" ", -1);
         return new ProcStat(Long.parseLong(line.substring(0, line.indexOf(' '))), fields[0].charAt(0),
@@ -54,12 +52,11 @@ record ProcStat(long pid, char state, long parent, long session, long terminal, 
                 Long.parseLong(fields[19]), Long.parseLong(fields[21]));
     }
 
-    /** Whether it still runs code or may do so again. */
     boolean alive() {
         return state != 'Z' && state != 'X';
     }
 
-    /** Whether a process of that number and start time lives. */
+    /** Whether the process with this PID and start time is alive. */
     static boolean alive(long pid, long start) {
         return of(pid).filter(stat -> stat.start() == start && stat.alive()).isPresent();
     }

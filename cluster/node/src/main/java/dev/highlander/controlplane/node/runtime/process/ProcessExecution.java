@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
-/** A command inside a container, as a child of ours. */
+/** A command that runs in a container as our child process. */
 final class ProcessExecution implements Execution {
     private final Process process;
     private final boolean terminal;
@@ -50,7 +50,7 @@ final class ProcessExecution implements Execution {
 
     @Override
     public void close() {
-        // Children first are found while their parent lives.
+        // Descendants can only be listed while their parent is alive.
         List<ProcessHandle> tree = process.descendants().toList();
         process.destroyForcibly();
         tree.forEach(ProcessHandle::destroyForcibly);

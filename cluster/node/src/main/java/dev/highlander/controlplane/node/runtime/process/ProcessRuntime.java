@@ -44,24 +44,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs containers as processes of this machine.
+ * Runs containers as host processes.
  *
- * <p>How a container is never run twice, whatever dies when:
+ * <p>These steps ensure that a container never runs twice, whichever process crashes when:
  * <ol>
- * <li>An attempt's directory gets its name by a rename, with all its scripts inside.
- * <li>A supervisor, started in a session of its own, claims the attempt by a link, which succeeds once. It runs the command, waits
- * for it, and writes the exit code. It does not depend on us.
- * <li>When we start, each attempt without a claim is claimed for nobody: a supervisor that comes late finds it taken. Each one with
- * a living supervisor is adopted. What remains is over.
- * <li>What is over is settled: every process that bears a trace of the attempt is ended, then the ending is written.
- * <li>The next attempt starts only when the one before has an ending.
+ * <li>An attempt's directory is renamed into place with all its scripts.
+ * <li>A supervisor in its own session claims the attempt by creating a link, which succeeds only once. It runs the
+ *     command, waits for it and writes the exit code, independently of the agent.
+ * <li>At start-up the agent puts an empty claim on each unclaimed attempt, so that a late supervisor finds it taken.
+ *     Attempts with a live supervisor are adopted. The rest have exited.
+ * <li>An exited attempt is finalized: all its remaining processes are killed, then its result is written.
+ * <li>The next attempt starts only after the previous one has a result.
  * </ol>
  */
 public final class ProcessRuntime implements ContainerRuntime {
     private static final Logger log = LoggerFactory.getLogger(ProcessRuntime.class);
     private static final int KEPT_ATTEMPTS = 2;
     private static final Duration ADOPTION = Duration.ofSeconds(10);
-    /** Who comes first, and so soon after a container's start, came for all that it says: {@code kubectl run --attach} can't be faster. */
+    /**
+     * The first attach within this time of the start gets all output, because {@code kubectl run --attach} cannot
+     * connect sooner.
+     */
     private static final Duration BEGINNING = Duration.ofSeconds(5);
 
     private final Machine machine;
@@ -90,20 +93,21 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     /**
-     * Finds out what the machine allows, adopts what still runs, and begins to watch it.
+     * Detects the host's capabilities and adopts running containers.
      *
-     * @param directory where state is kept; nobody else may use it at the same time
-     * @param clock     wall time
-     * @throws IOException when the machine cannot run containers as processes, or the directory cannot be used
+     * @param directory the state directory, for exclusive use
+     * @param clock wall time
+     * @throws IOException if the host cannot run containers as processes, or the directory is unusable
      */
     public static ProcessRuntime open(Path directory, InstantSource clock) throws IOException, InterruptedException {
         return open(directory, clock, Machine.detect());
     }
 
     /**
-     * As {@link #open(Path, InstantSource)}, and each pod that does not ask for the machine's network gets its own, loopback included.
+     * Like {@link #open(Path, InstantSource)}, and gives each pod without {@code hostNetwork} its own network
+     * namespace.
      *
-     * @param podRange the pods' addresses, which have passed {@link #check}; all nodes of a machine may have the same
+     * @param podRange the pod CIDR, which must have passed {@link #check}; nodes on one host may share it
      */
     public static ProcessRuntime open(Path directory, InstantSource clock, AddressRange podRange)
             throws IOException, InterruptedException {
@@ -111,9 +115,10 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     /**
-     * As the others, and where mounts are private, containers see of one directory only their own files and volumes.
+     * Like the other overloads, and hides a directory from containers, except for their own files and volumes. Hiding
+     * needs mount namespaces.
      *
-     * @param hidden exists, and has {@code directory} in it or is the same
+     * @param hidden an existing directory that is or contains {@code directory}
      */
     public static ProcessRuntime open(Path directory, InstantSource clock, Optional<AddressRange> podRange, Path hidden)
             throws IOException, InterruptedException {
@@ -127,15 +132,18 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     /**
-     * Tries whether pods can have networks of their own here, with addresses of a range.
+     * Checks that pods can have network namespaces with addresses in a range.
      *
-     * @throws IOException if the machine uses the range or refuses, saying which
+     * @throws IOException if the range is in use or the host does not allow it
      */
     public static void check(AddressRange podRange) throws IOException, InterruptedException {
         OwnNetworks.check(podRange);
     }
 
-    /** The folder for programs that containers may name as their command although the machine's {@code PATH} does not have them. */
+    /**
+     * The directory of programs that containers may use as their command although they are not on the host's
+     * {@code PATH}.
+     */
     public static Path programs(Path directory) {
         return directory.resolve("programs");
     }
@@ -205,7 +213,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public void openNetwork(PodUid pod, PodNetwork network) throws IOException, InterruptedException {
-        // A pod that was adopted on the machine's network stays there: its containers must find each other.
+        // A pod adopted on the host network stays there, so that its containers can reach each other.
         if (podRange.isPresent() && !network.ofMachine() && isIdle(pod)) {
             networks.open(pod, podRange.get());
         }
@@ -246,7 +254,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         }
     }
 
-    /** Without an image only somebody who wants to type into a terminal can be meant to get anything: a shell. */
+    /** There is no image with a default command, so only an interactive container gets one: a shell. */
     private Launch withCommand(Launch launch) throws StartRefused {
         Program program = launch.program();
         List<String> words = program.words();
@@ -273,7 +281,7 @@ public final class ProcessRuntime implements ContainerRuntime {
                 launch.mounts(), launch.runAs(), launch.rights(), launch.limits(), launch.sharing(), launch.console());
     }
 
-    /** The supervisor did not say "ok": either nothing ever ran, or it is over already. */
+    /** Handles a supervisor that did not report "ok": either nothing ran, or it has already exited. */
     private void abandon(AttemptDirectory directory, OutputCollector output)
             throws StartRefused, IOException, InterruptedException {
         if (directory.claimForNobody()) {
@@ -327,7 +335,7 @@ public final class ProcessRuntime implements ContainerRuntime {
                 return false;
             }
             OutputCollector output = watch.watch(directory);
-            // News come with output too; the bound covers an attempt that was settled just before we began to wait.
+            // Output also wakes us. The timeout covers an attempt that was finalized just before the wait.
             output.await(output.await(-1, Duration.ZERO),
                     Duration.ofNanos(Math.min(left, Duration.ofMillis(100).toNanos())));
         }
@@ -369,7 +377,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         return source.isEmpty() ? Optional.empty() : Optional.of(new LogStream(source.get(), options));
     }
 
-    /** The files of a log; empty when nothing is kept of the attempt. */
+    /** The attempt's log files; empty if its directory is gone. */
     Optional<LogSource> logs(Attempt attempt) throws IOException {
         AttemptDirectory directory = directories.attempt(attempt);
         if (!Files.exists(directory.path())) {
@@ -451,7 +459,7 @@ public final class ProcessRuntime implements ContainerRuntime {
                 }
             }
             if (directories.folders().record(uid).isEmpty()) {
-                remove(uid); // its record was never written: nothing of it was started
+                remove(uid); // no record was written, so nothing was started
             } else if (adopted > 0) {
                 log.info("adopted pod {}: containers={}", uid, adopted);
             }

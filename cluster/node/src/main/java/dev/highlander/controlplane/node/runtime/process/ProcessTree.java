@@ -12,20 +12,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * All processes of an attempt, found by every trace they may carry: the supervisor's or the command's session, the control group, the mark in
- * their environment, and being the child of one of them. A process must shed all four to be overlooked; where process numbers
- * are private even that does not help it, as the kernel ends all of them with the supervisor.
+ * Finds all processes of an attempt: by the supervisor's or command's session, the cgroup, a marker in the environment,
+ * or descent from such a process. A process must evade all four to be missed; in a PID namespace the kernel kills even
+ * that one with the supervisor.
  */
 final class ProcessTree {
     private ProcessTree() {}
 
-    /** The living processes of an attempt, the supervisor's among them. */
+    /** The live processes of an attempt, including the supervisor. */
     static Collection<ProcStat> find(AttemptDirectory directory, AttemptDirectory.Claim claim, Collection<Long> grouped)
             throws IOException {
         List<ProcStat> all = ProcStat.all().stream().filter(ProcStat::alive).toList();
         Map<Long, List<ProcStat>> children = all.stream().collect(Collectors.groupingBy(ProcStat::parent));
         byte[] mark = (LaunchScript.MARK + "=" + directory.attempt()).getBytes(StandardCharsets.UTF_8);
-        // A process with the command's pid and another start time leads somebody else's session.
+        // If the command's PID has been reused, the session with that ID is not ours.
         long commandSession = directory.mainProcess()
                 .filter(main -> all.stream()
                         .noneMatch(process -> process.pid() == main.pid() && process.start() != main.start()))
@@ -44,13 +44,13 @@ final class ProcessTree {
         return found;
     }
 
-    /** Sends SIGKILL, unless the number has gone to another process meanwhile. */
+    /** Sends SIGKILL, unless the PID has been reused. */
     static void kill(ProcStat process) {
         ProcessHandle.of(process.pid()).filter(_ -> ProcStat.alive(process.pid(), process.start()))
                 .ifPresent(ProcessHandle::destroyForcibly);
     }
 
-    /** Sends SIGTERM, unless the number has gone to another process meanwhile. */
+    /** Sends SIGTERM, unless the PID has been reused. */
     static void terminate(long pid, long start) {
         ProcessHandle.of(pid).filter(_ -> ProcStat.alive(pid, start)).ifPresent(ProcessHandle::destroy);
     }

@@ -4,27 +4,27 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Takes a container the right to write to anything but its volumes.
+ * Makes everything but a container's volumes read-only.
  *
- * <p>In a further private mount namespace, which the command alone is in: the supervisor has to write down how it ended.
+ * <p>The command gets a nested mount namespace, because the supervisor must still write the exit code.
  */
 final class ReadOnlyRoot {
-    /** What the kernel keeps there is no file of anybody's. */
+    /** Kernel file systems, which are left as they are. */
     private static final List<String> KERNEL = List.of("/proc", "/sys", "/dev");
 
     private ReadOnlyRoot() {}
 
     /**
-     * The beginning of a command of the shell that runs the rest with less.
+     * Returns the shell prefix that runs a command with a read-only root.
      *
-     * @param mirrored whether the container's root is the one that the shell's variable {@code root} names
+     * @param mirrored whether the container's root is in the shell variable {@code root}
      */
     static String before(List<Path> volumes, boolean mirrored) {
         StringBuilder writable = new StringBuilder();
         KERNEL.forEach(path -> add(path, writable));
         volumes.forEach(volume -> add(volume.toString(), writable));
-        // Flags that the machine's mount has may not be dropped on the way in a user namespace. A mount that is covered, or
-        // lies in a directory that we may not enter, cannot be changed, and the container cannot reach it either.
+        // In a user namespace, a remount must keep the flags of the host's mount. A mount that is covered or in an
+        // inaccessible directory cannot be changed, but the container cannot reach it either.
         String script = """
                 mounts=$(cat /proc/self/mountinfo)
                 while read -r id parent device source point rest; do

@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends attempts, and settles those that have ended: an attempt is settled when nothing of it lives, all it wrote stands in its log,
- * and its ending is written down. Only a settled attempt may be followed by another.
+ * Stops attempts and finalizes those that have exited. An attempt is finalized when all its processes are dead, all its
+ * output is in the log, and its result is written. Only then may the next one start.
  */
 final class Supervision {
     private static final Logger log = LoggerFactory.getLogger(Supervision.class);
-    /** How long the kernel may take to end a process that was sent SIGKILL: one in a hanging system call takes longer. */
+    /** How long a process may take to die after SIGKILL; one in uninterruptible sleep takes longer. */
     private static final Duration LAST_BREATH = Duration.ofSeconds(10);
     private static final Duration LOOK = Duration.ofMillis(5);
 
@@ -33,7 +33,7 @@ final class Supervision {
     private final Consumer<Attempt> settled;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition turn = lock.newCondition();
-    /** Guarded by {@code lock}: attempts that some thread is settling. */
+    /** Guarded by {@code lock}: the attempts being finalized. */
     private final Set<Attempt> inHand = new HashSet<>();
 
     Supervision(Machine machine, InstantSource clock, Consumer<Attempt> settled) {
@@ -42,7 +42,7 @@ final class Supervision {
         this.settled = settled;
     }
 
-    /** Whether the supervisor of an attempt lives, or may yet come to live. */
+    /** Whether the attempt's supervisor is alive or may still start. */
     boolean supervised(AttemptDirectory directory) throws IOException {
         if (!directory.claimed()) {
             return true;
@@ -52,12 +52,12 @@ final class Supervision {
                 && ProcStat.alive(claim.get().pid(), claim.get().start());
     }
 
-    /** Whether it is time to settle: the supervisor has said or shown that it is over. */
+    /** Whether the attempt needs finalizing: its supervisor has written the exit code or died. */
     boolean over(AttemptDirectory directory) throws IOException {
         return !directory.ended() && (directory.exitCode().isPresent() || !supervised(directory));
     }
 
-    /** Sends SIGTERM to the main process, as other runtimes do; its children learn of it from it. */
+    /** Sends SIGTERM to the main process only, as other runtimes do. */
     void terminate(AttemptDirectory directory) throws IOException {
         if (!Files.isDirectory(directory.path()) || !supervised(directory)) {
             return;
@@ -70,7 +70,7 @@ final class Supervision {
         directory.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main.start()));
     }
 
-    /** Sends SIGKILL to everything, and settles. */
+    /** Sends SIGKILL to all processes and finalizes the attempt. */
     void kill(AttemptDirectory directory, OutputCollector output) throws IOException, InterruptedException {
         Optional<AttemptDirectory.Claim> claim = directory.claim();
         if (claim.isPresent() && claim.get().boot().equals(machine.boot())) {
@@ -80,9 +80,9 @@ final class Supervision {
     }
 
     /**
-     * Brings an attempt that is over to its end. Idempotent, and safe to call from several threads.
+     * Finalizes an exited attempt. Idempotent and thread-safe.
      *
-     * @throws IOException when something of it can't be ended; nothing is written down then
+     * @throws IOException if a process cannot be killed; no result is written then
      */
     void settle(AttemptDirectory directory, OutputCollector output) throws IOException, InterruptedException {
         lock.lockInterruptibly();
@@ -95,7 +95,7 @@ final class Supervision {
             lock.unlock();
         }
         try {
-            // It may have been settled, and even removed with its pod, while we waited for our turn.
+            // It may have been finalized, or even removed with its pod, while we waited.
             if (Files.isDirectory(directory.path()) && !directory.ended()) {
                 bury(directory, output);
             }
@@ -128,7 +128,7 @@ final class Supervision {
         log.info("container {} ended: exitCode={} reason={}", attempt, ending.exitCode(), ending.reason());
     }
 
-    /** After its last word the supervisor needs a moment to go, and the kernel to end a private namespace. */
+    /** After writing the exit code the supervisor needs a moment to exit, and the kernel to tear down the namespace. */
     private static void awaitSupervisor(AttemptDirectory.Claim claim) throws InterruptedException {
         Deadline deadline = new Deadline(Duration.ofSeconds(2));
         while (ProcStat.alive(claim.pid(), claim.start()) && !deadline.passed()) {
@@ -183,7 +183,7 @@ final class Supervision {
                 reason, message);
     }
 
-    /** A bound on waiting for the kernel, which offers nothing to wait on for processes that are not our children. */
+    /** A deadline for polling; processes that are not our children cannot be waited for. */
     private static final class Deadline {
         private final long end;
 

@@ -10,11 +10,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Terminals without native code: the program {@code script} makes one for a command and stands between it and our pipes, and
- * {@code stty} tells the kernel its size, which then tells the processes that use it.
+ * Pseudo-terminals without native code: {@code script} allocates one and relays it to our pipes, and {@code stty}
+ * resizes it.
  */
 final class TerminalDevice {
-    /** The terminal is there a moment after its program. */
+    /** The terminal appears shortly after its process starts. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Duration LOOK = Duration.ofMillis(5);
     /** Major device number of the kernel's pseudo terminals, see devices.txt of its documentation. */
@@ -22,7 +22,7 @@ final class TerminalDevice {
 
     private TerminalDevice() {}
 
-    /** The words that run a command in a terminal of its own; what goes wrong before it begins is told there, too. */
+    /** Wraps a command to run in a new terminal, which also shows start-up errors. */
     static List<String> around(List<String> command) {
         String line = command.stream().map(LaunchScript::quote)
                 .collect(Collectors.joining(" ", "stty echo; exec 8>&2; exec ", ""));
@@ -30,9 +30,9 @@ final class TerminalDevice {
     }
 
     /**
-     * Sets the size of the terminal below a process, in characters.
+     * Sets the size of a terminal, in characters.
      *
-     * @param program the process that made the terminal
+     * @param program the process that allocated the terminal
      */
     static void resize(ProcessHandle program, int columns, int rows) throws IOException, InterruptedException {
         long end = System.nanoTime() + PATIENCE.toNanos();

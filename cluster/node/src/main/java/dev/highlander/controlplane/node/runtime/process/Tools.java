@@ -1,10 +1,10 @@
 package dev.highlander.controlplane.node.runtime.process;
 
 /**
- * Where the machine keeps programs that must be found whatever a container's own search path is.
+ * The absolute paths of host tools, which must be found regardless of a container's {@code PATH}.
  *
- * @param setpriv   changes users (util-linux); empty when the machine has none
- * @param env       sets variables whose names a shell does not know
- * @param terminals whether there are those that give a terminal
+ * @param setpriv switches users (util-linux); empty if missing
+ * @param env sets variables whose names are invalid in a shell
+ * @param terminals whether the tools for pseudo-terminals exist
  */
 record Tools(String setpriv, String env, boolean terminals) {}

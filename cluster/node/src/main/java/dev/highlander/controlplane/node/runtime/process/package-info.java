@@ -1,9 +1,8 @@
 /**
- * Containers as process trees of this machine (Linux): each in a session of its own, with private mounts and process numbers
- * where the machine allows it, supervised by a few lines of shell that outlive the agent.
+ * Runs containers as Linux process trees. Each has its own session, mount and PID namespaces if the host allows them,
+ * and a shell supervisor that outlives the agent.
  *
- * <p>In: a launch. Out: directories that say what runs and how it ended ({@code AttemptDirectory} describes them); logs. The state
- * is on disk and in {@code /proc}; memory holds nothing that could not be read again.
+ * <p>All state is on disk (see {@code AttemptDirectory}) and in {@code /proc}, so it survives a restart of the agent.
  */
 @NullMarked
 package dev.highlander.controlplane.node.runtime.process;

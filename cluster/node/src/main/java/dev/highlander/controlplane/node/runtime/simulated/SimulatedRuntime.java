@@ -31,12 +31,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Runs nothing, and says what would have happened: a container runs at once and for ever, unless its pod's label {@code outcome}
- * says {@code succeed} (it ends with 0), {@code fail} (it ends with 42), {@code recover} (it fails, and succeeds when it is started again) or
- * {@code stuck} (it never runs). A container that is asked to end does so at once. Thread-safe.
+ * A runtime that runs nothing. A container starts immediately and runs forever, unless its pod's label {@code outcome}
+ * is {@code succeed} (exits with 0), {@code fail} (exits with 42), {@code recover} (fails once, then succeeds) or
+ * {@code stuck} (never starts). Containers terminate immediately. Thread-safe.
  */
 public final class SimulatedRuntime implements ContainerRuntime {
-    /** The label that chooses. */
+    /** The pod label that selects the outcome. */
     public static final String OUTCOME = "outcome";
 
     private static final int FAILURE = 42;
@@ -51,9 +51,9 @@ public final class SimulatedRuntime implements ContainerRuntime {
     private record Simulated(PodRecord record, Map<String, ContainerHistory> containers) {}
 
     /**
-     * A runtime without pods.
+     * Creates an empty runtime.
      *
-     * @param clock wall time, for the times of states
+     * @param clock wall time, for timestamps
      */
     public SimulatedRuntime(InstantSource clock) {
         this.clock = clock;

@@ -24,7 +24,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Asks real name servers on loopback: one for a small cluster, and another that plays the machine's own. */
+/** Queries two real DNS servers on loopback: the cluster's and a stand-in for the upstream. */
 @Timeout(20)
 class ResolutionTest {
     private static final Map<String, Service> SERVICES = Map.of(
@@ -43,7 +43,7 @@ class ResolutionTest {
     @BeforeEach
     void start() throws Exception {
         InetAddress here = InetAddress.ofLiteral("127.0.0.1");
-        // It believes to be the cluster's as well, and has no server to ask.
+        // The upstream is a cluster DNS server too, without an upstream of its own.
         machines = NameServer.open(here, 0, CompletableFuture
                 .completedFuture(new Resolution(zone(Map.of()), "machine", new Upstream(List::of, 53))));
         cluster = NameServer.open(here, 0, CompletableFuture.completedFuture(

@@ -1,4 +1,4 @@
-/** Tests of the cluster's names. */
+/** Tests of cluster DNS. */
 @NullMarked
 package dev.highlander.controlplane.node.network.dns;
 

@@ -87,7 +87,7 @@ class DockerRuntimeTest extends RuntimeContract {
         }
     }
 
-    /** The first process of a container is deaf to signals that it does not ask for. */
+    /** PID 1 ignores signals for which it has no handler. */
     @Override
     protected Launch runsForEver(Attempt attempt) {
         return shell(attempt, "trap 'exit 143' TERM; while :; do sleep 0.05; done", Limits.NONE, List.of(),

@@ -19,15 +19,15 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * An engine of the tests' own, which is started where {@code dockerd} is installed and we are root, with one small image made of the
- * machine's static busybox. Elsewhere tests are skipped, and say so.
+ * A private Docker engine with one image built from the host's static busybox. Needs {@code dockerd} and root;
+ * otherwise tests are skipped.
  */
 public final class TestEngine {
     public static final String IMAGE = "highlander-test-busybox";
 
     private static final Path DAEMON = Path.of("/usr/sbin/dockerd");
     private static final Path BUSYBOX = Path.of("/bin/busybox");
-    /** Ends the engine when nobody holds the pipe any more: also when the tests' JVM was killed, or never came to close it. */
+    /** Stops the engine when the pipe closes, even if the test JVM is killed. */
     private static final String KEEPER = "exec 3<&0; \"$@\" & engine=$!; { read _ <&3; kill $engine; } & "
             + "wait $engine";
     private static final List<String> COMMANDS = List.of("sh", "cat", "echo", "env", "false", "grep", "hostname",

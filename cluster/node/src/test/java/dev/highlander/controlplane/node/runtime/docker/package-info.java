@@ -1,4 +1,4 @@
-/** A Docker engine, if the machine has one or may run one. */
+/** Tests of the Docker runtime. */
 @NullMarked
 package dev.highlander.controlplane.node.runtime.docker;
 

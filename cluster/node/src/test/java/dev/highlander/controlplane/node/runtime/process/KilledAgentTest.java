@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The agent's JVM is killed again and again while it starts and replaces containers; never do two of one container live. */
+/**
+ * Repeatedly kills the agent's JVM while it starts and replaces containers, and checks that no container runs twice.
+ */
 @Tag("long")
 class KilledAgentTest {
     private static final List<String> CONTAINERS = List.of("a", "b", "c");
@@ -40,11 +42,11 @@ class KilledAgentTest {
         this.directory = directory;
     }
 
-    /** What the JVM that is killed does: bring up three containers, and replace each as soon as it has ended. */
+    /** The agent to be killed: runs three containers and restarts each as soon as it exits. */
     public static void main(String[] arguments) throws Exception {
         try (ProcessRuntime runtime = ProcessRuntime.open(Path.of(arguments[0]), InstantSource.system())) {
             runtime.open(new PodRecord(POD, "default", "web", 0, Duration.ZERO, Instant.now()));
-            // An agent that is killed while it begins a container may have to begin it anew, and the lasting one shall last.
+            // A kill during a container's start may restart it, so wait for the one that must not restart.
             while (!runs(runtime, "a")) {
                 keep(runtime, "a");
             }
@@ -120,8 +122,9 @@ class KilledAgentTest {
     }
 
     /**
-     * The largest number of main processes that one container has now. A scan is not atomic: a child whose shell ends meanwhile passes for a main process.
-     * So only those count that a second look still finds, which have all lived at once between the two.
+     * The largest number of main processes of any one container. A scan is not atomic: a child whose shell exits
+     * meanwhile looks like a main process. So only those found by a second scan count, which were all alive between the
+     * two.
      */
     private static int mostOfOne() throws IOException {
         List<ProcStat> found = ProcStat.all().stream().filter(process -> process.alive() && main(process).isPresent())
@@ -131,7 +134,10 @@ class KilledAgentTest {
         return living.values().stream().mapToInt(Long::intValue).max().orElse(0);
     }
 
-    /** Which container a process is the main one of: its mark, in a process whose parent is the supervisor and has none. */
+    /**
+     * The container whose main process this is. A main process has the marker, and its parent, the supervisor, does
+     * not.
+     */
     private static Optional<String> main(ProcStat process) {
         return mark(process.pid()).filter(_ -> mark(process.parent()).isEmpty())
                 .map(mark -> mark.substring(0, mark.lastIndexOf('/')));

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A launch in the making, with what most tests want. */
+/** A launch builder with test defaults. */
 final class LaunchDraft {
     private Attempt attempt;
     private final List<String> command;

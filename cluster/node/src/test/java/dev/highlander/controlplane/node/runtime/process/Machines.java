@@ -2,7 +2,7 @@ package dev.highlander.controlplane.node.runtime.process;
 
 import java.io.IOException;
 
-/** This machine, looked at once for all tests. */
+/** The host's capabilities, detected once for all tests. */
 final class Machines {
     private static final Machine DETECTED = detect();
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes in real network namespaces; skipped where the machine gives none. */
+/** Real processes in network namespaces; skipped if the host does not allow them. */
 @Timeout(120)
 @Tag("long")
 class OwnNetworksTest {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 
-/** The contract, for machines that allow much or little. */
+/** The process runtime's contract at any isolation level. */
 abstract class ProcessRuntimeContract extends RuntimeContract {
     /** Filled by {@link #open}, which runs before the fields of subclasses are set. */
     private static final List<Path> used = new CopyOnWriteArrayList<>();

@@ -280,7 +280,7 @@ class ProcessRuntimeTest {
 
     @Test
     void anAttemptOfAnotherBootHasEnded() throws Exception {
-        restartWith(machine.with(machine.isolation(), Cgroups.NONE)); // a group goes with its boot
+        restartWith(machine.with(machine.isolation(), Cgroups.NONE)); // cgroups do not survive a reboot
         runtime.start(sh("sleep 992").build());
         restartWith(new Machine(machine.root(), machine.isolation(), Cgroups.NONE, machine.tools(), "another-boot"));
         assertThat(ended(first).reason()).isEqualTo("ContainerStatusUnknown");
