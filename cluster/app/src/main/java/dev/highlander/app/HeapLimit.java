@@ -3,22 +3,22 @@ package dev.highlander.app;
 import java.time.Duration;
 
 /**
- * Lets the heap grow only when what lives in it needs the room.
+ * Keeps the heap proportional to the live data.
  *
- * <p>The parallel collector takes all the memory that it may have before it looks what of it is still needed. With little to have, a crowded cluster stands still while
- * it collects; with much, a small one takes much. So it may have a good part of the machine's memory, and is told to collect when the heap has doubled
- * since it last did, as Go does.
+ * <p>The parallel collector fills the maximum heap before a full collection. A low maximum stalls a large cluster in
+ * GC, and a high one wastes memory on a small cluster. So the maximum is high, and this class triggers a collection
+ * whenever the heap has doubled since the last one, as Go does.
  */
 public final class HeapLimit {
-    /** Enough for ten thousand pods: below that nobody asks to collect. In bytes. */
+    /** The heap size in bytes below which no collection is triggered; enough for 10,000 pods. */
     public static final long USUAL = 288L << 20;
-    /** Objects of which it is not known yet whether they stay. */
+    /** The allowance for the young generation. */
     private static final long YOUNG = 32L << 20;
     private static final Duration LOOK_EVERY = Duration.ofMillis(200);
 
     private HeapLimit() {}
 
-    /** Begins to look, until the process ends. */
+    /** Starts monitoring the heap on a daemon thread. */
     public static void watch() {
         Thread.ofPlatform().name("heap-limit").daemon().start(HeapLimit::look);
     }
@@ -40,9 +40,9 @@ public final class HeapLimit {
     }
 
     /**
-     * How much there may be before the next collection.
+     * The heap usage that triggers the next collection.
      *
-     * @param living what the last one has left, in bytes
+     * @param living the bytes that survived the last one
      */
     static long after(long living) {
         return Math.max(USUAL - YOUNG, 2 * living + YOUNG);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What somebody is told who starts {@code up} with a mistake: one line that says what to do, and exit code 2. */
+/** Usage errors of {@code up}: each prints one line with the remedy, and exits with 2. */
 @Isolated("takes the process' standard error")
 @Timeout(120)
 @Tag("integration")
@@ -51,7 +51,7 @@ class UpMistakesTest {
         return Files.writeString(folder.resolve("config.yaml"), text);
     }
 
-    /** Runs {@code up} and returns what it says on standard error, without the name in front. */
+    /** Runs {@code up} and returns its stderr without the program name. */
     private String refused(String... arguments) {
         String[] all = new String[arguments.length + 1];
         all[0] = "up";

@@ -137,7 +137,7 @@ public final class EnvtestCommand implements Callable<Integer> {
             return;
         }
         if (Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
-            Files.delete(link); // a link that leads nowhere
+            Files.delete(link); // a dangling link
         }
         Files.createSymbolicLink(link, kubectl.get());
     }

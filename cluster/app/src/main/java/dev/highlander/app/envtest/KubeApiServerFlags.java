@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /** A command line of {@code kube-apiserver}. It remembers which flags were read, so that the others can be reported. */
 final class KubeApiServerFlags {
-    /** What envtest always passes, and makes no difference here. */
+    /** Flags that envtest always passes and that have no effect here. */
     private static final Set<String> IRRELEVANT = Set.of("etcd-servers", "service-account-issuer", "advertise-address",
             "allow-privileged=true", "authorization-mode=RBAC", "insecure-port=0");
 
@@ -57,7 +57,7 @@ final class KubeApiServerFlags {
                 .filter(value -> !value.isEmpty()).toList();
     }
 
-    /** The names of flags that nobody has read and that would change a real server. Values may be secret. */
+    /** The names of unread flags that would affect a real server. Values are omitted because they may be secret. */
     List<String> ignored() {
         return values.entrySet().stream().filter(flag -> !read.contains(flag.getKey())
                 && !IRRELEVANT.contains(flag.getKey())

@@ -21,43 +21,43 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The way from an API server to all nodes: those of its own process, and those that serve a door elsewhere. */
+/** Routes the API server's stream requests to local, remote and simulated nodes. */
 public final class AllNodes implements NodeStreams, AutoCloseable {
-    /** As whom API servers come to a node's door. */
+    /** The user name with which API servers authenticate to nodes. */
     public static final String API_SERVER = "kube-apiserver";
 
     private final LocalNodes local;
     private final ClusterPki pki;
     private final AtomicReference<@Nullable KubernetesClient> cluster = new AtomicReference<>();
     private final AtomicReference<@Nullable SimulatedFleet> simulated = new AtomicReference<>();
-    /** Guarded by this. Made when it is first needed: most clusters have no node elsewhere, and a start should not wait for it. */
+    /** Guarded by this. Created lazily, because most clusters have no remote node and it would delay the start. */
     private @Nullable Supplier<Credential> credential;
     private @Nullable Credential shown;
-    /** One for each certificate, the current one last; streams that an earlier one opened go on. */
+    /** One per certificate, the current one last. Earlier ones are kept for their open streams. */
     private final List<RemoteNodes> remotes = new ArrayList<>();
 
     /**
-     * Those of this process at first; {@link #findBy} tells where the others are.
+     * Reaches only local nodes until {@link #findBy} is called.
      *
-     * @param local the nodes of this process
-     * @param pki makes the certificate that the others ask for
+     * @param local the nodes in this process
+     * @param pki issues the client certificate for remote nodes
      */
     public AllNodes(LocalNodes local, ClusterPki pki) {
         this.local = local;
         this.pki = pki;
     }
 
-    /** Looks nodes up by a client, which stays the caller's. */
+    /** Sets the client for looking up nodes; the caller closes it. */
     public void findBy(KubernetesClient client) {
         cluster.set(client);
     }
 
-    /** Responds for these nodes from now on; the fleet stays the caller's. */
+    /** Adds simulated nodes; the caller closes the fleet. */
     public void add(SimulatedFleet fleet) {
         simulated.set(fleet);
     }
 
-    /** Where a node says that its door is. */
+    /** The kubelet endpoint in the node's status. */
     private Optional<URI> door(String name) {
         KubernetesClient client = cluster.get();
         Node node = client == null ? null : client.nodes().withName(name).get();

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Supplies {@code highlander-guard} to pods that are processes; other runtimes take it from Highlander's image. */
 final class GuardProgram {
-    /** As in the image, whose file {@code guard-options} says why. */
+    /** The same as in the image; its file {@code guard-options} has the reasons. */
     private static final String JVM_OPTIONS = "-Xms4m -Xmx24m -Xmn768k -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=16m -XX:-UsePerfData"
             + " -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20 -XX:-ShrinkHeapInSteps"
             + " -XX:TrimNativeHeapInterval=10000 -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=error:stderr -Dslf4j.internal.verbosity=ERROR";

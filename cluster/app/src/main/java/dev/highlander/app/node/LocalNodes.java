@@ -17,27 +17,26 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The way from the API server to nodes in the same JVM. */
+/** Connects the API server to nodes in the same JVM. */
 public final class LocalNodes implements NodeStreams {
     private final Map<String, NodeAgent> nodes = new ConcurrentHashMap<>();
 
     private final InstantSource clock;
 
     /**
-     * No nodes yet.
+     * Creates an empty registry.
      *
-     * @param clock wall time, for logs of the last so many seconds
+     * @param clock wall time, for {@code sinceSeconds} of log requests
      */
     public LocalNodes(InstantSource clock) {
         this.clock = clock;
     }
 
-    /** Takes a node in; the agent stays the caller's. */
+    /** Adds a node; the caller closes the agent. */
     public void add(String node, NodeAgent agent) {
         nodes.put(node, agent);
     }
 
-    /** Whether a node is here. */
     boolean has(String node) {
         return nodes.containsKey(node);
     }

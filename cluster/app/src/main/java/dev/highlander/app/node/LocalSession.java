@@ -11,15 +11,15 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** A node's process as the API server sees it. */
+/** Adapts an {@link Execution} to the API server's session interface. */
 final class LocalSession implements NodeStreams.Session {
     private final Execution process;
     private final Wanted wanted;
 
     /**
-     * Takes the process over.
+     * Takes ownership of the process.
      *
-     * @param command whether it was begun for this session: then it learns at once that nobody will send anything
+     * @param command true for exec, whose stdin is closed immediately unless it was requested; false for attach
      */
     LocalSession(Execution process, Wanted wanted, boolean command) throws IOException {
         this.process = process;

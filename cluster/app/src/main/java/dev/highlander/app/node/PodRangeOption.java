@@ -9,22 +9,22 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Whether pods that are processes get networks of their own, and with which addresses. */
+/** The option that gives pods of the process runtime their own network namespaces. */
 public final class PodRangeOption {
-    /** The kubelet's name for it. */
+    /** The same name as the kubelet's flag. */
     public static final String NAME = "--pod-cidr";
 
     @Option(names = NAME, paramLabel = "RANGE", description = "Give each pod of the process runtime its own network namespace, with an address in this CIDR, such as 10.244.0.0/16. Needs root. Default: pods share the host's network.")
     @Nullable
     String range;
 
-    /** For picocli, which fills it. */
+    /** For picocli. */
     public PodRangeOption() {}
 
     /**
-     * The runtime to open: pods have the range that was given, if any.
+     * Combines the runtime with the pod CIDR, if one was given.
      *
-     * @throws UserError if it is no range, is in use, is of no use to that runtime, or the machine refuses
+     * @throws UserError if the CIDR is invalid or in use, or the runtime or the host does not support it
      */
     public RuntimeChoice choose(RuntimeKind kind, ServiceRange services) throws InterruptedException {
         if (kind == RuntimeKind.PROCESS) {

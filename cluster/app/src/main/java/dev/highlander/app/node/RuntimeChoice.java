@@ -6,18 +6,17 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * How a node is to run its pods.
+ * A node's container runtime and its settings.
  *
- * @param kind what runs the containers
- * @param podRange the addresses of pods that are processes; empty: they share the machine's network
+ * @param podRange the pod CIDR of the process runtime; empty for the host network
  */
 public record RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange) {
-    /** Without a range for pods. */
+    /** Returns a choice without a pod CIDR. */
     public static RuntimeChoice of(RuntimeKind kind) {
         return new RuntimeChoice(kind, Optional.empty());
     }
 
-    /** The same as arguments of {@code highlander node}. */
+    /** The equivalent arguments of {@code highlander node}. */
     public List<String> arguments() {
         String name = kind.name().toLowerCase(Locale.ROOT);
         return podRange.map(range -> List.of("--runtime", name, PodRangeOption.NAME, range.toString()))

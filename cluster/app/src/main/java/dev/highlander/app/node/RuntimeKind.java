@@ -1,13 +1,13 @@
 package dev.highlander.app.node;
 
-/** What runs a node's containers; the names are those of the command line, in small letters. */
+/** The container runtimes. The command line uses these names in lower case. */
 public enum RuntimeKind {
-    /** Docker, if an engine answers on this machine, else processes; a node that has run pods before stays with what ran them. */
+    /** Docker if a local engine responds, else processes. A node that has run before keeps its runtime. */
     AUTO,
-    /** Processes of this machine. */
+    /** Host processes. */
     PROCESS,
-    /** Containers of this machine's Docker engine. */
+    /** The local Docker engine. */
     DOCKER,
-    /** Nothing: containers are only said to run. */
+    /** Containers are only reported as running. */
     SIMULATED;
 }

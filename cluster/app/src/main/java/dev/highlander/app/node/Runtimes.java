@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the runtime of a node.
+ * Opens a node's container runtime.
  *
- * <p>What a runtime has started goes on when its agent ends, and another runtime knows nothing of it: the same pod could run twice. So a
- * node's directory remembers its runtime, and who wants another has the old one's containers ended first.
+ * <p>Containers outlive their agent and are invisible to other runtimes, so switching runtimes could run a pod twice.
+ * The node's directory therefore records its runtime, and a switch first stops the old runtime's containers.
  */
 public final class Runtimes {
     private static final Logger log = LoggerFactory.getLogger(Runtimes.class);
@@ -36,11 +36,11 @@ public final class Runtimes {
     private final Optional<URI> apiServer;
 
     /**
-     * For one node.
+     * Creates the factory for one node.
      *
-     * @param directory   the node's
-     * @param environment variables of this process, of which {@code DOCKER_HOST} matters
-     * @param clock       wall time
+     * @param directory the node's data directory
+     * @param environment this process's environment, for {@code DOCKER_HOST}
+     * @param clock wall time
      */
     public Runtimes(Path directory, Map<String, String> environment, InstantSource clock) {
         this(directory, environment, clock, Optional.empty());
@@ -55,10 +55,10 @@ public final class Runtimes {
     }
 
     /**
-     * Opens it; the caller closes it.
+     * Opens the runtime; the caller closes it.
      *
-     * @throws UserError if the kind is not to be had on this machine
-     * @throws IOException if the directory cannot be used
+     * @throws UserError if it is unavailable on this host
+     * @throws IOException if the directory is unusable
      */
     public ContainerRuntime open(RuntimeChoice wanted) throws IOException, InterruptedException {
         Optional<RuntimeKind> before = remembered();
@@ -72,7 +72,7 @@ public final class Runtimes {
         return runtime;
     }
 
-    /** Ends every container that the node has left running, and forgets its pods: for a node that is to be no more. */
+    /** Stops and removes all pods of a node that is being removed. */
     public void endAll() throws IOException, InterruptedException {
         Optional<RuntimeKind> before = remembered();
         if (before.isPresent() && !PodFolders.names(directory.resolve("pods")).isEmpty()) {
@@ -133,7 +133,7 @@ public final class Runtimes {
             String name = Files.readString(memory, StandardCharsets.US_ASCII).strip().toUpperCase(Locale.ROOT);
             return Optional.of(RuntimeKind.valueOf(name));
         }
-        // Before there was a choice there were processes.
+        // Directories without that file predate the other runtimes.
         return Files.exists(directory.resolve("pods")) ? Optional.of(RuntimeKind.PROCESS) : Optional.empty();
     }
 
@@ -151,7 +151,7 @@ public final class Runtimes {
         return ProcessRuntime.open(directory, clock, podRange, dataDirectory());
     }
 
-    /** The outermost data directory that this node's lies in; each has a lock file. */
+    /** The outermost data directory that contains the node's, recognized by its lock file. */
     private Path dataDirectory() {
         Path found = directory;
         for (Path outer = directory.toAbsolutePath().getParent(); outer != null; outer = outer.getParent()) {

@@ -4,21 +4,21 @@ import dev.highlander.app.UserError;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import picocli.CommandLine.Option;
 
-/** Which addresses a cluster's services have; all its parts must be told the same. */
+/** The option for the Service CIDR, which must be the same for all components of a cluster. */
 public final class ServiceRangeOption {
-    /** Kubernetes' name for it. */
+    /** The same name as in Kubernetes. */
     public static final String NAME = "--service-cluster-ip-range";
 
     @Option(names = NAME, paramLabel = "RANGE", defaultValue = "10.96.0.0/16", description = "The CIDR of service IPs. It must be the same for all components of a cluster, and differ between clusters on one machine. Default: 10.96.0.0/16.")
     String range = "10.96.0.0/16";
 
-    /** For picocli, which fills it. */
+    /** For picocli. */
     public ServiceRangeOption() {}
 
     /**
-     * What was given.
+     * Parses the value.
      *
-     * @throws UserError if it is no range
+     * @throws UserError if it is invalid
      */
     public ServiceRange range() {
         try {

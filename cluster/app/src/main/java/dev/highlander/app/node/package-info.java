@@ -1,4 +1,4 @@
-/** What connects the API server with its nodes. */
+/** Connects the API server to its nodes, and opens their runtimes. */
 @NullMarked
 package dev.highlander.app.node;
 

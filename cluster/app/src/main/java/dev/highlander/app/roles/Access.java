@@ -14,22 +14,21 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Somebody's way into a cluster.
+ * The identity for which a kubeconfig is issued.
  *
- * @param name the user as the cluster knows it
- * @param groups the groups that the user is in
- * @param node whether it is a node, which is also a server to API servers
+ * @param name the user name
+ * @param groups the user's groups
+ * @param node whether it is a node, whose certificate is also a server certificate
  */
 public record Access(String name, List<String> groups, boolean node) {
     private static final Pattern USER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9:@._-]{0,252}");
     private static final String NODE = "node:";
 
     /**
-     * For a part of the control plane by its name ({@code scheduler}, {@code controller-manager}), for {@code admin}, for a node
-     * ({@code node:NAME}), or for any other user.
+     * Resolves {@code scheduler}, {@code controller-manager}, {@code admin}, {@code node:NAME} or any other user name.
      *
-     * @param groups further groups
-     * @throws UserError if no user can have that name
+     * @param groups additional groups
+     * @throws UserError if the name is invalid
      */
     public static Access of(String user, List<String> groups) {
         if (!USER.matcher(user).matches()) {
@@ -53,10 +52,10 @@ public record Access(String name, List<String> groups, boolean node) {
     }
 
     /**
-     * Makes a certificate, and writes a kubeconfig that holds it, readable by its owner alone.
+     * Issues a certificate and writes it to a kubeconfig that only its owner can read.
      *
-     * @param addresses by which API servers reach it, if it is a node
-     * @param server where the API server is
+     * @param addresses for a node, the addresses at which API servers reach it
+     * @param server the API server's URL
      */
     public Credential write(ClusterPki pki, List<String> addresses, URI server, Path out) throws PkiException {
         Credential credential = node

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Runs the cluster's controllers by themselves. */
+/** Runs a standalone controller manager. */
 @Command(name = "controller-manager", mixinStandardHelpOptions = true, description = {
     "Runs the embedded cluster's controllers (deployments, jobs, endpoints, garbage collection, …) against a separate API server.",
     "Of several instances, one leads and the others are standbys."}, footer = {"", "Examples:",
@@ -55,11 +55,11 @@ public final class ControllerManagerCommand implements Callable<Integer> {
                 });
     }
 
-    /** Pods reach the API server where we do. */
+    /** Pods use the same API server address as this process. */
     private ApiServiceController.Place place(URI server) {
         try {
             InetAddress address = InetAddress.getByName(server.getHost());
-            // An endpoint may have a loopback address only if it names its machine.
+            // An endpoint may have a loopback address only if it names its node.
             return new ApiServiceController.Place(address.isLoopbackAddress() ? Configuration.hostName() : "",
                     address.getHostAddress(),
                     server.getPort() < 0 ? HTTPS : server.getPort(), services.range().apiServer());
@@ -68,7 +68,7 @@ public final class ControllerManagerCommand implements Callable<Integer> {
         }
     }
 
-    /** Pods trust the same authority as we do. */
+    /** Pods trust the same CA as this process. */
     private static String rootCa(Config config) throws IOException {
         if (config.getCaCertData() != null) {
             return new String(Base64.getDecoder().decode(config.getCaCertData()), StandardCharsets.UTF_8);

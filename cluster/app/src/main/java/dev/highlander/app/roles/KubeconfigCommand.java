@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Gives a user, a node or a part of the control plane its own way into a cluster. */
+/** Issues a kubeconfig for a user, a node or a control plane component. */
 @Command(name = "kubeconfig", mixinStandardHelpOptions = true, description = {
     "Writes a kubeconfig with a client certificate signed by the cluster's CA.",
     "Run it on the machine with the API server's data directory."}, footer = {"", "Examples:",

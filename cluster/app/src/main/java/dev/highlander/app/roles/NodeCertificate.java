@@ -19,7 +19,7 @@ import java.util.Base64;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A node is a client of the API server and a server to it, by the one certificate in its kubeconfig. */
+/** The certificate in a node's kubeconfig, which serves as both its client and its server certificate. */
 final class NodeCertificate {
     private static final Duration REREAD = Duration.ofMinutes(1);
 

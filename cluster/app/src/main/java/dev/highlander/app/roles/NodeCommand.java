@@ -50,7 +50,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Makes this machine, or a folder of it, a node of a cluster whose API server runs elsewhere. */
+/** Runs a standalone node agent. */
 @Command(name = "node", mixinStandardHelpOptions = true, description = {
     "Runs the node agent (kubelet) against a separate API server.",
     "Ctrl-C stops its containers gracefully; after kill -9 the next start adopts them."}, footer = {"",
@@ -162,7 +162,7 @@ public final class NodeCommand implements Callable<Integer> {
         }
     }
 
-    /** Who the certificate says it is: a node may be no other. */
+    /** The node name in the certificate, which is the only one that it is authorized for. */
     private static String name(X509Certificate certificate) {
         String user = Authenticator.subject(certificate).name();
         if (!user.startsWith(USER)) {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Runs a scheduler by itself. */
+/** Runs a standalone scheduler. */
 @Command(name = "scheduler", mixinStandardHelpOptions = true, description = {
     "Runs the scheduler against a separate API server.",
     "Of several instances, one leads and the others are standbys."}, footer = {"", "Examples:",

@@ -42,7 +42,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs an API server by itself. */
+/** Runs a standalone API server. */
 @Command(name = "apiserver", mixinStandardHelpOptions = true, description = {
     "Runs only an API server.",
     "With PostgreSQL, several servers can share one cluster.",
@@ -145,13 +145,13 @@ public final class ApiServerCommand implements Callable<Integer> {
         return server;
     }
 
-    /** Several servers that start at once in one folder must not make several authorities. */
+    /** Opens the PKI under a lock, so that servers starting concurrently do not each create a CA. */
     private ClusterPki keys(Path folder, InstantSource clock) throws IOException {
         Files.createDirectories(folder);
         try (FileChannel channel = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE); FileLock _ = channel.lock()) {
             ClusterPki keys = ClusterPki.open(folder, names, clock);
-            // What is made when it is first asked for.
+            // These are created lazily, so create them under the lock.
             keys.serviceAccountKey();
             keys.client("admin", "highlander-admin", List.of("system:masters"));
             keys.client(FrontProxy.NAME, FrontProxy.NAME, List.of());

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Renews the API server's certificates, as a server and as a client, and the administrator's in the kubeconfig, in their last month. */
+/** Renews the API server's server and client certificates, and the administrator's kubeconfig, in their last month. */
 final class Certificates implements AutoCloseable {
     private final ClusterPki pki;
     private final HttpServer server;
@@ -29,9 +29,9 @@ final class Certificates implements AutoCloseable {
     }
 
     /**
-     * Writes the kubeconfig, exports when each certificate ends, and renews from now on.
+     * Writes the kubeconfig, exports the expiry metric and starts renewing.
      *
-     * @param server shows the certificate of {@code pki}
+     * @param server presents the certificate of {@code pki}
      * @throws IOException if the kubeconfig cannot be written
      */
     static Certificates keep(ClusterPki pki, HttpServer server, Path kubeconfig, PrometheusRegistry metrics,
@@ -59,7 +59,7 @@ final class Certificates implements AutoCloseable {
         }
     }
 
-    /** Unless it holds the certificate that is in use. */
+    /** Does nothing if it already has the current certificate. */
     private void writeKubeconfig() throws IOException {
         Credential current = pki.client("admin", "highlander-admin", List.of("system:masters"));
         if (administrator != null && administrator.certificate().equals(current.certificate())) {

@@ -21,15 +21,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands of Highlander in processes of their own that are kept running: one that ends without having been told to is started again, as
- * a StatefulSet or systemd would do it, so that killing one can be tried as often as anybody likes.
+ * Supervises Highlander commands as child processes, and restarts those that exit unexpectedly.
  *
- * <p>None of them outlives this process ({@link Supervised}). What they say of themselves is passed on, all else goes to a file for each.
+ * <p>None outlives this process ({@link Supervised}). Their status lines are forwarded, and all their output goes to a
+ * log file each.
  */
 final class ChildProcesses implements AutoCloseable {
     private static final String ERROR = "highlander: ";
     private static final int MISTAKE = 2;
-    /** One that lives for so long has started well. */
+    /** A process that runs this long resets its backoff. */
     private static final Duration LASTING = Duration.ofSeconds(20);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
@@ -47,13 +47,13 @@ final class ChildProcesses implements AutoCloseable {
     /**
      * A command to keep running.
      *
-     * @param id its name, by which it speaks of itself
-     * @param place what it is, or where it answers; for a person
+     * @param id its name, which also marks its status lines
+     * @param place its URL or description, for the banner
      * @param arguments the command with its options
-     * @param vital whether nothing goes on without it: a mistake that keeps it from starting is {@link #mistake told}, not tried again
-     * @param pause how long after its end it is started again
-     * @param toEnd how long it may take to end when it is told to
-     * @param environment variables besides those of this process
+     * @param vital whether a usage error at its first start is {@link #mistake reported} instead of retried
+     * @param pause the restart delay
+     * @param toEnd the timeout for a graceful stop
+     * @param environment additional environment variables
      */
     record Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration toEnd,
             Map<String, String> environment) {
@@ -62,11 +62,11 @@ final class ChildProcesses implements AutoCloseable {
         }
     }
 
-    /** A part and its process. */
+    /** A component and its process. */
     private static final class Member {
         final Part part;
         final PartLog log;
-        // Guarded by this: all below.
+        // This and the following fields are guarded by this.
         private @Nullable Process process;
         private long startedAt;
         private int starts;
@@ -80,10 +80,10 @@ final class ChildProcesses implements AutoCloseable {
     }
 
     /**
-     * Starts them, all at once.
+     * Starts all processes without waiting for them.
      *
-     * @param logs the folder for what they log
-     * @throws IOException if a process can't be started
+     * @param logs the directory for their logs
+     * @throws IOException if a process cannot be started
      */
     static ChildProcesses start(List<Part> parts, Path logs, TimeSource time, Output output) throws IOException {
         Files.createDirectories(logs);
@@ -103,7 +103,7 @@ final class ChildProcesses implements AutoCloseable {
         return processes;
     }
 
-    /** A line for each: its id, its process and its place. */
+    /** One line per process: its name, PID and description. */
     List<String> table() {
         return members.stream().map(member -> {
             synchronized (member) {
@@ -113,12 +113,12 @@ final class ChildProcesses implements AutoCloseable {
         }).toList();
     }
 
-    /** The lines of {@link #table} as one text, each below the first. */
+    /** Joins the lines of {@link #table}, indented for the banner. */
     static String aligned(List<String> table) {
         return table.stream().collect(Collectors.joining("\n               "));
     }
 
-    /** What a vital one says must be mended before it can run; empty if there is no such thing. */
+    /** The usage error that kept a vital component from starting, if any. */
     Optional<String> mistake() {
         return members.stream().map(member -> {
             synchronized (member) {
@@ -186,7 +186,7 @@ final class ChildProcesses implements AutoCloseable {
         time.after(pause, () -> Thread.ofVirtual().start(() -> again(member)));
     }
 
-    /** At first the part's own pause, then twice as long each time it has not lasted, up to half a minute. */
+    /** The restart delay: the component's own at first, then exponential backoff up to 30 seconds. */
     static Duration pause(Duration own, int failures) {
         if (failures <= 1) {
             return own;
@@ -209,7 +209,7 @@ final class ChildProcesses implements AutoCloseable {
         }
     }
 
-    /** Tells them not to wait for anything when they stop; see {@link Supervised}. */
+    /** Makes the processes skip their grace periods; see {@link Supervised}. */
     void forceStop() {
         for (Member member : members) {
             synchronized (member) {
@@ -225,7 +225,7 @@ final class ChildProcesses implements AutoCloseable {
         }
     }
 
-    /** Ends them, all at once: each hands over what it leads while there is somebody left. Idempotent. */
+    /** Stops all processes concurrently; leaders release their leases. Idempotent. */
     @Override
     public void close() {
         closing = true;
@@ -233,7 +233,7 @@ final class ChildProcesses implements AutoCloseable {
         for (Member member : members) {
             synchronized (member) {
                 if (member.process != null) {
-                    // Process.destroy would close its input, too, which tells it that we are gone.
+                    // Process.destroy would also close its stdin, which signals that the parent has died.
                     member.process.toHandle().destroy();
                     ending.add(member);
                 }

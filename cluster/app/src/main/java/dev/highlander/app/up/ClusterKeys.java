@@ -46,7 +46,7 @@ record ClusterKeys(String ca, String serviceAccounts) {
                 encode(pki.serviceAccountKey().getPublic()));
     }
 
-    /** Of the files of a {@link KeyFolder}; a missing key is empty. */
+    /** Reads them from the files of a {@link KeyFolder}; a missing key is empty. */
     static ClusterKeys of(Map<String, String> files) throws PkiException {
         return new ClusterKeys(keyIn(files, "ca.crt"), keyIn(files, "service-accounts.crt"));
     }

@@ -38,17 +38,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The whole cluster with a process for each part, all on this machine: the API server, schedulers and controller managers with standbys,
- * nodes with certificates of their own, and the singleton controllers. For {@code up --nodes N}.
+ * The cluster of {@code up --nodes N}, with a local process for each component: the API server, schedulers, controller
+ * managers, nodes and singleton controllers.
  *
- * <p>They are the commands that anybody could start by hand ({@code highlander apiserver}, {@code scheduler}, …), and meet at the API.
+ * <p>They run the ordinary commands ({@code highlander apiserver}, {@code scheduler}, …).
  */
 final class ClusterProcesses implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(5);
     private static final long BETWEEN_LOOKS_MILLIS = 100;
-    /** There is only one, and all others wait for it. */
+    /** The only API server is restarted immediately, because everything depends on it. */
     private static final Duration API_PAUSE = Duration.ZERO;
-    /** Shorter than any lease or patience of the cluster: nobody shall take a node for dead that comes back. */
+    /** Shorter than every lease and grace period, so that a restarted node is not considered dead. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration TO_END = Duration.ofSeconds(15);
     private static final Duration NODE_TO_END = ShutdownGrace.UNLIMITED.total();
@@ -71,13 +71,14 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /**
-     * What the cluster is like.
+     * The cluster's settings.
      *
-     * @param apiPort the port of the API server on loopback; 0 for any that is free
-     * @param nodes how many nodes
-     * @param controllers how many singleton controllers; there are as many schedulers and controller managers, but at least one
-     * @param runtime what runs the containers
-     * @param services the addresses of services
+     * @param apiPort the API server's port on loopback; 0 picks a free one
+     * @param nodes the number of nodes
+     * @param controllers the singleton controllers; there are as many schedulers and controller managers, but at least
+     *     one
+     * @param runtime the container runtime
+     * @param services the Service CIDR
      * @param storageQuota the limit on the size of all objects, in bytes
      * @param replaceKeys whether to replace other keys that the store has recorded
      */
@@ -85,12 +86,12 @@ final class ClusterProcesses implements AutoCloseable {
             long storageQuota, boolean replaceKeys) {}
 
     /**
-     * Starts everything, and returns when all processes have been started.
+     * Starts all processes.
      *
-     * @param file where the configuration was read; empty if nowhere
-     * @param own this process's directory
-     * @param home where the cluster is kept; its API server's directory
-     * @throws UserError if something must be mended first
+     * @param file the configuration file, if any
+     * @param own this process's data directory
+     * @param home the API server's data directory
+     * @throws UserError if the API server cannot start
      */
     static ClusterProcesses start(Size size, HighlanderConfig config, Optional<Path> file, DataDirectory own, Path home,
             Output output) throws IOException, InterruptedException {
@@ -105,7 +106,7 @@ final class ClusterProcesses implements AutoCloseable {
         }
     }
 
-    /** What a start needs at each of its steps. */
+    /** The state shared by the start-up steps. */
     private record Start(Size size, Closing closing, SystemTime time, Renewals renewals, DataDirectory own, Path home,
             Output output) {
         ClusterProcesses run(HighlanderConfig config, Optional<Path> file) throws IOException, InterruptedException {
@@ -150,7 +151,7 @@ final class ClusterProcesses implements AutoCloseable {
             return processes;
         }
 
-        /** The first answer may take a while: the API server reads all objects first. */
+        /** The first response may be slow, because the API server loads all objects first. */
         private void await(ChildProcesses api, URI server, Path kubeconfig) throws InterruptedException {
             long began = time.nanos();
             while (!answers(server, kubeconfig)) {
@@ -208,7 +209,7 @@ final class ClusterProcesses implements AutoCloseable {
         Config config = new ConfigBuilder(Config.fromKubeconfig(kubeconfig.toFile())).withRequestRetryBackoffLimit(0)
                 .build();
         if (!config.getMasterUrl().startsWith(server.toString())) {
-            return false; // of an earlier run
+            return false; // the kubeconfig is from an earlier run
         }
         try (KubernetesClient client = new KubernetesClientBuilder().withConfig(config).build()) {
             return client.getKubernetesVersion() != null;
@@ -217,7 +218,7 @@ final class ClusterProcesses implements AutoCloseable {
         }
     }
 
-    /** Says what runs where, and what to try. */
+    /** Prints the banner. */
     void announce() {
         List<String> commands = new ArrayList<>(Hints.ofThisProcess().kubectl(home.resolve("kubeconfig")));
         commands.add("# kill -9 any of the processes: it is restarted, and nothing is lost");
@@ -241,7 +242,7 @@ final class ClusterProcesses implements AutoCloseable {
         nodes.forceStop();
     }
 
-    /** Ends all processes: singletons' controllers first, then the nodes with what they run, the API server last. Idempotent. */
+    /** Stops the singleton controllers first, then the nodes with their pods, and the API server last. Idempotent. */
     @Override
     public void close() {
         output.line(Running.STOPPING);

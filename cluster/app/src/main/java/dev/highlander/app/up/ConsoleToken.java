@@ -16,7 +16,7 @@ final class ConsoleToken {
 
     private ConsoleToken() {}
 
-    /** The flags with one more, which names the token's file. Creates that file if it is missing. */
+    /** Adds the flag that names the token file, and creates the file if it is missing. */
     static Map<String, String> addTo(Map<String, String> flags, DataDirectory directory) throws IOException {
         Path file = directory.resolve("console-token");
         if (!Files.exists(file) || Files.size(file) == 0) {

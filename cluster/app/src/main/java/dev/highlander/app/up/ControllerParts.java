@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The singleton controllers of {@code up --controllers N} as processes of their own. Three and more agree by Raft on who acts. Two could not
- * outvote each other, so that the end of one would stop both: they agree by a Lease in the cluster. Flags may name another store.
+ * The singleton controller processes of {@code up --controllers N}. Three or more elect a leader by Raft. Two use a
+ * Lease, because a Raft group of two tolerates no failure. Flags may select another store.
  */
 final class ControllerParts {
-    /** Long enough to see that another has taken over. */
+    /** Long enough to observe the failover. */
     private static final Duration PAUSE = Duration.ofSeconds(3);
     private static final Duration TO_END = Duration.ofSeconds(15);
     private static final int MAJORITY_OF_MORE = 3;
@@ -31,11 +31,11 @@ final class ControllerParts {
     private final ControllerGroup group;
 
     /**
-     * Controllers that all do the same.
+     * Describes identical controllers.
      *
-     * @param config what they read, of which tenant and console matter here: the first one's console has the port, the others the next ones
-     * @param file where they read it; none for what is built in
-     * @param kubeconfig the way to the cluster
+     * @param config their configuration; the consoles get consecutive ports, starting at the configured one
+     * @param file the configuration file, if any
+     * @param kubeconfig the cluster's kubeconfig
      */
     ControllerParts(HighlanderConfig config, Optional<Path> file, Path kubeconfig, ControllerGroup group) {
         this.config = config;
@@ -45,11 +45,11 @@ final class ControllerParts {
     }
 
     /**
-     * What to start.
+     * Returns the processes to start.
      *
-     * @param folder where they keep what they must remember, and their certificates for each other
-     * @param renewals keeps those certificates valid
-     * @throws IOException if a file can't be written
+     * @param folder the directory for their Raft logs and peer certificates
+     * @param renewals renews those certificates
+     * @throws IOException if a file cannot be written
      */
     List<Part> of(Path folder, Renewals renewals, InstantSource clock) throws IOException {
         int count = group.count();
@@ -84,7 +84,7 @@ final class ControllerParts {
                             "--raft-tls-dir", own.resolve("tls").toString(), "--raft-data-dir",
                             own.resolve("log").toString())));
         }
-        // What "highlander raft" reads when it is told nothing else.
+        // The default configuration of "highlander raft".
         renewals.add(() -> pki.peer(folder.resolve("admin"), "admin", List.of("127.0.0.1")));
         Files.writeString(folder.resolve("raft.yaml"), """
                 tenant: %s
@@ -114,7 +114,7 @@ final class ControllerParts {
                 group.environment());
     }
 
-    /** The log of each knows the others by their ports, so these stay as they are. */
+    /** The ports are persisted, because the Raft logs record the members' addresses. */
     private static List<Integer> ports(Path file, int count) throws IOException {
         if (Files.exists(file)) {
             List<Integer> kept = Files.readAllLines(file).stream().map(Integer::valueOf).toList();

@@ -14,9 +14,9 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * Where a cluster keeps what must survive it; one process at a time.
+ * A cluster's data directory, locked by one process at a time.
  *
- * <p>The lock is the operating system's: it goes with the process, however that ends.
+ * <p>The operating system releases the lock when the process exits or crashes.
  */
 final class DataDirectory implements AutoCloseable {
     private final Path path;
@@ -30,9 +30,9 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Takes a directory, which is made if it is not there.
+     * Locks a directory, creating it if missing.
      *
-     * @throws UserError if another process has it, or it cannot be used
+     * @throws UserError if another process has locked it, or it is unusable
      */
     static DataDirectory take(Path path) {
         try {
@@ -44,7 +44,7 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Makes a directory that is gone after this process. */
+    /** Creates a directory that is deleted on close. */
     static DataDirectory temporary() {
         try {
             return lock(Files.createTempDirectory("highlander-"), true);

@@ -68,12 +68,12 @@ import org.slf4j.LoggerFactory;
 /** A Kubernetes cluster in this JVM: store, API server, controllers, scheduler and nodes. */
 final class EmbeddedCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
-    /** Of the heap, for the changes and documents that watches and old views may still ask for. */
+    /** The heap divisor for the history that watches and old views may request. */
     private static final int PART_FOR_THE_PAST = 12;
-    /** Of the heap, for the bodies of requests in flight. */
+    /** The heap divisor for the bodies of requests in flight. */
     private static final int PART_FOR_REQUESTS = 8;
 
-    /** The garbage collector follows every resource there is, which takes a while that the first pods need not wait for. */
+    /** Delays the garbage collector, whose watches on every resource would slow down the first pods. */
     private static final Duration COLLECTING = Duration.ofSeconds(1);
 
     /** Workers are processes of this build. */
@@ -102,11 +102,9 @@ final class EmbeddedCluster implements AutoCloseable {
     }
 
     /**
-     * Starts everything. What was started is closed again if something cannot be.
+     * Starts all components. After a failure, those already started are closed.
      *
-     * @param directory where everything is kept
-     * @param options what it is like
-     * @throws UserError if the port is taken or the directory cannot be used
+     * @throws UserError if the port is in use or the directory is unusable
      */
     static EmbeddedCluster start(DataDirectory directory, ClusterOptions options, TimeSource time, InstantSource clock)
             throws IOException, InterruptedException {
@@ -126,21 +124,21 @@ final class EmbeddedCluster implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(InheritedFlags.get());
-        // A worker holds little but names.
+        // A worker stores little more than object names.
         command.addAll(
                 List.of("-Xms16m", "-Xmx192m", "-cp", System.getProperty("java.class.path"), Main.class.getName(),
                         "shards", "worker"));
         return command;
     }
 
-    /** What is kept of the past takes its part of a usual heap and not more: objects of the present need the rest. */
+    /** Limits the history to a fraction of a typical heap, leaving the rest for current objects. */
     static StoreOptions storeOptions(long heap) {
         StoreOptions defaults = StoreOptions.defaults();
         long part = Math.min(heap, HeapLimit.USUAL) / PART_FOR_THE_PAST;
         return defaults.keeping(defaults.keepEvents(), Math.min(defaults.keepBytes(), part), defaults.keepFor());
     }
 
-    /** Two cores can share the work of a start: what does not need each other is done side by side. */
+    /** Runs independent steps in parallel, to start faster. */
     private static EmbeddedCluster start(Closing closing, DataDirectory directory, ClusterOptions options,
             TimeSource time, InstantSource clock) throws IOException, InterruptedException {
         try (Aside aside = new Aside()) {
@@ -163,7 +161,7 @@ final class EmbeddedCluster implements AutoCloseable {
                             .withStorageQuota(options.storageQuota())));
             closing.add("policy status", api.checkPolicies());
 
-            // A taken port is found before anything is run.
+            // Detect a port conflict before any pod runs.
             HttpServer server = closing.add("https",
                     listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), options.apiPort()), pki, api));
             Path kubeconfig = directory.resolve("kubeconfig");
@@ -171,7 +169,7 @@ final class EmbeddedCluster implements AutoCloseable {
 
             LocalClients clients = new LocalClients(api.handler(), DeferredReaders.serialization());
             ways.findBy(component(closing, clients, "system:apiserver"));
-            // Before the many who follow something: all wait for these, and would have them wait for a processor.
+            // Install the CRDs before the informers start, which need them and would compete for the CPU.
             try (KubernetesClient client = clients.client(component("system:highlander"))) {
                 Definitions.install(client, CustomResources.GROUP);
             }
@@ -203,10 +201,10 @@ final class EmbeddedCluster implements AutoCloseable {
     }
 
     /**
-     * The parts that one cluster may have at work only once: where other processes have them, too, they are elected.
+     * Starts components of which only one instance may be active, with leader election if the store is shared.
      *
-     * @param shared whether there may be others
-     * @param id this process among them
+     * @param shared whether other processes may run them too
+     * @param id this process's identity in elections
      */
     private record Parts(Closing closing, HealthChecks health, LocalClients clients, boolean shared, String id,
             TimeSource time,
@@ -224,7 +222,7 @@ final class EmbeddedCluster implements AutoCloseable {
         }
     }
 
-    /** The host's name; with something behind it where another process on this host may be another node of the same cluster. */
+    /** The host name, with a suffix if the store is shared, because the host may then run several nodes. */
     private static String nodeName(DataDirectory directory, Storage storage) throws IOException {
         if (!storage.isShared()) {
             return Configuration.hostName();
@@ -265,7 +263,7 @@ final class EmbeddedCluster implements AutoCloseable {
         return closing.add("client of " + user, clients.client(component(user)));
     }
 
-    /** A client with all rights, for a part of the control plane; the caller closes it. */
+    /** Returns a fully privileged client for a control plane component; the caller closes it. */
     static KubernetesClient client(LocalClients clients, String user) {
         return clients.client(component(user));
     }
@@ -274,7 +272,7 @@ final class EmbeddedCluster implements AutoCloseable {
         return new TrustedUser(user, List.of(GroupAuthorizer.COMPONENTS));
     }
 
-    /** Begins to look after shards, for which the first pods of workloads need not wait. */
+    /** Starts the shard manager. This is a separate step so that it does not delay the first pods. */
     void startShards() throws IOException, InterruptedException {
         try (KubernetesClient client = client("system:highlander")) {
             Definitions.install(client, ShardNames.GROUP);
@@ -283,22 +281,22 @@ final class EmbeddedCluster implements AutoCloseable {
         parts.add("shard-manager", client -> ShardManager.start(client, SHARDS, shards, parts.time(), parts.clock()));
     }
 
-    /** A client with all rights; the caller closes it. */
+    /** Returns a fully privileged client; the caller closes it. */
     KubernetesClient client(String user) {
         return clients.client(component(user));
     }
 
-    /** Why the cluster no longer accepts changes; empty if it does. Answers from memory. */
+    /** Why the cluster rejects writes, if it does. Does no I/O. */
     Optional<String> trouble() {
         return Optional.ofNullable(store.statistics().writes().failure()).map(StoreException::getMessage);
     }
 
-    /** Where the API server listens. */
+    /** The API server's URL. */
     String address() {
         return "https://127.0.0.1:" + server.port();
     }
 
-    /** What nodes it has, in a few words. */
+    /** A short description of the nodes. */
     String nodes() {
         return nodes.toString();
     }

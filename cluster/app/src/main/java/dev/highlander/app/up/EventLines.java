@@ -8,13 +8,13 @@ import java.time.InstantSource;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Prints the events that tell what happens to the user's workloads. Thread-safe. */
+/** Prints the events that concern the user's workloads. Thread-safe. */
 final class EventLines {
     /** Of the Normal events of Kubernetes' own components, those that report a start or a stop. */
     private static final Set<String> MILESTONES = Set.of("Pod Pulling", "Pod Started", "Pod Killing");
     private static final Set<String> INFRASTRUCTURE = Set.of("Node", "Lease", "ConfigMap", "PersistentVolume",
             "PersistentVolumeClaim");
-    /** What controllers report of each step on the way to a pod. */
+    /** The reasons of routine controller events, which are not printed. */
     private static final Set<String> ROUTINE = Set.of("SuccessfulCreate", "SuccessfulDelete", "ScalingReplicaSet",
             "SawCompletedJob", "Suspended", "Resumed");
     private static final int REMEMBERED = 1000;

@@ -23,7 +23,7 @@ final class ExitLines implements ResourceEventHandler<Pod> {
         this.output = output;
     }
 
-    /** Does so until it is closed. */
+    /** Starts printing; close the result to stop. */
     static AutoCloseable watch(KubernetesClient client, InstantSource clock, Output output) {
         Informers informers = new Informers();
         informers.watch(client, Pod.class).withLabel("managed-by", Marks.MANAGER).handler(new ExitLines(clock, output))
@@ -45,7 +45,7 @@ final class ExitLines implements ResourceEventHandler<Pod> {
             if (attempt.result() == RunResult.Succeeded) {
                 print(pod, attempt, "main exited with code 0");
             } else if (attempt.result() == RunResult.Interrupted && !ofJob) {
-                // Only its Job tells an interrupted run from one that was stopped or has timed out.
+                // Only the Job distinguishes an interrupted run from one that was stopped or timed out.
                 print(pod, attempt, attempt.message());
             }
         });

@@ -4,7 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.controlplane.apiserver.fairness.FlowLimits;
 import picocli.CommandLine.Option;
 
-/** How much the clients of an API server may ask. */
+/** The API server's rate and concurrency limits. */
 final class FlowLimitsOptions {
     @Option(names = "--client-rate", paramLabel = "N", defaultValue = "1000", description = "The rate limit of each client in requests a second, with a burst of twice that. Nodes, leases and administrators are exempt. Default: 1000.")
     double rate = FlowLimits.DEFAULT.rate();
@@ -13,9 +13,9 @@ final class FlowLimitsOptions {
     int seats = FlowLimits.DEFAULT.seats();
 
     /**
-     * What was given.
+     * Validates and returns the limits.
      *
-     * @throws UserError if it makes no sense
+     * @throws UserError if a value is out of range
      */
     FlowLimits limits() {
         if (!(rate > 0) || rate > 1e9) {

@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Nodes that earlier runs had in a data directory and this one has not, because it has fewer, or all parts in one process. Nobody looks after
- * what they have left running, so that is ended before others can start the same pods. Then the nodes are deleted, so that the pods go
- * elsewhere at once. Their volumes stay, for a run that has them again.
+ * Removes the nodes that earlier runs had in a data directory and this run lacks. Their leftover containers are stopped
+ * first, so that no pod runs twice. Then the Nodes are deleted, so that the pods are replaced immediately. Their
+ * volumes are kept for a later run.
  */
 final class FormerNodes {
-    /** Where {@code up --nodes} keeps all that is not the API server's. */
+    /** The subdirectory in which {@code up --nodes} stores everything but the API server's data. */
     static final String PARTS = "parts";
     private static final Logger LOG = LoggerFactory.getLogger(FormerNodes.class);
     private static final String PREFIX = "node-";
@@ -37,12 +37,12 @@ final class FormerNodes {
     }
 
     /**
-     * Ends all that are not there any more.
+     * Removes the former nodes.
      *
      * @param home the data directory
-     * @param parts where a cluster with several nodes has theirs
+     * @param parts the directory with the nodes of {@code up --nodes}
      * @param present the nodes of this run
-     * @param cluster a way to the cluster, closed here; asked for only if there is something to end
+     * @param cluster supplies a client, which is closed here; called only if there is a node to remove
      */
     static void end(Path home, Path parts, Set<String> present, Supplier<KubernetesClient> cluster)
             throws IOException, InterruptedException {
@@ -61,7 +61,7 @@ final class FormerNodes {
         }
     }
 
-    /** Those that may have pods, by name. */
+    /** The directories of nodes that may have pods, by node name. */
     private static Map<String, Path> directories(Path home, Path parts) throws IOException {
         Map<String, Path> found = new TreeMap<>();
         found.put(Configuration.hostName(), home.resolve("node"));

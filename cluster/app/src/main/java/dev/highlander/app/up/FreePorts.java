@@ -6,11 +6,11 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Ports of loopback for processes that must have the same one after each start. */
+/** Finds loopback ports for processes that need the same port after a restart. */
 final class FreePorts {
     private FreePorts() {}
 
-    /** Different ones at which nobody listens now. */
+    /** Returns distinct ports that are currently free. */
     static List<Integer> find(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         List<Integer> ports = new ArrayList<>();

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 record Hints(Path home, Path directory, String path) {
     private static final String PROGRAM = "highlander";
-    /** Where commands look by default. */
+    /** The default console URL of the CLI. */
     private static final String DEFAULT_CONSOLE = "http://127.0.0.1:8080/";
 
     static Hints ofThisProcess() {
@@ -40,7 +40,7 @@ record Hints(Path home, Path directory, String path) {
                 .toList();
     }
 
-    /** With the console at an address. */
+    /** The commands that query the console at a URL. */
     List<String> console(String url, HighlanderConfig config) {
         HighlanderConfig.Console console = config.console();
         String program = program();
@@ -65,7 +65,7 @@ record Hints(Path home, Path directory, String path) {
         return hints;
     }
 
-    /** Without a controller: start one. */
+    /** The command that starts a controller. */
     String controller(Optional<Path> config, Path kubeconfig) {
         return program() + " controller" + config.map(given -> " --config " + file(given)).orElse("")
                 + " --kubeconfig " + quoted(kubeconfig.toString());

@@ -34,14 +34,14 @@ record KeyFolder(Path path) {
         return files;
     }
 
-    /** Whether it has the same authority and service-account key; the other certificates are made again from those. */
+    /** Whether it has the same CA and service account keys; the other certificates can be reissued. */
     boolean matches(Map<String, String> keys) throws IOException {
         Map<String, String> own = read();
         return Stream.of("ca.key", "service-accounts.key")
                 .allMatch(name -> Objects.equals(own.get(name), keys.get(name)));
     }
 
-    /** Makes these files all that it holds. */
+    /** Replaces its contents. */
     void replaceWith(Map<String, String> keys) throws IOException {
         Files.createDirectories(path,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

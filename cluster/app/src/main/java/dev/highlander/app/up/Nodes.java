@@ -17,22 +17,22 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The nodes of an embedded cluster: this machine, which runs processes; or any number that only say so. Not both: nobody could tell which
- * of the pods do something.
+ * The nodes of an embedded cluster: either this host or simulated nodes. With both, users could not tell which pods
+ * really run.
  */
 sealed interface Nodes extends AutoCloseable {
-    /** What the nodes say they run. */
+    /** The kubelet version that nodes report. */
     String VERSION = "v1.32.0+highlander-" + Version.text();
 
     /**
-     * Starts them.
+     * Starts the nodes.
      *
-     * @param simulation the simulated nodes; none for this machine
-     * @param range the addresses of services
-     * @param host the name of this machine's node
-     * @param clients makes a client of a user, which is closed after the nodes
-     * @param runtime runs the processes of this machine
-     * @param directory where this machine's node keeps what it must remember
+     * @param simulation the simulated nodes; if there are none, this host is the node
+     * @param range the Service CIDR
+     * @param host this host's node name
+     * @param clients creates a client for a user; the caller closes it after the nodes
+     * @param runtime this host's container runtime
+     * @param directory this host's node directory
      */
     static Nodes start(Simulation simulation, ServiceRange range, String host,
             Function<String, KubernetesClient> clients,
@@ -41,7 +41,7 @@ sealed interface Nodes extends AutoCloseable {
         if (simulated > 0) {
             KubernetesClient client = clients.apply("system:simulated-nodes");
             SimulatedFleet fleet = SimulatedFleet.start(client, simulation, VERSION, clock, time);
-            // What ran here in an earlier run must not wait for a node that does not come back.
+            // Pods of an earlier run must not wait for this host's node, which will not return.
             Thread.ofVirtual().name("forget-node").start(() -> client.nodes().withName(host).delete());
             return new Fleet(fleet, simulated);
         }
@@ -56,17 +56,17 @@ sealed interface Nodes extends AutoCloseable {
     /** The name of this machine's node. */
     String name();
 
-    /** The agent whose containers can be looked into; empty where there are none. */
+    /** This host's node agent; empty for simulated nodes. */
     Optional<NodeAgent> agent();
 
     @Override
     void close();
 
     /**
-     * This machine as a node.
+     * This host as a node.
      *
-     * @param runtime what runs its containers, as {@code docker://20.10.24}
-     * @param services the services that its pods reach
+     * @param runtime the runtime's version, such as {@code docker://20.10.24}
+     * @param services the Service proxy for its pods
      */
     record ThisMachine(String name, String runtime, ServiceNetwork services, NodeAgent running) implements Nodes {
         @Override

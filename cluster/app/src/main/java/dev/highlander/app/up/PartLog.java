@@ -9,7 +9,7 @@ import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What one process says, in a file; when that is full the one before it is forgotten. Thread-safe. */
+/** A child process's log file, rotated with one backup. Thread-safe. */
 final class PartLog {
     private static final Logger LOG = LoggerFactory.getLogger(PartLog.class);
     private static final long FULL = 5L << 20;
@@ -23,12 +23,12 @@ final class PartLog {
         this.size = size;
     }
 
-    /** Goes on where the file ends; its folder must be there. */
+    /** Opens the file for appending; its directory must exist. */
     static PartLog open(Path file) throws IOException {
         return new PartLog(file, Files.exists(file) ? Files.size(file) : 0);
     }
 
-    /** Adds a line. What can't be written is left out: nobody shall stop for it. */
+    /** Appends a line, or drops it if the write fails. */
     synchronized void write(String line) {
         byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
         try {

@@ -14,7 +14,7 @@ final class QuickstartMarker {
 
     private QuickstartMarker() {}
 
-    /** Whether a directory is new or marked; to be asked before anything is written to it. */
+    /** Whether a directory is new or marked. Call it before writing to the directory. */
     static boolean holdsNothingElse(Path directory) throws IOException {
         if (!Files.isDirectory(directory) || Files.exists(directory.resolve(FILE))) {
             return true;

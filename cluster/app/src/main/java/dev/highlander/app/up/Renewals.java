@@ -8,7 +8,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the renewal of certificates twice a day. One that fails is logged, holds up no other, and is tried again. */
+/** Runs certificate renewals twice a day. A failed one is logged and retried, and does not block the others. */
 final class Renewals implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Renewals.class);
     private static final Duration INTERVAL = Duration.ofHours(12);
@@ -19,7 +19,7 @@ final class Renewals implements AutoCloseable {
     }
 
     private final TimeSource time;
-    // Guarded by this: all three.
+    // These three fields are guarded by this.
     private final List<Renewal> renewals = new ArrayList<>();
     private TimeSource.Cancellable next = () -> {};
     private boolean closed;
@@ -28,7 +28,7 @@ final class Renewals implements AutoCloseable {
         this.time = time;
     }
 
-    /** Runs it now, and from now on. */
+    /** Runs the renewal now and then periodically. */
     synchronized void add(Renewal renewal) throws IOException {
         renewal.run();
         renewals.add(renewal);

@@ -37,7 +37,7 @@ final class Running implements AutoCloseable {
     static final String STOPPING = "stopping: each program has its grace period to finish; Ctrl-C kills them now";
 
     private static final Duration FIRST_PODS = Duration.ofSeconds(30);
-    /** How much later at most the rest may begin so that the first pods run sooner. */
+    /** The longest that the remaining components are delayed in favour of the first pods. */
     private static final Duration HEAD_START = Duration.ofMillis(700);
 
     private final Closing closing;
@@ -68,11 +68,10 @@ final class Running implements AutoCloseable {
     }
 
     /**
-     * Starts everything.
+     * Starts the cluster and its controllers.
      *
-     * @param file where the configuration was read; empty if nowhere
-     * @param options what the cluster is like
-     * @param controllers how many controllers look after the cluster: none, one in this process, or several in their own
+     * @param file the configuration file, if any
+     * @param controllers none, one in this process, or several as child processes
      */
     static Running start(HighlanderConfig config, Optional<Path> file, DataDirectory directory, ClusterOptions options,
             ControllerGroup controllers, Output output) throws IOException, InterruptedException {
@@ -92,8 +91,8 @@ final class Running implements AutoCloseable {
         int controllers = group.count();
         SystemTime time = closing.add("time", new SystemTime("up-timer"));
         InstantSource clock = InstantSource.system();
-        // Unless objects are shared, the data directory's lock makes sure that no other process acts here: epochs may simply go on.
-        // They are read before the cluster's start has every processor busy.
+        // Unless the store is shared, the data directory's lock excludes other controllers, so an epoch counter in a
+        // file is enough. It is read before the cluster's start-up saturates the CPU.
         Optional<OwnershipStore> own = options.storage().isShared() || controllers != 1 || group.usesConfiguredStore()
                 ? Optional.empty()
                 : Optional.of(closing.add("ownership",
@@ -143,7 +142,7 @@ final class Running implements AutoCloseable {
                     })));
         }
         if (controller.isPresent() && !config.workloads().isEmpty()) {
-            // A start has every processor busy: what somebody waits for comes first.
+            // Start-up saturates the CPU, so let the user's pods go first.
             boolean _ = firstPods.await(HEAD_START.toMillis(), TimeUnit.MILLISECONDS);
         }
         if (controllers > 0) {
@@ -155,9 +154,9 @@ final class Running implements AutoCloseable {
     }
 
     /**
-     * Follows the file from which the configuration is. Controllers in processes of their own do so by themselves.
+     * Reloads the configuration file when it changes. Controllers in child processes do that themselves.
      *
-     * @param again reads it again; throws {@link dev.highlander.app.UserError} if it can't be used
+     * @param again rereads the file; throws {@link dev.highlander.app.UserError} if it is invalid
      */
     void follow(LoadedConfig loaded, Supplier<LoadedConfig> again) {
         InstantSource clock = InstantSource.system();
@@ -165,7 +164,7 @@ final class Running implements AutoCloseable {
                 said -> output.leadership(clock.instant(), said)));
     }
 
-    /** Says what runs where, and what to try. */
+    /** Prints the banner. */
     void announce() {
         Optional<String> console = controller.map(RunningController::consoleUrl);
         Hints hints = Hints.ofThisProcess();
@@ -216,7 +215,7 @@ final class Running implements AutoCloseable {
         }
     }
 
-    /** Ends the workloads' processes, each within its grace, before anything else is closed. */
+    /** Terminates the pods gracefully. Call it before {@link #close}. */
     void stop() throws InterruptedException {
         stop(new CompletableFuture<>());
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The options that name a database which several processes share. Whole addresses may come from the environment, too
- * ({@code HIGHLANDER_STORE}, {@code HIGHLANDER_EVENTS}), as others see command lines.
+ * The options for a shared database. The URLs may also come from {@code HIGHLANDER_STORE} and
+ * {@code HIGHLANDER_EVENTS}, because other users can see command lines.
  */
 final class SharedStoreOptions {
     static final String STORE = "HIGHLANDER_STORE";
@@ -40,10 +40,9 @@ final class SharedStoreOptions {
     boolean replaceKeys;
 
     /**
-     * The database that was named; empty if none was.
+     * The configured database, if any.
      *
-     * @param environment of this process
-     * @throws UserError if what was given makes no sense; without secrets
+     * @throws UserError if the options are invalid; the message contains no secrets
      */
     Optional<PostgresStoreConfig> config(Map<String, String> environment) {
         String url = store != null ? store : environment.getOrDefault(STORE, "");
@@ -68,10 +67,10 @@ final class SharedStoreOptions {
     }
 
     /**
-     * The settings for a connection string.
+     * Parses a connection string.
      *
-     * @param option what gave it, for messages
-     * @throws UserError if it makes no sense; without secrets
+     * @param option the option's name, for messages
+     * @throws UserError if it is invalid; the message contains no secrets
      */
     static PostgresStoreConfig.Builder builder(String option, String url, @Nullable Path passwordFile,
             Map<String, String> environment) {

@@ -26,16 +26,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that says which simulated nodes there are, and how pods fare on them.
+ * A file that describes simulated nodes and the lifecycle of their pods.
  *
- * @param nodes groups of equal nodes
- * @param pods what happens to pods
+ * @param nodes groups of identical nodes
+ * @param pods the lifecycle rules
  */
 record SimulationFile(
         @Field(doc = "Groups of equal nodes.", presence = Field.Presence.REQUIRED, max = 1000, listKey = "name") List<Nodes> nodes,
         @Field(doc = "What happens to pods; the first entry that matches one counts.", max = 1000) List<Pods> pods) {
 
-    /** Equal nodes. */
+    /** A group of identical nodes. */
     record Nodes(
             @Field(doc = "How the nodes' names begin.", byDefault = "simulated", format = Format.NAME) String name,
             @Field(doc = "How many there are.", presence = Field.Presence.REQUIRED, min = 0, max = 50_000) int count,
@@ -55,7 +55,7 @@ record SimulationFile(
         }
     }
 
-    /** What happens to some pods. */
+    /** The lifecycle of matching pods. */
     record Pods(
             @Field(doc = "Which pods: those with all of these labels; all pods by default.", names = Format.LABEL_NAME, format = Format.LABEL_VALUE) Map<String, String> match,
             @Field(doc = "How long it takes until containers run, such as 2s or 2s..5s.", byDefault = "0s") String starts,
@@ -71,9 +71,9 @@ record SimulationFile(
     }
 
     /**
-     * What an option's value means: so many nodes of the usual kind, or those that a file describes.
+     * Parses an option's value: a number of default nodes, or a file.
      *
-     * @throws UserError it is neither; with a line for each problem of the file
+     * @throws UserError if it is neither; the message has a line for each problem in the file
      */
     static Simulation read(String option, String value) {
         if (value.matches("\\d{1,9}")) {

@@ -14,10 +14,10 @@ import java.nio.file.Path;
 
 /** Where a cluster keeps its objects. */
 sealed interface Storage {
-    /** In this process, as long as it lives. */
+    /** In memory, lost on exit. */
     record Memory() implements Storage {}
 
-    /** In the data directory, which is this process's own. */
+    /** In the data directory, which only this process uses. */
     record Journal() implements Storage {}
 
     /** In a database, where other processes may serve the same cluster. */
@@ -51,8 +51,8 @@ sealed interface Storage {
     }
 
     /**
-     * Where claims get their directories. When nobody remembers the objects, those of the last run go first; what another kind of storage
-     * remembers is elsewhere.
+     * The directory for provisioned volumes. In-memory storage has a separate one, which is emptied first because the
+     * previous run's claims are gone.
      */
     default Path volumes(DataDirectory directory) throws IOException {
         if (!(this instanceof Memory)) {

@@ -5,11 +5,11 @@ import dev.highlander.controlplane.apiserver.schema.Quantity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How much an API server may store. */
+/** The option for the API server's storage quota. */
 final class StorageQuotaOption {
     static final String NAME = "--storage-quota";
 
-    /** What a server needs of its heap without any object. */
+    /** The heap that an empty server needs. */
     private static final long BASE = 64L << 20;
     private static final long SMALLEST = 1L << 20;
 
@@ -20,7 +20,7 @@ final class StorageQuotaOption {
     /**
      * The quota in bytes.
      *
-     * @throws UserError if what was given makes no sense
+     * @throws UserError if the value is invalid
      */
     long bytes() {
         if (quota == null) {

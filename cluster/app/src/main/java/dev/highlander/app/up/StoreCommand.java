@@ -35,7 +35,7 @@ public final class StoreCommand implements Runnable {
         spec.commandLine().usage(spec.commandLine().getOut());
     }
 
-    /** What all of them are given, and how they fail. */
+    /** The common options and error handling of the subcommands. */
     abstract static class Action implements Callable<Integer> {
         @Option(names = "--data-dir", paramLabel = "DIR", description = "The cluster's data directory. Default: ~/.highlander.")
         Path home = HomeDirectory.current().data();
@@ -67,7 +67,7 @@ public final class StoreCommand implements Runnable {
         }
     }
 
-    /** One that may connect to PostgreSQL. */
+    /** A subcommand that may connect to PostgreSQL. */
     abstract static class Connecting extends Action {
         @Option(names = "--store-password-file", paramLabel = "FILE", description = "The file with the database's password. Environment, for the password itself: HIGHLANDER_STORE_PASSWORD or PGPASSWORD.")
         @Nullable
@@ -79,7 +79,7 @@ public final class StoreCommand implements Runnable {
         }
     }
 
-    /** One that works on the journal, or on PostgreSQL if that is named. */
+    /** A subcommand that works on the journal, or on PostgreSQL if that is configured. */
     abstract static class OnEither extends Connecting {
         @Option(names = "--store", paramLabel = "URL", description = "The PostgreSQL database that stores the objects. Environment: HIGHLANDER_STORE. Default: the journal in the data directory.")
         String store = System.getenv().getOrDefault(SharedStoreOptions.STORE, "");

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What {@code highlander store} does. Whatever changes a store holds the data directory's lock, keeps a copy of what it replaces, and
- * reads the result back.
+ * Implements {@code highlander store}. Every operation that changes a store holds the data directory's lock, keeps a
+ * copy of what it replaces, and verifies the result.
  */
 final class StoreMaintenance {
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS")
@@ -41,7 +41,7 @@ final class StoreMaintenance {
         return new StoreSite.Journal(home.resolve("store"));
     }
 
-    /** Returns whether the store is whole. */
+    /** Returns whether the store is intact. */
     boolean check(StoreSite site) throws IOException {
         Contents contents = existing(site);
         contents.warnings().forEach(warning -> out.println("warning: " + warning));
@@ -55,7 +55,7 @@ final class StoreMaintenance {
         return false;
     }
 
-    /** Returns whether a backup file is whole. */
+    /** Returns whether a backup file is intact. */
     boolean check(Path file) throws IOException {
         try {
             Backup backup = read(file);
@@ -184,7 +184,7 @@ final class StoreMaintenance {
     }
 
     private void install(Contents contents, StoreSite site) throws IOException {
-        // These objects need not be the quick start's, which a start without --config would take them for, and prune.
+        // Otherwise a start without --config would treat these objects as the quick start's, and prune them.
         QuickstartMarker.set(home, false);
         Revision revision = site.replaceWith(contents, clock.instant());
         Contents written = whole(site);

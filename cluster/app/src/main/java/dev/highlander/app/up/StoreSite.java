@@ -16,27 +16,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where a cluster's objects are, as {@code highlander store} reads and replaces them. */
+/** A store that {@code highlander store} can read and replace. */
 sealed interface StoreSite {
     /** Reads without changing anything, also while servers run; empty if there is no store. */
     Optional<Contents> read() throws IOException;
 
     /**
-     * Makes sure that no server uses it, as far as the data directory's lock does not.
+     * Checks that no server uses the store, where the data directory's lock does not ensure that.
      *
      * @throws UserError if one does
      */
     void requireStopped();
 
     /**
-     * Keeps a copy of what it holds.
+     * Saves a copy of the contents.
      *
-     * @param name of the copy in the data directory, without a suffix
-     * @return where the copy is
+     * @param name the copy's path in the data directory, without a suffix
+     * @return the copy's actual path
      */
     Path keepCopy(Contents held, Path name) throws IOException;
 
-    /** Makes some contents all that it holds, and returns the revision from which it goes on: one that was never used. */
+    /** Replaces the contents, and returns the new revision, which has never been used. */
     Revision replaceWith(Contents contents, Instant now) throws IOException;
 
     /** The journal in a data directory. */
@@ -50,7 +50,7 @@ sealed interface StoreSite {
 
         @Override
         public void requireStopped() {
-            // Whoever serves a journal holds the data directory's lock.
+            // A server that uses the journal holds the data directory's lock.
         }
 
         @Override

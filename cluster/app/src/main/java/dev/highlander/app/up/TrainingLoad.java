@@ -13,9 +13,9 @@ public interface TrainingLoad {
     /**
      * Puts a throw-away cluster under load.
      *
-     * @param nodes a client with the rights of simulated nodes; the caller closes it
-     * @param kubeletVersion what simulated nodes report
-     * @throws IOException if the cluster does not do what is asked of it
+     * @param nodes a client with the permissions of simulated nodes; the caller closes it
+     * @param kubeletVersion the version that simulated nodes report
+     * @throws IOException if the load fails
      */
     void run(Path kubeconfig, KubernetesClient nodes, String kubeletVersion, Output output)
             throws IOException, InterruptedException;

@@ -33,7 +33,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Starts a cluster and its singletons, and stays until it is told to stop. */
+/** Runs a cluster and its singletons in the foreground. */
 @Command(name = "up", mixinStandardHelpOptions = true, description = {
     "Starts the embedded cluster and a singleton controller in this process.",
     "Stays in the foreground; Ctrl-C stops it and everything that it runs."}, footer = {"", "Examples:",
@@ -264,7 +264,7 @@ public final class UpCommand implements Callable<Integer> {
         return taken;
     }
 
-    /** The quick start needs nothing that is not on this machine already. */
+    /** The quick start uses the process runtime, so that it needs no images. */
     private RuntimeKind runtimeKind() {
         return runtime != null ? runtime : config == null || train ? RuntimeKind.PROCESS : RuntimeKind.AUTO;
     }
@@ -273,7 +273,7 @@ public final class UpCommand implements Callable<Integer> {
         if (config != null) {
             return config;
         }
-        // The launcher says where Highlander lives; without it the current directory is searched.
+        // The launcher sets highlander.home; the fallback is the working directory.
         Path home = Path.of(System.getProperty("highlander.home", "."));
         Path quickstart = home.resolve("examples/quickstart.yaml");
         if (!Files.exists(quickstart)) {

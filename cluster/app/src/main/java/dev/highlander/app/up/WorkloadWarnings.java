@@ -25,7 +25,7 @@ final class WorkloadWarnings extends TurboFilter {
         this.clock = clock;
     }
 
-    /** Does so until it is closed. */
+    /** Starts redirecting; close the result to stop. */
     static AutoCloseable redirect(EventLines lines, InstantSource clock) {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
             return () -> {};

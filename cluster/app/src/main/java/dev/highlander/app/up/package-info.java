@@ -1,8 +1,7 @@
 /**
  * {@code highlander up}: a whole cluster and the singleton controller in one JVM.
  *
- * <p>In: a configuration, a data directory and ports. Out: store, API server, controllers, scheduler, node, workload controller and
- * console, started in this order and closed in the reverse one.
+ * <p>Components start in dependency order, from the store to the console, and close in reverse.
  */
 @NullMarked
 package dev.highlander.app.up;

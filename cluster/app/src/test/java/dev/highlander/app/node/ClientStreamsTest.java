@@ -36,10 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ClientStreamsTest {
     @TempDir
-    @SuppressWarnings("NullAway.Init") // filled before every test
+    @SuppressWarnings("NullAway.Init") // set before the tests
     static Path directory;
 
-    @SuppressWarnings("NullAway.Init") // filled before every test
+    @SuppressWarnings("NullAway.Init") // set before the tests
     static NodeWorld world;
 
     @BeforeAll
@@ -146,7 +146,7 @@ class ClientStreamsTest {
             visit.getInput().flush();
             await().until(() -> output.toString(UTF_8).contains("heard this\n"));
         }
-        // It goes on, and others may come.
+        // The container keeps running, and can be attached to again.
         ByteArrayOutputStream more = new ByteArrayOutputStream();
         try (ExecWatch visit = pod("talk").redirectingInput().writingOutput(more).attach()) {
             visit.getInput().write("that\n".getBytes(UTF_8));

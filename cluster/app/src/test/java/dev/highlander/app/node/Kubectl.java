@@ -11,21 +11,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The machine's kubectl, if it has one.
+ * The host's kubectl, if installed.
  *
- * @param kubeconfig which cluster
- * @param directory  where it may write
- * @param webSockets whether it may stream over WebSockets, or must speak SPDY
+ * @param directory a scratch directory
+ * @param webSockets whether it may stream over WebSockets instead of SPDY
  */
 record Kubectl(Path kubeconfig, Path directory, boolean webSockets) {
     Kubectl(Path kubeconfig, Path directory) {
         this(kubeconfig, directory, true);
     }
 
-    /** What it said, and how it ended. */
     record Result(int code, String output, String error) {}
 
-    /** Skips a test where there is none. */
+    /** Skips the test if kubectl is missing. */
     static void assume() {
         Tools.require("kubectl");
     }
@@ -44,7 +42,7 @@ record Kubectl(Path kubeconfig, Path directory, boolean webSockets) {
         return finish(start(words), input);
     }
 
-    /** Runs it in a terminal of 24 rows and 81 columns, and types. */
+    /** Runs kubectl in a terminal of 24 rows and 81 columns, with the given input. */
     Result inTerminal(String words, String typed) throws IOException, InterruptedException {
         Process terminal = builder(List.of("script", "-qefc",
                 "stty rows 24 cols 81; exec " + Tools.require("kubectl") + " " + words, "/dev/null")).start();

@@ -30,18 +30,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The machine's own kubectl; {@code true} and {@code false} say whether it may use WebSockets, or must speak SPDY as older ones do. */
+/** Streams with the host's kubectl. The boolean parameter selects WebSockets or SPDY, which older versions use. */
 @Timeout(180)
 @Tag("long")
 class KubectlStreamsTest {
     @TempDir
-    @SuppressWarnings("NullAway.Init") // filled before every test
+    @SuppressWarnings("NullAway.Init") // set before the tests
     static Path directory;
 
-    @SuppressWarnings("NullAway.Init") // filled before every test
+    @SuppressWarnings("NullAway.Init") // set before the tests
     static NodeWorld world;
 
-    @SuppressWarnings("NullAway.Init") // filled before every test
+    @SuppressWarnings("NullAway.Init") // set before the tests
     static Kubectl kubectl;
 
     @BeforeAll

@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.Predicate;
 
-/** An API server that listens with TLS, one node that runs processes, and a client that comes by the network. */
+/** An API server with TLS, one node with the process runtime, and a network client. */
 final class NodeWorld {
     static final String NODE = "node-a";
 
@@ -35,7 +35,7 @@ final class NodeWorld {
         LocalNodes nodes = new LocalNodes(InstantSource.system());
         cluster = TestCluster.start(TestCluster.Options.defaults().reaching(nodes));
         KubernetesClient own = cluster.client();
-        // What the controllers of a whole cluster make in every namespace, and every pod mounts.
+        // No controllers run here, so create what every pod mounts.
         own.resource(new ServiceAccountBuilder().withNewMetadata().withName("default").withNamespace("default")
                 .endMetadata().build()).create();
         own.resource(new ConfigMapBuilder().withNewMetadata().withName("kube-root-ca.crt").withNamespace("default")
@@ -53,7 +53,7 @@ final class NodeWorld {
         return new ContainerBuilder().withName("main").withImage("none").withCommand("sh", "-c", script).build();
     }
 
-    /** Runs a pod until it is there to be spoken to. */
+    /** Creates a pod and waits until it runs. */
     Pod run(String name, Container... containers) {
         client.resource(new PodBuilder().withNewMetadata().withName(name).withNamespace("default").endMetadata()
                 .withNewSpec().withNodeName(NODE).withTerminationGracePeriodSeconds(1L).withContainers(containers)

@@ -31,7 +31,7 @@ class RuntimesTest {
     private static final PodUid POD = new PodUid("a-pod");
 
     @TempDir
-    @SuppressWarnings("NullAway.Init") // filled before every test
+    @SuppressWarnings("NullAway.Init") // injected by JUnit
     Path directory;
 
     private Runtimes runtimes(String dockerHost) {

@@ -1,4 +1,4 @@
-/** Clients speak to pods over a real connection, an API server and a node that runs processes. */
+/** Tests of pod streams through a real connection, API server and process runtime. */
 @NullMarked
 package dev.highlander.app.node;
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A day with {@code highlander up}, by the commands that people type, with a console that knows who may come in. */
+/** The everyday CLI commands against {@code highlander up}, with an authenticating console. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
@@ -61,7 +61,7 @@ class EverydayCommandsTest {
     private ClusterPki pki;
     private RunningWorld world;
 
-    /** What a command has said, and its exit code. */
+    /** A command's exit code and output. */
     private record Said(int code, String out, String err) {}
 
     @BeforeAll
@@ -88,7 +88,7 @@ class EverydayCommandsTest {
         return as(List.of("--token-file", folder.resolve("operate").toString()), arguments);
     }
 
-    /** Runs a command that shows something of who it is. */
+    /** Runs a command with the given credential flags. */
     private Said as(List<String> who, String... arguments) {
         List<String> line = new ArrayList<>(Arrays.asList(arguments));
         line.addAll(who);
@@ -158,7 +158,7 @@ class EverydayCommandsTest {
         assertThat(seen.toString().lines().findFirst().orElse("")).startsWith("NAMESPACE");
     }
 
-    /** Runs a command that goes on until its thread is interrupted. */
+    /** Runs a command in the background until its thread is interrupted. */
     private Thread aside(StringWriter out, String... arguments) {
         List<String> line = new ArrayList<>(Arrays.asList(arguments));
         line.addAll(List.of("--url", world.console().toString(), "--ca-file", folder.resolve("pki/ca.crt").toString(),
@@ -332,7 +332,7 @@ class EverydayCommandsTest {
         pki.peer(folder.resolve("tls"), "console", List.of("127.0.0.1"));
     }
 
-    /** The number of the certificate that the console shows. */
+    /** The serial number of the console's certificate. */
     private String served() throws Exception {
         SSLContext context = ClientContext.of(pki.authority().certificate(), null);
         try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1",

@@ -34,14 +34,14 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real programs that end in every way on {@code up}, as the status, the CLI, the metrics and the alerts show them. */
+/** Every outcome of a real program on {@code up}, as the status, the CLI, the metrics and the alerts report it. */
 @Timeout(900)
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // filled before all tests
 class AttemptsTest {
-    /** The crash loops go on beside the other tests, as their back-off takes minutes. */
+    /** The crash loops run alongside the other tests, because their backoff takes minutes. */
     private static final String CONFIG = """
             workloads:
               processes:

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates last a year, and so may a process. */
+/** A process may outlive its one-year certificates. */
 class CertificatesTest {
     private static final Duration HALF_A_DAY = Duration.ofHours(12);
 
@@ -118,7 +118,7 @@ class CertificatesTest {
         return Files.readString(folder.resolve("kubeconfig"));
     }
 
-    /** What the server shows to who connects now, believed or not. */
+    /** The certificate that the server presents, unverified. */
     private X509Certificate shown() throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[]{new Credulous()}, null);

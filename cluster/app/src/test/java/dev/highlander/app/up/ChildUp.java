@@ -25,9 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code highlander up} in a JVM of its own, on ports of its own. */
+/** {@code highlander up} in a child JVM, on free ports. */
 final class ChildUp implements AutoCloseable {
-    /** Longer than anything takes on a machine that does much else. */
+    /** Generous, for busy machines. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final Pattern CONSOLE = Pattern.compile("console +(http://127\\.0\\.0\\.1:\\d+/)");
@@ -42,12 +42,12 @@ final class ChildUp implements AutoCloseable {
     }
 
     /**
-     * Starts it; ports are any that are free.
+     * Starts the process.
      *
-     * @param log takes what it says, on both streams
-     * @param environment variables besides the test's own
-     * @param options of the JVM
-     * @param arguments of {@code up}, besides the ports
+     * @param log receives its stdout and stderr
+     * @param environment additional variables
+     * @param options JVM options
+     * @param arguments the arguments of {@code up}, except ports
      */
     static ChildUp start(Path log, Map<String, String> environment, List<String> options, String... arguments)
             throws IOException {
@@ -67,13 +67,13 @@ final class ChildUp implements AutoCloseable {
         return new ChildUp(builder.start(), log);
     }
 
-    /** The folder that holds all modules. */
+    /** The repository root. */
     static Path home() {
         Path here = Path.of("").toAbsolutePath();
         return Files.exists(here.resolve("examples/quickstart.yaml")) ? here : here.resolve("../..").normalize();
     }
 
-    /** Everything it has said. */
+    /** Its output so far. */
     String said() {
         try {
             return Files.readString(log, StandardCharsets.UTF_8);
@@ -82,7 +82,7 @@ final class ChildUp implements AutoCloseable {
         }
     }
 
-    /** Waits until it has said where everything is. */
+    /** Waits for the banner. */
     ChildUp awaitAnnounced() {
         await().atMost(PATIENCE).until(() -> said().contains("Ctrl-C stops everything") || !process.isAlive());
         assertThat(process.isAlive()).as("%s", said()).isTrue();
@@ -107,12 +107,12 @@ final class ChildUp implements AutoCloseable {
         return URI.create(found(CONSOLE));
     }
 
-    /** A client as any user's, by the kubeconfig. */
+    /** A client that uses the written kubeconfig. */
     KubernetesClient client() {
         return new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig().toFile())).build();
     }
 
-    /** What the console says at a path. */
+    /** Fetches a console page. */
     String page(String path) throws IOException, InterruptedException {
         try (HttpClient client = HttpClient.newHttpClient()) {
             return client.send(HttpRequest.newBuilder(console().resolve(path)).build(),
@@ -131,19 +131,19 @@ final class ChildUp implements AutoCloseable {
         }
     }
 
-    /** As {@code kill -9} does. */
+    /** Sends SIGKILL. */
     void kill() throws InterruptedException {
         process.destroyForcibly();
         assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
-    /** As SIGTERM does; waits for the end. */
+    /** Sends SIGTERM and waits for the exit. */
     void terminate() throws InterruptedException {
         process.destroy();
         awaitExit();
     }
 
-    /** Waits for the end and returns the exit code. */
+    /** Returns the exit code. */
     int awaitExit() throws InterruptedException {
         assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as("%s", said()).isTrue();
         return process.exitValue();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster with a process for each part, of which one after the other is killed while a client writes and counts. */
+/** Kills each component's process in turn while a client keeps writing. */
 @Timeout(1200)
 @Tag("long")
 class ClusterProcessesTest {
@@ -36,7 +36,7 @@ class ClusterProcessesTest {
     @TempDir
     Path folder;
 
-    /** The newest process of a part, by what was said. */
+    /** A component's latest PID, parsed from the output. */
     private static long pid(ChildUp up, String part) {
         Matcher newest = Pattern.compile(part + " +(?:is )?process (\\d+)").matcher(up.said());
         long pid = 0;
@@ -62,7 +62,7 @@ class ClusterProcessesTest {
         return holder;
     }
 
-    /** Writes all the time, tries again what was not answered, and remembers what was. */
+    /** Writes continuously, retries failed writes, and records the acknowledged ones. */
     private final class Writer implements Runnable {
         private final KubernetesClient client;
         private final Path effects = folder.resolve("effects");
@@ -79,7 +79,7 @@ class ClusterProcessesTest {
                 create(new ConfigMapBuilder().withNewMetadata().withName("map-" + i).withNamespace("default")
                         .endMetadata().build());
                 if (i % 5 == 0) {
-                    // Whoever runs it twice writes twice.
+                    // A second run of the pod would write a second line.
                     create(new PodBuilder().withNewMetadata().withName("once-" + i).withNamespace("default")
                             .endMetadata().withNewSpec().withRestartPolicy("Never").addNewContainer().withName("main")
                             .withImage("none").withCommand("sh", "-c", "echo once-" + i + " >> " + effects)
@@ -97,7 +97,7 @@ class ClusterProcessesTest {
                     return;
                 } catch (KubernetesClientException e) {
                     if (e.getCode() == 409) {
-                        return; // it had come to be although nobody said so
+                        return; // an earlier, unacknowledged attempt succeeded
                     }
                     pause();
                 }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Workloads of every kind with real processes, each begun, changed, suspended and removed. */
+/** Creates, updates, suspends and removes workloads of every kind, with real processes. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
@@ -50,7 +50,7 @@ class EveryKindTest {
     private RunningWorld world;
     private KubernetesClient client;
 
-    /** What a workload is to be: which process it runs, and whether it is stopped for now. */
+    /** A workload's desired state. */
     private record Wish(Sleeper sleeper, boolean suspend) {}
 
     @BeforeAll
@@ -98,7 +98,7 @@ class EveryKindTest {
                 .resources(CustomResources.type(kind)).inNamespace("default").list().getItems().isEmpty()));
     }
 
-    /** Every kind lives its life at the same time. */
+    /** Takes all kinds through their lifecycle together. */
     private void live(String prefix, Consumer<Map<WorkloadKind, Wish>> write) {
         Map<WorkloadKind, Wish> first = wishes(() -> new Wish(new Sleeper(), false));
         write.accept(first);
@@ -130,7 +130,7 @@ class EveryKindTest {
                 .forEach(wish -> assertThat(wish.sleeper.processes()).isEmpty());
     }
 
-    /** A cron job's time may be long to come: it is begun by hand, as by {@code kubectl create job --from}. */
+    /** Triggers the cron job as {@code kubectl create job --from} does, instead of waiting for its schedule. */
     private void run(String prefix, Map<WorkloadKind, Wish> wishes) {
         String name = name(prefix, WorkloadKind.CRON_JOB);
         CronJob cron = patiently().until(

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** All that {@code highlander up --ephemeral} starts, on free ports, known by what it says. */
+/** Runs {@code highlander up --ephemeral} in this JVM on free ports, which are parsed from its output. */
 public final class RunningWorld implements AutoCloseable {
     private final StringWriter said = new StringWriter();
     private final DataDirectory directory = DataDirectory.temporary();
@@ -58,12 +58,12 @@ public final class RunningWorld implements AutoCloseable {
         return new RunningWorld(Files.writeString(folder.resolve("config.yaml"), configuration), services);
     }
 
-    /** Its console, with a slash at the end. */
+    /** The console's URL, with a trailing slash. */
     public URI console() {
         return URI.create(find("https?://127\\.0\\.0\\.1:\\d+/", said()));
     }
 
-    /** What the console says of a workload; nothing if it knows none of that name. */
+    /** The console's JSON for a workload; empty if it is unknown. */
     public JsonNode workload(String name) {
         try (InputStream answer = console().resolve("/api/workloads/" + name).toURL().openStream()) {
             return new ObjectMapper().readTree(answer).path("data");
@@ -94,7 +94,7 @@ public final class RunningWorld implements AutoCloseable {
         running.stop(forced);
     }
 
-    /** Ends all as after Ctrl-C. */
+    /** Stops everything, as Ctrl-C does. */
     @Override
     public void close() {
         kubectl.close();

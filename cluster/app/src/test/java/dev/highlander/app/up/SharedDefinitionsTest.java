@@ -39,7 +39,7 @@ class SharedDefinitionsTest {
     @Test
     void everyServerServesAKindExactlyWhileItsCrdIsStored() {
         try (Closing closing = new Closing()) {
-            // They announce changes in different ways, so each learns of the other's only when it asks.
+            // They use different notification channels, so each sees the other's changes only by polling.
             KubernetesClient one = server(closing, config().events(RedisServer.shared().uri()));
             KubernetesClient other = server(closing, config());
             String before = postgres.query(database, "select max(revision) from highlander_log").getFirst();

@@ -55,7 +55,7 @@ class SharedStoreTest {
                     .withConfig(Config.fromKubeconfig(directory.resolve("kubeconfig").toFile())).build();
         }
 
-        /** Who holds a lease; empty if nobody does. */
+        /** The lease's holder; empty if none. */
         String holder(String lease) {
             Lease found = client.leases().inNamespace("kube-system").withName(lease).get();
             return found == null ? "" : Objects.requireNonNullElse(found.getSpec().getHolderIdentity(), "");
@@ -107,7 +107,7 @@ class SharedStoreTest {
 
                 one.close();
 
-                // Whoever acted hands over, or goes on.
+                // Each lease is either handed over or kept.
                 for (String lease : ELECTED) {
                     await().atMost(BOUND).until(() -> other.holder(lease).contains(other.node()));
                 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A workload that sleeps for a number of seconds that nothing else on this machine sleeps for, and is found by that. */
+/** A workload that sleeps for a unique number of seconds, by which its processes are found. */
 final class Sleeper {
     private static final AtomicInteger COUNT = new AtomicInteger();
 
@@ -15,13 +15,13 @@ final class Sleeper {
 
     private String before = "";
 
-    /** The same, but SIGTERM does not wake it. */
+    /** A variant that ignores SIGTERM. */
     Sleeper deaf() {
         before = "trap '' TERM; ";
         return this;
     }
 
-    /** A configuration that keeps one such process; further lines follow at its top. */
+    /** Writes a configuration with one such process; {@code more} adds top-level lines. */
     Path writeConfig(Path folder, String more) throws IOException {
         return Files.writeString(folder.resolve("config.yaml"), more + """
                 storageType: memory
@@ -42,7 +42,6 @@ final class Sleeper {
         return seconds;
     }
 
-    /** The processes that sleep so. */
     List<ProcessHandle> processes() {
         return ProcessHandle.allProcesses().filter(process -> {
             Optional<String[]> arguments = process.info().arguments();

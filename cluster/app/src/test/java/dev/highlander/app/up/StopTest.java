@@ -38,7 +38,7 @@ class StopTest {
         } finally {
             root.detachAppender(log);
         }
-        // What stands in this list would have stood on the terminal: the configuration is the one that users have.
+        // With the production logging configuration, these messages would have reached the terminal.
         assertThat(List.copyOf(log.list)).extracting(ILoggingEvent::getFormattedMessage).isEmpty();
         assertThat(world.said().lines().toList()).endsWith("stopped")
                 .anySatisfy(line -> assertThat(line).startsWith("stopping:"));

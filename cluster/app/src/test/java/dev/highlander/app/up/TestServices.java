@@ -2,7 +2,9 @@ package dev.highlander.app.up;
 
 import dev.highlander.controlplane.node.network.ServiceRange;
 
-/** The service addresses of this module's clusters: other modules' tests have the usual ones at the same time, on the same machine. */
+/**
+ * The Service CIDR of this module's clusters. Other modules' tests use the default one concurrently on the same host.
+ */
 final class TestServices {
     static final ServiceRange RANGE = ServiceRange.parse("10.97.0.0/16");
 

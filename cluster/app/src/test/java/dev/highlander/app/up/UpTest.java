@@ -52,7 +52,7 @@ class UpTest {
                   script: {commands: ["while true; do sleep 1; done"]}
                   terminationGracePeriod: 1s
             """;
-    /** Section by section what the Go controller's dashboards and alerts ask for, but for what only Redis has. */
+    /** The metrics that the Go controller's dashboards and alerts use, except those specific to Redis. */
     private static final Map<String, String> CONTRACT = Map.ofEntries(
             entry("is_leader", "gauge"), entry("leadership_transitions_total", "counter"),
             entry("leadership_duration_seconds", "histogram"), entry("leadership_acquisitions_total", "counter"),
