@@ -14,21 +14,21 @@ public final class HeapLimit {
     public static final long USUAL = 288L << 20;
     /** The allowance for the young generation. */
     private static final long YOUNG = 32L << 20;
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private HeapLimit() {}
 
     /** Starts monitoring the heap on a daemon thread. */
     public static void watch() {
-        Thread.ofPlatform().name("heap-limit").daemon().start(HeapLimit::look);
+        Thread.ofPlatform().name("heap-limit").daemon().start(HeapLimit::monitor);
     }
 
-    private static void look() {
+    private static void monitor() {
         Runtime runtime = Runtime.getRuntime();
         long limit = after(0);
         try {
             while (true) {
-                Thread.sleep(LOOK_EVERY);
+                Thread.sleep(POLL_INTERVAL);
                 if (runtime.totalMemory() - runtime.freeMemory() > limit) {
                     System.gc();
                     limit = after(runtime.totalMemory() - runtime.freeMemory());

@@ -40,7 +40,7 @@ public final class FaultProxy implements AutoCloseable {
     private final InetSocketAddress server;
     private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong accepted = new AtomicLong();
-    private final Weather weather = new Weather();
+    private final NetworkConditions conditions = new NetworkConditions();
     private final InetSocketAddress address;
     // Both fields are guarded by this.
     private ServerSocket listener;
@@ -98,7 +98,7 @@ public final class FaultProxy implements AutoCloseable {
             return;
         }
         accepted.incrementAndGet();
-        ProxiedConnection connection = new ProxiedConnection(client, onward, weather, connections::remove);
+        ProxiedConnection connection = new ProxiedConnection(client, onward, conditions, connections::remove);
         connections.add(connection);
         connection.start("fault-proxy-" + port() + "-" + accepted.get());
         if (from.isClosed()) {
@@ -129,14 +129,14 @@ public final class FaultProxy implements AutoCloseable {
 
     /** Sets the latency added in each direction. Must not be negative. */
     public void delay(Duration delay) {
-        weather.delay(delay);
+        conditions.delay(delay);
     }
 
     /** Blackholes the given directions and restores the others. Without arguments, it restores both. */
     public void silence(Direction... directions) {
         Set<Direction> silent = EnumSet.noneOf(Direction.class);
         silent.addAll(Set.of(directions));
-        weather.silence(silent);
+        conditions.silence(silent);
     }
 
     /** Breaks all connections; both sides see a reset. */
@@ -152,7 +152,7 @@ public final class FaultProxy implements AutoCloseable {
 
     /** Undoes {@link #delay}, {@link #silence} and {@link #sever}. */
     public synchronized void heal() throws IOException {
-        weather.heal();
+        conditions.heal();
         if (listener.isClosed() && !closed) {
             listener = listen(address);
             accept(listener);
@@ -163,7 +163,7 @@ public final class FaultProxy implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         quietly(listener);
-        weather.heal();
+        conditions.heal();
         reset();
     }
 

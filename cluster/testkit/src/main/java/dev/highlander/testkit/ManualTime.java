@@ -48,10 +48,10 @@ public final class ManualTime implements TimeSource {
     public synchronized Cancellable after(Duration delay, Runnable action) {
         Timer timer = new Timer(elapsed + Math.max(0, delay.toNanos()), timersSet++, action);
         timers.add(timer);
-        return () -> callOff(timer);
+        return () -> cancel(timer);
     }
 
-    private synchronized void callOff(Timer timer) {
+    private synchronized void cancel(Timer timer) {
         timers.remove(timer);
     }
 

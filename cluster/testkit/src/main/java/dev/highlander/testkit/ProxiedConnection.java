@@ -37,15 +37,15 @@ final class ProxiedConnection {
 
     private final Socket client;
     private final Socket server;
-    private final Weather weather;
+    private final NetworkConditions conditions;
     private final Consumer<ProxiedConnection> gone;
     private final AtomicInteger open = new AtomicInteger(2);
     private final Thread[] threads = new Thread[4];
 
-    ProxiedConnection(Socket client, Socket server, Weather weather, Consumer<ProxiedConnection> gone) {
+    ProxiedConnection(Socket client, Socket server, NetworkConditions conditions, Consumer<ProxiedConnection> gone) {
         this.client = client;
         this.server = server;
-        this.weather = weather;
+        this.conditions = conditions;
         this.gone = gone;
     }
 
@@ -87,7 +87,7 @@ final class ProxiedConnection {
         do {
             count = in.read(buffer);
             byte[] content = count < 0 ? new byte[0] : Arrays.copyOf(buffer, count);
-            queue.put(new Piece(new Bytes(content), System.nanoTime() + weather.delay().toNanos()));
+            queue.put(new Piece(new Bytes(content), System.nanoTime() + conditions.delay().toNanos()));
         } while (count >= 0);
     }
 
@@ -97,7 +97,7 @@ final class ProxiedConnection {
         while (true) {
             Piece piece = queue.take();
             TimeUnit.NANOSECONDS.sleep(piece.due() - System.nanoTime());
-            weather.awaitPassage(direction);
+            conditions.awaitPassage(direction);
             if (piece.bytes().content.length == 0) {
                 to.shutdownOutput();
                 if (open.decrementAndGet() == 0) {

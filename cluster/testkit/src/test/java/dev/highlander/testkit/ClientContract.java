@@ -37,25 +37,25 @@ import org.junit.jupiter.api.Timeout;
 /** The behaviour that fabric8 clients rely on, over every transport. */
 @Timeout(120)
 abstract class ClientContract {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    private final Way way;
+    private final Transport transport;
 
-    ClientContract(Way way) {
-        this.way = way;
+    ClientContract(Transport transport) {
+        this.transport = transport;
     }
 
     @AfterEach
     void close() {
-        way.close();
+        transport.close();
     }
 
     private TestCluster cluster() {
-        return way.cluster();
+        return transport.cluster();
     }
 
     private KubernetesClient client() {
-        return way.client();
+        return transport.client();
     }
 
     final NonNamespaceOperation<ConfigMap, ConfigMapList, Resource<ConfigMap>> maps() {
@@ -213,10 +213,10 @@ abstract class ClientContract {
             await().untilAsserted(() -> assertThat(mirror.seen).containsEntry("h0", "1"));
             maps().resource(map("h1", "1")).create();
             await().untilAsserted(() -> assertThat(mirror.seen).containsEntry("h1", "1"));
-            way.cut();
+            transport.cut();
             direct().withName("h0").delete();
             direct().resource(map("h1", "2")).update();
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(mirror.seen).containsEntry("h1", "2").doesNotContainKey("h0");
                 assertThat(informer.getStore().getByKey("default/h0")).isNull();
             });
@@ -230,7 +230,7 @@ abstract class ClientContract {
         maps().resource(map("i1", "1")).create();
         try (SharedIndexInformer<ConfigMap> informer = maps().withLabel("app", "test").inform(mirror)) {
             await().untilAsserted(() -> assertThat(mirror.seen).containsOnlyKeys("i0", "i1"));
-            way.sever();
+            transport.sever();
             direct().withName("i0").delete();
             direct().resource(map("i1", "2")).update();
             direct().resource(map("i2", "1")).create();
@@ -238,15 +238,15 @@ abstract class ClientContract {
             String newest = direct().resource(new ConfigMapBuilder().withNewMetadata().withName("other").endMetadata()
                     .build()).create().getMetadata().getResourceVersion();
             cluster().forgetHistory();
-            way.heal();
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            transport.heal();
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(mirror.seen).containsOnly(Map.entry("i1", "2"), Map.entry("i2", "1"));
                 assertThat(informer.getStore().listKeys()).containsExactlyInAnyOrder("default/i1", "default/i2");
                 assertThat(Long.parseLong(informer.lastSyncResourceVersion()))
                         .isGreaterThanOrEqualTo(Long.parseLong(newest));
             });
             direct().resource(map("i3", "1")).create();
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(mirror.seen).containsEntry("i3", "1"));
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(mirror.seen).containsEntry("i3", "1"));
         }
     }
 

@@ -30,17 +30,17 @@ import org.junit.jupiter.api.Timeout;
 /** The custom resource behaviour that fabric8 operators rely on, over every transport. */
 @Timeout(120)
 abstract class CustomResourceContract {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    private final Way way;
+    private final Transport transport;
 
-    CustomResourceContract(Way way) {
-        this.way = way;
+    CustomResourceContract(Transport transport) {
+        this.transport = transport;
     }
 
     @BeforeEach
     void define() {
-        var definitions = way.client().apiextensions().v1().customResourceDefinitions();
+        var definitions = transport.client().apiextensions().v1().customResourceDefinitions();
         definitions.resource(Toy.definition()).create();
         definitions.withName("toys.testkit.example.org").waitUntilCondition(definition -> definition.getStatus() != null
                 && definition.getStatus().getConditions().stream().anyMatch(condition -> condition.getType()
@@ -50,16 +50,16 @@ abstract class CustomResourceContract {
 
     @AfterEach
     void close() {
-        way.close();
+        transport.close();
     }
 
     private NonNamespaceOperation<Toy, KubernetesResourceList<Toy>, Resource<Toy>> toys() {
-        return way.client().resources(Toy.class).inNamespace("default");
+        return transport.client().resources(Toy.class).inNamespace("default");
     }
 
     /** Bypasses the transport under test. */
     private NonNamespaceOperation<Toy, KubernetesResourceList<Toy>, Resource<Toy>> direct() {
-        return way.cluster().client().resources(Toy.class).inNamespace("default");
+        return transport.cluster().client().resources(Toy.class).inNamespace("default");
     }
 
     @Test
@@ -174,7 +174,7 @@ abstract class CustomResourceContract {
                 return toy;
             });
             toys().withName("h").delete();
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(told).startsWith("ADDED h 1", "MODIFIED h 2",
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(told).startsWith("ADDED h 1", "MODIFIED h 2",
                     "DELETED h 2"));
         }
     }
@@ -185,21 +185,21 @@ abstract class CustomResourceContract {
         toys().resource(Toy.of("i0", 1)).create();
         toys().resource(Toy.of("i1", 1)).create();
         try (SharedIndexInformer<Toy> informer = toys().inform(mirror)) {
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(mirror.seen).containsOnlyKeys("i0", "i1"));
-            way.sever();
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(mirror.seen).containsOnlyKeys("i0", "i1"));
+            transport.sever();
             direct().withName("i0").delete();
             direct().resource(Toy.of("i1", 2)).update();
             direct().resource(Toy.of("i2", 1)).create();
-            way.cluster().forgetHistory();
-            way.heal();
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            transport.cluster().forgetHistory();
+            transport.heal();
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(mirror.seen).containsOnly(Map.entry("i1", "2"), Map.entry("i2", "1"));
                 assertThat(informer.getStore().listKeys()).containsExactlyInAnyOrder("default/i1", "default/i2");
             });
             for (int size = 3; size <= 5; size++) {
                 String word = Integer.toString(size);
                 direct().resource(Toy.of("i2", size)).update();
-                await().atMost(PATIENCE).untilAsserted(() -> assertThat(mirror.seen).containsEntry("i2", word));
+                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(mirror.seen).containsEntry("i2", word));
             }
         }
     }
@@ -207,8 +207,8 @@ abstract class CustomResourceContract {
     @Test
     void toysGoWithTheirDefinition() {
         toys().resource(Toy.of("j", 1)).create();
-        way.client().apiextensions().v1().customResourceDefinitions().withName("toys.testkit.example.org").delete();
-        await().atMost(PATIENCE).untilAsserted(() -> assertThatThrownBy(() -> toys().list())
+        transport.client().apiextensions().v1().customResourceDefinitions().withName("toys.testkit.example.org").delete();
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThatThrownBy(() -> toys().list())
                 .isInstanceOfSatisfying(KubernetesClientException.class,
                         refusal -> assertThat(refusal.getCode()).isEqualTo(404)));
         define();
@@ -218,7 +218,7 @@ abstract class CustomResourceContract {
     @Test
     void programsWithoutAClassForThemReadToysToo() {
         toys().resource(Toy.of("k", 4)).create();
-        GenericKubernetesResource toy = way.client().genericKubernetesResources("testkit.example.org/v1", "Toy")
+        GenericKubernetesResource toy = transport.client().genericKubernetesResources("testkit.example.org/v1", "Toy")
                 .inNamespace("default").withName("k").get();
         assertThat(toy.<Integer>get("spec", "size")).isEqualTo(4);
     }

@@ -3,6 +3,6 @@ package dev.highlander.testkit;
 /** The contract within the JVM. */
 class LocalClientTest extends ClientContract {
     LocalClientTest() {
-        super(new LocalWay());
+        super(new LocalTransport());
     }
 }

@@ -3,6 +3,6 @@ package dev.highlander.testkit;
 /** The contract of custom resources within the JVM. */
 class LocalCustomResourceTest extends CustomResourceContract {
     LocalCustomResourceTest() {
-        super(new LocalWay());
+        super(new LocalTransport());
     }
 }

@@ -5,6 +5,6 @@ import java.io.IOException;
 /** The contract over TLS. */
 class TlsClientTest extends ClientContract {
     TlsClientTest() throws IOException {
-        super(new TlsWay());
+        super(new TlsTransport());
     }
 }

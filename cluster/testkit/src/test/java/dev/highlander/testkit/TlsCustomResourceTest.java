@@ -5,6 +5,6 @@ import java.io.IOException;
 /** The contract of custom resources over TLS. */
 class TlsCustomResourceTest extends CustomResourceContract {
     TlsCustomResourceTest() throws IOException {
-        super(new TlsWay());
+        super(new TlsTransport());
     }
 }

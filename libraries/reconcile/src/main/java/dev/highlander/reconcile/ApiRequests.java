@@ -46,13 +46,13 @@ public final class ApiRequests {
     private final HttpClient http;
     private final KubernetesSerialization serialization;
     private final String server;
-    private final int patienceMillis;
+    private final int timeoutMillis;
 
     /** Uses the client's connections and credentials. The caller remains responsible for closing the client. */
     public ApiRequests(KubernetesClient client) {
         this.http = client.getHttpClient();
         this.serialization = client.getKubernetesSerialization();
-        this.patienceMillis = client.getConfiguration().getRequestTimeout();
+        this.timeoutMillis = client.getConfiguration().getRequestTimeout();
         String url = client.getMasterUrl().toString();
         this.server = url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
     }
@@ -67,8 +67,8 @@ public final class ApiRequests {
 
     /** Creates an object, and throws on any error status. */
     public Created createOrFail(String collection, Object object) {
-        byte[] answer = post(collection, object);
-        return new Created(metadataField(answer, "name"), metadataField(answer, "resourceVersion"));
+        byte[] response = post(collection, object);
+        return new Created(metadataField(response, "name"), metadataField(response, "resourceVersion"));
     }
 
     /** Posts to a collection or subresource and returns the response body. Throws on any error status. */
@@ -95,7 +95,7 @@ public final class ApiRequests {
     private HttpResponse<byte[]> send(String method, String path, String type, Object body) {
         HttpRequest request = http.newHttpRequestBuilder().uri(server + path)
                 .method(method, type, body instanceof String json ? json : serialization.asJson(body))
-                .timeout(patienceMillis, TimeUnit.MILLISECONDS).build();
+                .timeout(timeoutMillis, TimeUnit.MILLISECONDS).build();
         try {
             return http.sendAsync(request, byte[].class).get();
         } catch (ExecutionException e) {
@@ -108,24 +108,24 @@ public final class ApiRequests {
 
     private byte[] body(HttpResponse<byte[]> response) {
         if (!response.isSuccessful()) {
-            throw refusal(response);
+            throw toException(response);
         }
         return response.body();
     }
 
-    private int code(HttpResponse<byte[]> answer) {
-        if (!answer.isSuccessful() && answer.code() != NOT_FOUND && answer.code() != CONFLICT) {
-            throw refusal(answer);
+    private int code(HttpResponse<byte[]> response) {
+        if (!response.isSuccessful() && response.code() != NOT_FOUND && response.code() != CONFLICT) {
+            throw toException(response);
         }
-        return answer.code();
+        return response.code();
     }
 
-    private KubernetesClientException refusal(HttpResponse<byte[]> answer) {
-        String body = new String(answer.body(), StandardCharsets.UTF_8);
+    private KubernetesClientException toException(HttpResponse<byte[]> response) {
+        String body = new String(response.body(), StandardCharsets.UTF_8);
         // A proxy may respond with its own error page instead of a Status.
         Status status = body.startsWith("{") ? serialization.unmarshal(body, Status.class) : new Status();
-        return new KubernetesClientException(answer.request().method() + " " + answer.request().uri().getPath() + ": "
-                + answer.code() + " " + Objects.requireNonNullElse(status.getMessage(), body), answer.code(), status);
+        return new KubernetesClientException(response.request().method() + " " + response.request().uri().getPath() + ": "
+                + response.code() + " " + Objects.requireNonNullElse(status.getMessage(), body), response.code(), status);
     }
 
     /** Extracts one metadata field without parsing the rest of the object. */

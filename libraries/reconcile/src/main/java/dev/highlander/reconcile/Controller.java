@@ -41,7 +41,7 @@ public final class Controller<K> implements AutoCloseable {
     /** Guarded by this. */
     private boolean closed;
 
-    private record Failing(int times, String nature, long since) {}
+    private record Failing(int times, String type, long since) {}
 
     private Controller(Builder<K> builder, TimeSource time) {
         this.name = builder.name;
@@ -160,22 +160,22 @@ public final class Controller<K> implements AutoCloseable {
     private void failed(K key, Throwable failure) {
         boolean conflict = failure instanceof KubernetesClientException refused && refused.getCode() == 409;
         Optional<String> denial = MissingPermission.in(failure).map(MissingPermission::toString);
-        String nature = conflict ? CONFLICT : denial.orElse(failure.getClass().getName());
+        String type = conflict ? CONFLICT : denial.orElse(failure.getClass().getName());
         Failing before = failing.get(key);
         int times = before == null ? 1 : before.times + 1;
-        failing.put(key, new Failing(times, nature, before == null ? time.nanos() : before.since));
+        failing.put(key, new Failing(times, type, before == null ? time.nanos() : before.since));
         Duration delay = backoff.delay(times, chance.getAsDouble());
         queue.retryAfter(key, delay);
         if (conflict) {
             // Conflicts are normal with optimistic concurrency. The retry sees the newer version.
             log.debug("controller={} key={} met a newer version, again in {} ms", name, key, delay.toMillis());
         } else if (denial.isPresent()) {
-            if (before == null || !before.nature.equals(nature)) {
-                log.warn("controller={} key={} {}", name, key, nature);
+            if (before == null || !before.type.equals(type)) {
+                log.warn("controller={} key={} {}", name, key, type);
             }
-        } else if (before == null || before.nature.equals(CONFLICT)) {
+        } else if (before == null || before.type.equals(CONFLICT)) {
             warn(key, delay, failure);
-        } else if (!before.nature.equals(nature)) {
+        } else if (!before.type.equals(type)) {
             log.warn("controller={} key={} still fails, now differently: {}", name, key, failure.toString());
         }
     }
@@ -194,7 +194,7 @@ public final class Controller<K> implements AutoCloseable {
     private void recovered(K key) {
         // Fast path: the map is nearly always empty.
         Failing before = failing.isEmpty() ? null : failing.remove(key);
-        if (before != null && !before.nature.equals(CONFLICT)) {
+        if (before != null && !before.type.equals(CONFLICT)) {
             log.info("controller={} key={} recovered after {} failures in {} ms", name, key, before.times,
                     time.since(before.since).toMillis());
         }

@@ -38,7 +38,7 @@ public final class Events implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Events.class);
     private static final int QUEUE = 4096;
     private static final int LONGEST_MESSAGE = 1024;
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
     private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss'Z'")
             .withZone(ZoneOffset.UTC);
 
@@ -52,7 +52,7 @@ public final class Events implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Thread writer;
     /** Used by the writer thread alone. */
-    private final EventLedger ledger = new EventLedger();
+    private final EventCorrelator correlator = new EventCorrelator();
     /** Used by the writer thread alone. */
     private boolean failing;
     /** The newest Event's name suffix, in nanoseconds since the epoch. Used only by the writer thread. */
@@ -139,7 +139,7 @@ public final class Events implements AutoCloseable {
         try {
             // A sentinel that wakes the writer, so that it notices the close.
             queue.offer(new Recorded(new ObjectReference(), Type.NORMAL, "", "", Instant.EPOCH));
-            if (!writer.join(PATIENCE)) {
+            if (!writer.join(FLUSH_TIMEOUT)) {
                 writer.interrupt();
             }
         } catch (InterruptedException ignored) {
@@ -165,14 +165,14 @@ public final class Events implements AutoCloseable {
     private void write(Recorded recorded) {
         ObjectReference involved = recorded.involved;
         NamespacedName name = NamespacedName.of(requireNonNullElse(involved.getNamespace(), ""), involved.getName());
-        EventLedger.Occurrence occurrence = new EventLedger.Occurrence(
+        EventCorrelator.Occurrence occurrence = new EventCorrelator.Occurrence(
                 requireNonNullElse(involved.getUid(), "") + requireNonNullElse(involved.getFieldPath(), ""), name,
                 requireNonNullElse(involved.getKind(), ""), recorded.type.text, recorded.reason, recorded.message);
         try {
-            switch (ledger.decide(occurrence, time.nanos())) {
-                case EventLedger.Decision.Create() -> create(occurrence, recorded);
-                case EventLedger.Decision.Count(String event, int count) -> count(occurrence, recorded, event, count);
-                case EventLedger.Decision.Drop() -> dropped.incrementAndGet();
+            switch (correlator.decide(occurrence, time.nanos())) {
+                case EventCorrelator.Decision.Create() -> create(occurrence, recorded);
+                case EventCorrelator.Decision.Count(String event, int count) -> count(occurrence, recorded, event, count);
+                case EventCorrelator.Decision.Drop() -> dropped.incrementAndGet();
             }
             failing = false;
         } catch (RuntimeException e) {
@@ -187,7 +187,7 @@ public final class Events implements AutoCloseable {
         }
     }
 
-    private void create(EventLedger.Occurrence occurrence, Recorded recorded) {
+    private void create(EventCorrelator.Occurrence occurrence, Recorded recorded) {
         String now = SECONDS.format(recorded.at);
         ObjectReference involved = recorded.involved;
         // As in Kubernetes, names sort by time, so lists are in order even though timestamps are coarse.
@@ -211,22 +211,22 @@ public final class Events implements AutoCloseable {
             }
             throw e;
         }
-        ledger.stored(occurrence, event.getMetadata().getName(), 1, time.nanos());
+        correlator.stored(occurrence, event.getMetadata().getName(), 1, time.nanos());
     }
 
-    private void count(EventLedger.Occurrence occurrence, Recorded recorded, String event, int count) {
+    private void count(EventCorrelator.Occurrence occurrence, Recorded recorded, String event, int count) {
         String patch = "{\"count\":" + count + ",\"lastTimestamp\":\"" + SECONDS.format(recorded.at) + "\"}";
         try {
             // Given only a name, the client would GET the Event first, which a node is not allowed to do.
             client.v1().events().inNamespace(namespace(recorded.involved))
                     .resource(new EventBuilder().withNewMetadata().withName(event).endMetadata().build())
                     .patch(PatchContext.of(PatchType.JSON_MERGE), patch);
-            ledger.stored(occurrence, event, count, time.nanos());
+            correlator.stored(occurrence, event, count, time.nanos());
         } catch (KubernetesClientException e) {
             if (e.getCode() != 404) {
                 throw e;
             }
-            ledger.lost(occurrence);
+            correlator.lost(occurrence);
             create(occurrence, recorded);
         }
     }

@@ -22,12 +22,12 @@ public final class Expectations<K> {
     private final Function<NamespacedName, @Nullable HasMetadata> find;
     private final Supplier<@Nullable String> revision;
     private final TimeSource time;
-    private final Duration patience;
+    private final Duration timeout;
     /** Holds only keys with pending writes. */
-    private final ConcurrentHashMap<K, Open> open = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<K, Pending> pending = new ConcurrentHashMap<>();
 
     /** A key's pending writes, as an immutable linked list, so that adding one takes constant time. */
-    private record Open(Awaited one, @Nullable Open others) {}
+    private record Pending(Awaited one, @Nullable Pending others) {}
 
     private sealed interface Awaited {
         long since();
@@ -42,15 +42,15 @@ public final class Expectations<K> {
      *
      * @param find looks up a cached object; returns null if it is absent
      * @param revision returns the cache's latest resourceVersion, or null before the first list
-     * @param patience the timeout after which an unobserved write expires
+     * @param timeout the timeout after which an unobserved write expires
      */
     public Expectations(Function<NamespacedName, @Nullable HasMetadata> find, Supplier<@Nullable String> revision,
             TimeSource time,
-            Duration patience) {
+            Duration timeout) {
         this.find = find;
         this.revision = revision;
         this.time = time;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Records a create or update for {@code key}. {@code answer} is the object that the API server returned. */
@@ -73,16 +73,16 @@ public final class Expectations<K> {
      * event.
      */
     public boolean met(K key) {
-        if (open.isEmpty()) {
+        if (pending.isEmpty()) {
             return true;
         }
         // Read the resourceVersion before the objects, so that it is never newer than they are.
         long reached = version(revision.get());
-        return open.computeIfPresent(key, (ignored, awaited) -> {
-            Open left = null;
-            for (Open at = awaited; at != null; at = at.others) {
-                if (!seen(at.one, reached) && time.since(at.one.since()).compareTo(patience) < 0) {
-                    left = new Open(at.one, left);
+        return pending.computeIfPresent(key, (ignored, awaited) -> {
+            Pending left = null;
+            for (Pending at = awaited; at != null; at = at.others) {
+                if (!seen(at.one, reached) && time.since(at.one.since()).compareTo(timeout) < 0) {
+                    left = new Pending(at.one, left);
                 }
             }
             return left;
@@ -91,11 +91,11 @@ public final class Expectations<K> {
 
     /** Discards the expectations of {@code key}, for example because its object was deleted. */
     public void forget(K key) {
-        open.remove(key);
+        pending.remove(key);
     }
 
     private void add(K key, Awaited awaited) {
-        open.compute(key, (ignored, known) -> new Open(awaited, known));
+        pending.compute(key, (ignored, known) -> new Pending(awaited, known));
     }
 
     private boolean seen(Awaited awaited, long reached) {

@@ -24,7 +24,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     // The fields below are guarded by the lock.
-    private final KeyLine<K> line;
+    private final WorkQueueState<K> queue;
     private boolean closed;
     private TimeSource.@Nullable Cancellable timer;
     private long timerDue;
@@ -37,7 +37,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     /** Creates an empty queue that measures delays with the given clock. */
     public WorkQueue(TimeSource time) {
         this.time = time;
-        this.line = new KeyLine<>(time.nanos());
+        this.queue = new WorkQueueState<>(time.nanos());
     }
 
     /**
@@ -59,7 +59,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     public void add(K key) {
         lock.lock();
         try {
-            if (!closed && line.add(key, time.nanos())) {
+            if (!closed && queue.add(key, time.nanos())) {
                 adds++;
                 changed.signal();
             }
@@ -76,7 +76,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
         lock.lock();
         try {
-            if (!closed && line.addAt(key, time.nanos() + nanosOf(delay))) {
+            if (!closed && queue.addAt(key, time.nanos() + nanosOf(delay))) {
                 setTimer();
             }
         } finally {
@@ -125,8 +125,8 @@ public final class WorkQueue<K> implements AutoCloseable {
             }
             long now = time.nanos();
             // Check for due keys here too, in case the timer thread is late.
-            adds += line.ring(now);
-            KeyLine.Taken<K> next = line.take(now);
+            adds += queue.addDue(now);
+            WorkQueueState.Taken<K> next = queue.take(now);
             if (next == null) {
                 return null;
             }
@@ -147,8 +147,8 @@ public final class WorkQueue<K> implements AutoCloseable {
     public void done(K key) {
         lock.lock();
         try {
-            line.done(key);
-            if (line.ready() > 0) {
+            queue.done(key);
+            if (queue.ready() > 0) {
                 changed.signal();
             }
         } finally {
@@ -160,7 +160,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     public Metrics metrics() {
         lock.lock();
         try {
-            return new Metrics(line.ready(), line.inHand(), line.alarms(), adds, retries, taken,
+            return new Metrics(queue.ready(), queue.inHand(), queue.alarms(), adds, retries, taken,
                     Duration.ofNanos(waitedNanos),
                     Duration.ofNanos(longestWaitNanos));
         } finally {
@@ -186,7 +186,7 @@ public final class WorkQueue<K> implements AutoCloseable {
 
     /** Sets the single timer to the earliest alarm. Called with the lock held. */
     private void setTimer() {
-        OptionalLong next = line.nextAlarm();
+        OptionalLong next = queue.nextAlarm();
         if (next.isEmpty() || (timer != null && timerDue - next.getAsLong() <= 0)) {
             return;
         }
@@ -194,17 +194,17 @@ public final class WorkQueue<K> implements AutoCloseable {
             timer.cancel();
         }
         timerDue = next.getAsLong();
-        timer = time.after(Duration.ofNanos(Math.max(0, timerDue - time.nanos())), this::ring);
+        timer = time.after(Duration.ofNanos(Math.max(0, timerDue - time.nanos())), this::addDue);
     }
 
-    private void ring() {
+    private void addDue() {
         lock.lock();
         try {
             timer = null;
             if (closed) {
                 return;
             }
-            int added = line.ring(time.nanos());
+            int added = queue.addDue(time.nanos());
             adds += added;
             for (int i = 0; i < added; i++) {
                 changed.signal();

@@ -53,10 +53,10 @@ class ShardsInClusterTest {
     private final SystemTime time = new SystemTime("test-time");
     private final List<ShardManager> managers = new ArrayList<>();
     private final List<ShardWorker> workers = new ArrayList<>();
-    private final Witness witness = new Witness();
+    private final InvariantChecker checker = new InvariantChecker();
 
     /** Tracks which worker is processing which object. */
-    private final class Witness {
+    private final class InvariantChecker {
         final Map<String, String> working = new ConcurrentHashMap<>();
         final Map<String, String> done = new ConcurrentHashMap<>();
         final Map<String, Long> epochs = new ConcurrentHashMap<>();
@@ -141,7 +141,7 @@ class ShardsInClusterTest {
         person.resources(ShardInstance.class).withName("a").delete();
         change(3);
         await().atMost(Duration.ofSeconds(60)).until(() -> changed(3) && owned() == 1L << 32);
-        assertThat(witness.doubles).isEmpty();
+        assertThat(checker.doubles).isEmpty();
     }
 
     @Test
@@ -213,7 +213,7 @@ class ShardsInClusterTest {
         ShardWorker worker = ShardWorker.start(person,
                 new ShardWorker.Place(new Identity("default", "keys", name, "", ""), config,
                         config.read(new Problems()).orElseThrow(), Duration.ofSeconds(10)),
-                witness.processor(name), time, InstantSource.system());
+                checker.processor(name), time, InstantSource.system());
         workers.add(worker);
         return worker;
     }
@@ -234,7 +234,7 @@ class ShardsInClusterTest {
     private boolean changed(int round) {
         return person.configMaps().withLabel("app", "keys").list().getItems().stream()
                 .allMatch(map -> Integer.toString(round).equals(map.getData().get("round"))
-                        && witness.done.containsKey("ConfigMap/default/" + map.getMetadata().getName() + "@"
+                        && checker.done.containsKey("ConfigMap/default/" + map.getMetadata().getName() + "@"
                                 + map.getMetadata().getResourceVersion()));
     }
 

@@ -58,7 +58,7 @@ public final class AllNodes implements NodeStreams, AutoCloseable {
     }
 
     /** The kubelet endpoint in the node's status. */
-    private Optional<URI> door(String name) {
+    private Optional<URI> kubeletEndpoint(String name) {
         KubernetesClient client = cluster.get();
         Node node = client == null ? null : client.nodes().withName(name).get();
         if (node == null || node.getStatus() == null || node.getStatus().getDaemonEndpoints() == null
@@ -77,16 +77,16 @@ public final class AllNodes implements NodeStreams, AutoCloseable {
         if (fleet != null && fleet.has(node)) {
             return new SimulatedNodes(simulated::get);
         }
-        return local.has(node) ? local : elsewhere();
+        return local.has(node) ? local : remoteNodes();
     }
 
-    private synchronized RemoteNodes elsewhere() throws PkiException {
+    private synchronized RemoteNodes remoteNodes() throws PkiException {
         if (credential == null) {
             credential = pki.renewedClient("kube-apiserver", API_SERVER, List.of());
         }
         Credential current = credential.get();
         if (!current.equals(shown)) {
-            remotes.add(new RemoteNodes(this::door, ClientContext.of(pki.authority().certificate(), current)));
+            remotes.add(new RemoteNodes(this::kubeletEndpoint, ClientContext.of(pki.authority().certificate(), current)));
             shown = current;
         }
         return remotes.getLast();

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Runtimes {
     private static final Logger log = LoggerFactory.getLogger(Runtimes.class);
-    private static final String MEMORY = "runtime";
+    private static final String RUNTIME_FILE = "runtime";
 
     private final Path directory;
     private final Map<String, String> environment;
@@ -68,7 +68,7 @@ public final class Runtimes {
         }
         ContainerRuntime runtime = start(kind, wanted.podRange());
         Files.createDirectories(directory);
-        Files.writeString(directory.resolve(MEMORY), name(kind) + "\n", StandardCharsets.US_ASCII);
+        Files.writeString(directory.resolve(RUNTIME_FILE), name(kind) + "\n", StandardCharsets.US_ASCII);
         return runtime;
     }
 
@@ -115,7 +115,7 @@ public final class Runtimes {
         if (old == RuntimeKind.DOCKER && engine().isEmpty()) {
             throw new UserError(
                     "this node's pods were run by Docker, whose engine does not respond; start it, so that they can be stopped, or delete "
-                            + directory.resolve(MEMORY)
+                            + directory.resolve(RUNTIME_FILE)
                             + " if none of them can still run");
         }
         try (ContainerRuntime runtime = start(old, Optional.empty())) {
@@ -128,7 +128,7 @@ public final class Runtimes {
     }
 
     private Optional<RuntimeKind> remembered() throws IOException {
-        Path memory = directory.resolve(MEMORY);
+        Path memory = directory.resolve(RUNTIME_FILE);
         if (Files.exists(memory)) {
             String name = Files.readString(memory, StandardCharsets.US_ASCII).strip().toUpperCase(Locale.ROOT);
             return Optional.of(RuntimeKind.valueOf(name));

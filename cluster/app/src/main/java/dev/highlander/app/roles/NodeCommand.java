@@ -122,8 +122,8 @@ public final class NodeCommand implements Callable<Integer> {
                         : HomeDirectory.current().resolve(".highlander-node-" + name);
                 Files.createDirectories(directory);
                 LocalNodes self = new LocalNodes(clock);
-                HttpServer door = closing.add("door", door(tls, name, self));
-                closing.add("certificate", NodeCertificate.follow(kubeconfig, tls, door, time));
+                HttpServer kubeletServer = closing.add("door", kubeletServer(tls, name, self));
+                closing.add("certificate", NodeCertificate.follow(kubeconfig, tls, kubeletServer, time));
                 ServiceNetwork services = closing.add("services",
                         ServiceNetwork.start(client, name, serviceRange.range(), clock, time));
                 ContainerRuntime containers = closing.add("runtime",
@@ -131,13 +131,13 @@ public final class NodeCommand implements Callable<Integer> {
                                 Optional.of(URI.create(client.getConfiguration().getMasterUrl()))).open(choice));
                 NodeOptions options = new NodeOptions(name, address, directory,
                         "v1.32.0+highlander-" + Version.text(), Map.of(), NodeOptions.DEFAULT_PODS).with(services)
-                        .withDoor(door.port()).evictingAt(thresholds);
+                        .withDoor(kubeletServer.port()).evictingAt(thresholds);
                 NodeAgent agent = closing.add("node", NodeAgent.start(client, containers,
                         manifests == null ? options : options.withManifests(manifests), clock, time));
                 self.add(name, agent);
                 closing.add("volumes", LocalVolumes.start(client, name, directory.resolve("volumes"), time, clock));
                 output.line("Highlander " + Version.text() + ": node " + name + " (" + containers.version() + ") of "
-                        + client.getMasterUrl() + ", door " + address + ":" + door.port());
+                        + client.getMasterUrl() + ", door " + address + ":" + kubeletServer.port());
                 stop.await();
                 CompletionStage<?> forced = ForcedStop.onNextInterrupt();
                 output.line("stopping: the containers are given their time to finish; Ctrl-C kills them");
@@ -172,7 +172,7 @@ public final class NodeCommand implements Callable<Integer> {
         return user.substring(USER.length());
     }
 
-    private HttpServer door(Tls tls, String name, LocalNodes self) throws IOException {
+    private HttpServer kubeletServer(Tls tls, String name, LocalNodes self) throws IOException {
         try {
             return HttpServer.start(new InetSocketAddress(address, port), tls, HttpLimits.defaults(),
                     new NodeDoor(name, self, user -> user.name().equals(AllNodes.API_SERVER)));

@@ -134,12 +134,12 @@ public final class ApiServerCommand implements Callable<Integer> {
         Store store = closing.add("store", storage.open(directory,
                 EmbeddedCluster.storeOptions(Runtime.getRuntime().maxMemory()).observedBy(new StoreMetrics(metrics))));
         ClusterKeys.of(keys).bind(store, keyFolder, sharedStore.replaceKeys);
-        AllNodes ways = closing.add("ways to nodes", new AllNodes(new LocalNodes(clock), keys));
+        AllNodes allNodes = closing.add("ways to nodes", new AllNodes(new LocalNodes(clock), keys));
         ApiServer api = closing.add("API server",
-                ApiServer.over(store, EmbeddedCluster.options(keys, services, ways, metrics, time, clock)
+                ApiServer.over(store, EmbeddedCluster.options(keys, services, allNodes, metrics, time, clock)
                         .withLimits(limits).withStorageQuota(quota.bytes())));
         closing.add("policy status", api.checkPolicies());
-        ways.findBy(closing.add("client", EmbeddedCluster.client(new LocalClients(api.handler()), "system:apiserver")));
+        allNodes.findBy(closing.add("client", EmbeddedCluster.client(new LocalClients(api.handler()), "system:apiserver")));
         HttpServer server = closing.add("https", EmbeddedCluster.listen(address, keys, api));
         closing.add("certificates", Certificates.keep(keys, server, directory.resolve("kubeconfig"), metrics, time));
         return server;

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChildProcesses implements AutoCloseable {
     private static final String ERROR = "highlander: ";
-    private static final int MISTAKE = 2;
+    private static final int USAGE_ERROR = 2;
     /** A process that runs this long resets its backoff. */
-    private static final Duration LASTING = Duration.ofSeconds(20);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    private static final Duration BACKOFF_RESET = Duration.ofSeconds(20);
+    private static final Duration MAX_RESTART_DELAY = Duration.ofSeconds(30);
 
     private final TimeSource time;
     private final Output output;
@@ -50,15 +50,15 @@ final class ChildProcesses implements AutoCloseable {
      * @param id its name, which also marks its status lines
      * @param place its URL or description, for the banner
      * @param arguments the command with its options
-     * @param vital whether a usage error at its first start is {@link #mistake reported} instead of retried
+     * @param vital whether a usage error at its first start is {@link #startupError reported} instead of retried
      * @param pause the restart delay
-     * @param toEnd the timeout for a graceful stop
+     * @param stopTimeout the timeout for a graceful stop
      * @param environment additional environment variables
      */
-    record Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration toEnd,
+    record Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration stopTimeout,
             Map<String, String> environment) {
-        Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration toEnd) {
-            this(id, place, arguments, vital, pause, toEnd, Map.of());
+        Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration stopTimeout) {
+            this(id, place, arguments, vital, pause, stopTimeout, Map.of());
         }
     }
 
@@ -71,7 +71,7 @@ final class ChildProcesses implements AutoCloseable {
         private long startedAt;
         private int starts;
         private int failures;
-        private String mistake = "";
+        private String startupError = "";
 
         Member(Part part, PartLog log) {
             this.part = part;
@@ -119,10 +119,10 @@ final class ChildProcesses implements AutoCloseable {
     }
 
     /** The usage error that kept a vital component from starting, if any. */
-    Optional<String> mistake() {
+    Optional<String> startupError() {
         return members.stream().map(member -> {
             synchronized (member) {
-                return member.mistake;
+                return member.startupError;
             }
         }).filter(text -> !text.isEmpty()).findFirst();
     }
@@ -143,11 +143,11 @@ final class ChildProcesses implements AutoCloseable {
             member.process = process;
             member.starts++;
             member.startedAt = time.nanos();
-            Thread.ofVirtual().name("hear-" + member.part.id()).start(() -> hear(member, process));
+            Thread.ofVirtual().name("hear-" + member.part.id()).start(() -> forwardOutput(member, process));
         }
     }
 
-    private void hear(Member member, Process process) {
+    private void forwardOutput(Member member, Process process) {
         String id = member.part.id();
         String error = "";
         try (BufferedReader said = new BufferedReader(
@@ -169,13 +169,13 @@ final class ChildProcesses implements AutoCloseable {
     }
 
     private void ended(Member member, Process process, String error) {
-        boolean mistaken = process.onExit().join().exitValue() == MISTAKE;
+        boolean mistaken = process.onExit().join().exitValue() == USAGE_ERROR;
         Duration pause;
         synchronized (member) {
-            boolean lasted = time.since(member.startedAt).compareTo(LASTING) >= 0;
+            boolean lasted = time.since(member.startedAt).compareTo(BACKOFF_RESET) >= 0;
             member.failures = lasted ? 0 : member.failures + 1;
             if (mistaken && member.part.vital() && member.starts == 1) {
-                member.mistake = error;
+                member.startupError = error;
                 return;
             }
             pause = pause(member.part.pause(), member.failures);
@@ -183,7 +183,7 @@ final class ChildProcesses implements AutoCloseable {
         output.line(member.part.id() + " (process " + process.pid() + ") has ended"
                 + (error.isEmpty() ? "" : ": " + error) + "; it is started again "
                 + (pause.isZero() ? "at once" : "in " + pause.toSeconds() + " s"));
-        time.after(pause, () -> Thread.ofVirtual().start(() -> again(member)));
+        time.after(pause, () -> Thread.ofVirtual().start(() -> restart(member)));
     }
 
     /** The restart delay: the component's own at first, then exponential backoff up to 30 seconds. */
@@ -191,12 +191,12 @@ final class ChildProcesses implements AutoCloseable {
         if (failures <= 1) {
             return own;
         }
-        Duration longer = ExponentialBackoff.doubling(Duration.ofSeconds(1), LONGEST_PAUSE).delay(failures - 1);
+        Duration longer = ExponentialBackoff.doubling(Duration.ofSeconds(1), MAX_RESTART_DELAY).delay(failures - 1);
         Duration least = longer.compareTo(own) < 0 ? own : longer;
-        return least.compareTo(LONGEST_PAUSE) < 0 ? least : LONGEST_PAUSE;
+        return least.compareTo(MAX_RESTART_DELAY) < 0 ? least : MAX_RESTART_DELAY;
     }
 
-    private void again(Member member) {
+    private void restart(Member member) {
         try {
             start(member);
             synchronized (member) {
@@ -253,7 +253,7 @@ final class ChildProcesses implements AutoCloseable {
             return;
         }
         try {
-            if (!process.waitFor(member.part.toEnd().toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(member.part.stopTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
             }
         } catch (InterruptedException e) {

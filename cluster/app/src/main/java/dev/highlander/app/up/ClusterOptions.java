@@ -24,7 +24,7 @@ record ClusterOptions(int apiPort, Storage storage, Simulation simulation, Runti
                 services, new StorageQuotaOption().bytes(), false);
     }
 
-    ClusterOptions keptIn(Storage other) {
+    ClusterOptions withStorage(Storage other) {
         return new ClusterOptions(apiPort, other, simulation, containers, services, storageQuota, replaceKeys);
     }
 }

@@ -45,13 +45,13 @@ import java.util.stream.IntStream;
  */
 final class ClusterProcesses implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(5);
-    private static final long BETWEEN_LOOKS_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
     /** The only API server is restarted immediately, because everything depends on it. */
-    private static final Duration API_PAUSE = Duration.ZERO;
+    private static final Duration API_RESTART_DELAY = Duration.ZERO;
     /** Shorter than every lease and grace period, so that a restarted node is not considered dead. */
-    private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final Duration TO_END = Duration.ofSeconds(15);
-    private static final Duration NODE_TO_END = ShutdownGrace.UNLIMITED.total();
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration NODE_STOP_TIMEOUT = ShutdownGrace.UNLIMITED.total();
 
     private final Closing closing;
     private final Output output;
@@ -117,7 +117,7 @@ final class ClusterProcesses implements AutoCloseable {
                     List.of("apiserver", "--data-dir", home.toString(), "--api-port", Integer.toString(port),
                             ServiceRangeOption.NAME, size.services.toString(), StorageQuotaOption.NAME,
                             Long.toString(size.storageQuota), ClusterKeys.REPLACE + "=" + size.replaceKeys),
-                    true, API_PAUSE, TO_END)));
+                    true, API_RESTART_DELAY, STOP_TIMEOUT)));
             Path kubeconfig = home.resolve("kubeconfig");
             await(api, server, kubeconfig);
             // The banner suggests applying a workload, and is printed before any controller has started.
@@ -129,10 +129,10 @@ final class ClusterProcesses implements AutoCloseable {
             closing.add("events", EventLines.watch(watcher, InstantSource.system(), output));
             closing.add("exits", ExitLines.watch(watcher, InstantSource.system(), output));
             ClusterPki pki = ClusterPki.open(home.resolve("pki"), List.of(), InstantSource.system());
-            int standing = Math.max(1, size.controllers.count());
+            int replicas = Math.max(1, size.controllers.count());
             List<Part> parts = new ArrayList<>();
-            parts.addAll(elected("scheduler", standing, pki, server, List.of()));
-            parts.addAll(elected("controller-manager", standing, pki, server,
+            parts.addAll(elected("scheduler", replicas, pki, server, List.of()));
+            parts.addAll(elected("controller-manager", replicas, pki, server,
                     List.of(ServiceRangeOption.NAME, size.services.toString())));
             keep("schedulers and controllers", table, parts);
             FormerNodes.end(home, own.path(),
@@ -154,16 +154,16 @@ final class ClusterProcesses implements AutoCloseable {
         /** The first response may be slow, because the API server loads all objects first. */
         private void await(ChildProcesses api, URI server, Path kubeconfig) throws InterruptedException {
             long began = time.nanos();
-            while (!answers(server, kubeconfig)) {
-                Optional<String> mistake = api.mistake();
-                if (mistake.isPresent()) {
-                    throw new UserError(mistake.get());
+            while (!isResponding(server, kubeconfig)) {
+                Optional<String> startupError = api.startupError();
+                if (startupError.isPresent()) {
+                    throw new UserError(startupError.get());
                 }
                 if (time.since(began).compareTo(START) > 0) {
                     throw new UserError("the API server has not responded within " + START.toMinutes() + " min; "
                             + own.resolve("logs").resolve("apiserver.log") + " may have the cause");
                 }
-                boolean _ = new CountDownLatch(1).await(BETWEEN_LOOKS_MILLIS, TimeUnit.MILLISECONDS);
+                boolean _ = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
 
@@ -177,7 +177,7 @@ final class ClusterProcesses implements AutoCloseable {
                 List<String> arguments = new ArrayList<>(List.of(role, "--id", id, "--kubeconfig",
                         kubeconfig.toString()));
                 arguments.addAll(more);
-                parts.add(new Part(id, "one of them acts", arguments, false, PAUSE, TO_END));
+                parts.add(new Part(id, "one of them acts", arguments, false, RESTART_DELAY, STOP_TIMEOUT));
             }
             return parts;
         }
@@ -196,13 +196,13 @@ final class ClusterProcesses implements AutoCloseable {
                                 "--shutdown-grace-period-critical-pods",
                                 Long.toString(ShutdownGrace.UNLIMITED.critical().toSeconds())));
                 words.addAll(size.runtime.arguments());
-                parts.add(new Part(name, "runs pods", words, false, PAUSE, NODE_TO_END));
+                parts.add(new Part(name, "runs pods", words, false, RESTART_DELAY, NODE_STOP_TIMEOUT));
             }
             return parts;
         }
     }
 
-    private static boolean answers(URI server, Path kubeconfig) {
+    private static boolean isResponding(URI server, Path kubeconfig) {
         if (!Files.exists(kubeconfig)) {
             return false;
         }

@@ -21,9 +21,9 @@ import java.util.stream.IntStream;
  */
 final class ControllerParts {
     /** Long enough to observe the failover. */
-    private static final Duration PAUSE = Duration.ofSeconds(3);
-    private static final Duration TO_END = Duration.ofSeconds(15);
-    private static final int MAJORITY_OF_MORE = 3;
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(3);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+    private static final int MIN_RAFT_MEMBERS = 3;
 
     private final HighlanderConfig config;
     private final Optional<Path> file;
@@ -56,7 +56,7 @@ final class ControllerParts {
         List<Integer> consoles = config.port() == 0
                 ? FreePorts.find(count)
                 : IntStream.range(config.port(), config.port() + count).boxed().toList();
-        if (count >= MAJORITY_OF_MORE && !group.usesConfiguredStore()) {
+        if (count >= MIN_RAFT_MEMBERS && !group.usesConfiguredStore()) {
             return byRaft(consoles, folder, renewals, clock);
         }
         List<Part> parts = new ArrayList<>();
@@ -110,7 +110,7 @@ final class ControllerParts {
         arguments.addAll(ownership);
         arguments.addAll(ConsoleEntrance.flags(config.console()));
         file.ifPresent(path -> arguments.addAll(List.of("--config", path.toString())));
-        return new Part(id(index), ConsoleEntrance.url(config.console(), port), arguments, false, PAUSE, TO_END,
+        return new Part(id(index), ConsoleEntrance.url(config.console(), port), arguments, false, RESTART_DELAY, STOP_TIMEOUT,
                 group.environment());
     }
 

@@ -69,12 +69,12 @@ import org.slf4j.LoggerFactory;
 final class EmbeddedCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
     /** The heap divisor for the history that watches and old views may request. */
-    private static final int PART_FOR_THE_PAST = 12;
+    private static final int HISTORY_HEAP_DIVISOR = 12;
     /** The heap divisor for the bodies of requests in flight. */
-    private static final int PART_FOR_REQUESTS = 8;
+    private static final int REQUESTS_HEAP_DIVISOR = 8;
 
     /** Delays the garbage collector, whose watches on every resource would slow down the first pods. */
-    private static final Duration COLLECTING = Duration.ofSeconds(1);
+    private static final Duration GC_START_DELAY = Duration.ofSeconds(1);
 
     /** Workers are processes of this build. */
     private static final ManagerSettings SHARDS = new ManagerSettings("highlander", workerCommand(),
@@ -134,7 +134,7 @@ final class EmbeddedCluster implements AutoCloseable {
     /** Limits the history to a fraction of a typical heap, leaving the rest for current objects. */
     static StoreOptions storeOptions(long heap) {
         StoreOptions defaults = StoreOptions.defaults();
-        long part = Math.min(heap, HeapLimit.USUAL) / PART_FOR_THE_PAST;
+        long part = Math.min(heap, HeapLimit.USUAL) / HISTORY_HEAP_DIVISOR;
         return defaults.keeping(defaults.keepEvents(), Math.min(defaults.keepBytes(), part), defaults.keepFor());
     }
 
@@ -155,9 +155,9 @@ final class EmbeddedCluster implements AutoCloseable {
             LocalNodes reachable = new LocalNodes(clock);
             ClusterPki pki = Aside.of(keys);
             ClusterKeys.of(pki).bind(store, directory.resolve("pki"), options.replaceKeys());
-            AllNodes ways = closing.add("ways to nodes", new AllNodes(reachable, pki));
+            AllNodes allNodes = closing.add("ways to nodes", new AllNodes(reachable, pki));
             ApiServer api = closing.add("API server", ApiServer.over(store,
-                    options(pki, options.services(), ways, metrics, time, clock)
+                    options(pki, options.services(), allNodes, metrics, time, clock)
                             .withStorageQuota(options.storageQuota())));
             closing.add("policy status", api.checkPolicies());
 
@@ -168,7 +168,7 @@ final class EmbeddedCluster implements AutoCloseable {
             closing.add("certificates", Certificates.keep(pki, server, kubeconfig, metrics, time));
 
             LocalClients clients = new LocalClients(api.handler(), DeferredReaders.serialization());
-            ways.findBy(component(closing, clients, "system:apiserver"));
+            allNodes.findBy(component(closing, clients, "system:apiserver"));
             // Install the CRDs before the informers start, which need them and would compete for the CPU.
             try (KubernetesClient client = clients.client(component("system:highlander"))) {
                 Definitions.install(client, CustomResources.GROUP);
@@ -187,12 +187,12 @@ final class EmbeddedCluster implements AutoCloseable {
                 closing.add("volumes", LocalVolumes.start(component(closing, clients, "system:local-volumes"),
                         nodes.name(), options.storage().volumes(directory), time, clock));
             } else if (nodes instanceof Nodes.Fleet(SimulatedFleet fleet, int _)) {
-                ways.add(fleet);
+                allNodes.add(fleet);
                 closing.add("volumes", LocalVolumes.start(component(closing, clients, "system:local-volumes"),
                         nodes.name(), fleet::has, options.storage().volumes(directory), time, clock));
             }
             Controllers.Options settings = Controllers.Options.DEFAULT
-                    .withRootCa(Pem.encode(pki.authority().certificate())).withCollectingAfter(COLLECTING)
+                    .withRootCa(Pem.encode(pki.authority().certificate())).withCollectingAfter(GC_START_DELAY)
                     .withApiServer(new ApiServiceController.Place(nodeName, "127.0.0.1", server.port(),
                             options.services().apiServer()));
             parts.add("kube-controller-manager", client -> Controllers.start(client, settings, time, clock));
@@ -241,7 +241,7 @@ final class EmbeddedCluster implements AutoCloseable {
         return ApiServerOptions.defaults(time)
                 .withClock(clock)
                 .withSigning(pki.serviceAccountKey())
-                .withBodyBytes(Math.clamp(Runtime.getRuntime().maxMemory() / PART_FOR_REQUESTS, 4 << 20, 1 << 30))
+                .withBodyBytes(Math.clamp(Runtime.getRuntime().maxMemory() / REQUESTS_HEAP_DIVISOR, 4 << 20, 1 << 30))
                 .withServices(ServiceAddresses.USUAL.from(services.addresses().base(), services.addresses().size()))
                 .withNodes(nodes)
                 .withMetrics(metrics)

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** A child process's log file, rotated with one backup. Thread-safe. */
 final class PartLog {
     private static final Logger LOG = LoggerFactory.getLogger(PartLog.class);
-    private static final long FULL = 5L << 20;
+    private static final long MAX_BYTES = 5L << 20;
 
     private final Path file;
     // Guarded by this.
@@ -32,7 +32,7 @@ final class PartLog {
     synchronized void write(String line) {
         byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
         try {
-            if (size + bytes.length > FULL) {
+            if (size + bytes.length > MAX_BYTES) {
                 Files.move(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
                 size = 0;
             }

@@ -65,8 +65,8 @@ public final class UpCommand implements Callable<Integer> {
     @Nullable
     RuntimeKind runtime;
 
-    private static final int MOST_CONTROLLERS = 7;
-    private static final int MOST_NODES = 20;
+    private static final int MAX_CONTROLLERS = 7;
+    private static final int MAX_NODES = 20;
 
     @Option(names = "--nodes", paramLabel = "N", defaultValue = "0", description = "Run each component as a separate process, with this many nodes on this machine. With --controllers, scheduler and controller manager get standbys too. Default: 0, all in this process.")
     int nodes;
@@ -114,11 +114,11 @@ public final class UpCommand implements Callable<Integer> {
             throw new UserError(
                     "--api-port " + apiPort + ": expected a port from 1 to 65535, or 0 for any that is free");
         }
-        if (controllers < 0 || controllers > MOST_CONTROLLERS) {
-            throw new UserError("--controllers " + controllers + ": expected 0 to " + MOST_CONTROLLERS);
+        if (controllers < 0 || controllers > MAX_CONTROLLERS) {
+            throw new UserError("--controllers " + controllers + ": expected 0 to " + MAX_CONTROLLERS);
         }
-        if (nodes < 0 || nodes > MOST_NODES) {
-            throw new UserError("--nodes " + nodes + ": expected 0 to " + MOST_NODES);
+        if (nodes < 0 || nodes > MAX_NODES) {
+            throw new UserError("--nodes " + nodes + ": expected 0 to " + MAX_NODES);
         }
         Optional<PostgresStoreConfig> shared = sharedStore.config(System.getenv());
         if (shared.isPresent() && (ephemeral || controllers > 1)) {

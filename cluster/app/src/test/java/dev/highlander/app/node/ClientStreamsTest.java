@@ -40,12 +40,12 @@ class ClientStreamsTest {
     static Path directory;
 
     @SuppressWarnings("NullAway.Init") // set before the tests
-    static NodeWorld world;
+    static NodeFixture world;
 
     @BeforeAll
     static void start() throws Exception {
-        world = new NodeWorld(directory);
-        world.run("web", NodeWorld.container("echo begun; while true; do sleep 1; done"));
+        world = new NodeFixture(directory);
+        world.run("web", NodeFixture.container("echo begun; while true; do sleep 1; done"));
     }
 
     @AfterAll
@@ -138,7 +138,7 @@ class ClientStreamsTest {
 
     @Test
     void whoJoinsAMainProcessSpeaksToItAndHearsIt() throws Exception {
-        world.run("talk", new ContainerBuilder(NodeWorld.container("while read -r line; do echo \"heard $line\"; done"))
+        world.run("talk", new ContainerBuilder(NodeFixture.container("while read -r line; do echo \"heard $line\"; done"))
                 .withStdin(true).build());
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         try (ExecWatch visit = pod("talk").redirectingInput().writingOutput(output).attach()) {
@@ -178,7 +178,7 @@ class ClientStreamsTest {
 
     @Test
     void aContainerIsAddedToLookIntoARunningPod() throws Exception {
-        world.run("observed", NodeWorld.container("sleep 4711"));
+        world.run("observed", NodeFixture.container("sleep 4711"));
         pod("observed").ephemeralContainers().edit(pod -> new PodBuilder(pod).editSpec()
                 .addToEphemeralContainers(new EphemeralContainerBuilder().withName("look").withImage("none")
                         .withTargetContainerName("main").withCommand("sh", "-c", "cat /proc/*/cmdline | tr '\\0' ' '")

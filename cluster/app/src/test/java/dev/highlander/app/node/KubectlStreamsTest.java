@@ -39,7 +39,7 @@ class KubectlStreamsTest {
     static Path directory;
 
     @SuppressWarnings("NullAway.Init") // set before the tests
-    static NodeWorld world;
+    static NodeFixture world;
 
     @SuppressWarnings("NullAway.Init") // set before the tests
     static Kubectl kubectl;
@@ -47,9 +47,9 @@ class KubectlStreamsTest {
     @BeforeAll
     static void start() throws Exception {
         Kubectl.assume();
-        world = new NodeWorld(directory);
+        world = new NodeFixture(directory);
         kubectl = new Kubectl(world.cluster.kubeconfig(), directory);
-        world.run("web", NodeWorld.container("echo one; echo two; while true; do sleep 1; done"));
+        world.run("web", NodeFixture.container("echo one; echo two; while true; do sleep 1; done"));
     }
 
     @AfterAll
@@ -145,7 +145,7 @@ class KubectlStreamsTest {
 
     @Test
     void runWithInputSpeaksToANewPodAndTellsHowItEnded() throws Exception {
-        String overrides = "{\"spec\":{\"nodeName\":\"" + NodeWorld.NODE + "\"}}";
+        String overrides = "{\"spec\":{\"nodeName\":\"" + NodeFixture.NODE + "\"}}";
         Kubectl.Result result = kubectl.run("to be read\n", "run", "once", "--image=none", "-i", "--rm", "--quiet",
                 "--restart=Never", "--overrides=" + overrides, "--command", "--", "sh", "-c",
                 "read -r line; echo \"read: $line\"; cat; exit 4");
@@ -162,7 +162,7 @@ class KubectlStreamsTest {
 
     @Test
     void attachShowsWhatIsWritten() throws Exception {
-        world.run("ticks", new ContainerBuilder(NodeWorld.container("while sleep 0.1; do printf tick; done")).build());
+        world.run("ticks", new ContainerBuilder(NodeFixture.container("while sleep 0.1; do printf tick; done")).build());
         Process attach = kubectl.start("attach", "ticks");
         try {
             assertThat(attach.getInputStream().readNBytes(8)).asString(UTF_8).isEqualTo("ticktick");
@@ -183,7 +183,7 @@ class KubectlStreamsTest {
 
     @Test
     void aRunningContainerMayUseMoreByResize() throws Exception {
-        world.run("grows", new ContainerBuilder(NodeWorld.container("sleep 1000")).withNewResources()
+        world.run("grows", new ContainerBuilder(NodeFixture.container("sleep 1000")).withNewResources()
                 .addToLimits("memory", new Quantity("64Mi")).addToRequests("memory", new Quantity("32Mi"))
                 .endResources()
                 .build());
@@ -218,7 +218,7 @@ class KubectlStreamsTest {
             int port = site.getAddress().getPort();
             String pods = "/api/v1/namespaces/default/pods/web:" + port + "/proxy/";
             assertThat(kubectl.run("", "get", "--raw", pods + "a/b?c=d").output()).isEqualTo("GET /a/b?c=d null");
-            assertThat(kubectl.run("", "get", "--raw", "/api/v1/nodes/" + NodeWorld.NODE + ":" + port + "/proxy/x")
+            assertThat(kubectl.run("", "get", "--raw", "/api/v1/nodes/" + NodeFixture.NODE + ":" + port + "/proxy/x")
                     .output())
                     .isEqualTo("GET /x null");
             world.client.resource(new ServiceBuilder().withNewMetadata().withName("site").withNamespace("default")

@@ -62,7 +62,7 @@ class EverydayCommandsTest {
     private RunningWorld world;
 
     /** A command's exit code and output. */
-    private record Said(int code, String out, String err) {}
+    private record CommandResult(int code, String out, String err) {}
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
@@ -84,12 +84,12 @@ class EverydayCommandsTest {
         world.close();
     }
 
-    private Said run(String... arguments) {
+    private CommandResult run(String... arguments) {
         return as(List.of("--token-file", folder.resolve("operate").toString()), arguments);
     }
 
     /** Runs a command with the given credential flags. */
-    private Said as(List<String> who, String... arguments) {
+    private CommandResult as(List<String> who, String... arguments) {
         List<String> line = new ArrayList<>(Arrays.asList(arguments));
         line.addAll(who);
         line.addAll(List.of("--url", world.console().toString(), "--ca-file",
@@ -97,20 +97,20 @@ class EverydayCommandsTest {
         return command(line.toArray(String[]::new));
     }
 
-    private static Said command(String... line) {
+    private static CommandResult command(String... line) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int code = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err)).execute(line);
-        return new Said(code, out.toString(), err.toString());
+        return new CommandResult(code, out.toString(), err.toString());
     }
 
-    private static JsonNode json(Said said) throws Exception {
+    private static JsonNode json(CommandResult said) throws Exception {
         return new ObjectMapper().readTree(said.out);
     }
 
     @Test
     void whatRunsIsListedForPeopleAndForPrograms() throws Exception {
-        Said table = run("workloads");
+        CommandResult table = run("workloads");
         assertThat(table.code).isZero();
         assertThat(table.out.lines().findFirst().orElse(""))
                 .matches("NAMESPACE +NAME +KIND +PHASE +HEALTHY +RESTARTS +CHANGED +NODE LOSS");
@@ -128,8 +128,8 @@ class EverydayCommandsTest {
 
     @Test
     void whoLeadsIsToldInAWordAndInFull() throws Exception {
-        assertThat(run("leader")).isEqualTo(new Said(0, "tester\n", ""));
-        Said status = run("status");
+        assertThat(run("leader")).isEqualTo(new CommandResult(0, "tester\n", ""));
+        CommandResult status = run("status");
         assertThat(status.code).as(status.toString()).isZero();
         assertThat(status.out).contains("tester of tenant default", "(this one), epoch", "memory, reachable",
                 "Normal, ready");
@@ -146,7 +146,7 @@ class EverydayCommandsTest {
         await().atMost(Duration.ofSeconds(30)).until(() -> json(run("workloads", "mute", "-o", "json")).path("phase")
                 .asText().equals("Suspended"));
         assertThat(run("pods").out).doesNotContain("mute-pod");
-        Said refused = run("restart", "mute");
+        CommandResult refused = run("restart", "mute");
         assertThat(refused.code).isEqualTo(1);
         assertThat(refused.err).isEqualTo("highlander: process default/mute is suspended; start it with "
                 + "`highlander resume mute`\n");
@@ -191,7 +191,7 @@ class EverydayCommandsTest {
 
     @Test
     void aCronJobRunsWhenItIsTold() {
-        Said said = run("run", "report");
+        CommandResult said = run("run", "report");
         assertThat(said.out).matches("cronjob default/report runs now, as job report-\\w+\n");
         await().atMost(Duration.ofSeconds(60)).until(() -> run("logs", "report").out.equals("reported\n"));
         assertThat(run("run", "beat").err).contains("is no cron job");
@@ -271,7 +271,7 @@ class EverydayCommandsTest {
     @Test
     void aMistakeIsOneLineThatSaysWhatToDo() {
         assertThat(run("suspend", "beet")).isEqualTo(
-                new Said(2, "", "highlander: no workload is called beet; did you mean beat?\n"));
+                new CommandResult(2, "", "highlander: no workload is called beet; did you mean beat?\n"));
         assertThat(run("logs", "zzzzzzz").err).contains("there are beat, mute, report");
         StringWriter err = new StringWriter();
         assertThat(Main.commandLine().setErr(new PrintWriter(err)).execute("status", "--port", "1")).isEqualTo(2);
@@ -281,7 +281,7 @@ class EverydayCommandsTest {
 
     @Test
     void whoComesInMayDoWhatTheirTokenOrCertificateIsGoodFor() throws Exception {
-        Said stranger = as(List.of(), "workloads");
+        CommandResult stranger = as(List.of(), "workloads");
         assertThat(stranger.code).isEqualTo(2);
         assertThat(stranger.err).contains("this console wants a token", "--token-file FILE, or in HIGHLANDER_TOKEN");
         pki.client("jane", "jane", List.of("highlander:read"));
@@ -289,9 +289,9 @@ class EverydayCommandsTest {
         pki.client("jim", "jim", List.of("others"));
         for (List<String> reader : List.of(List.of("--token-file", folder.resolve("read").toString()),
                 certificate("jane"))) {
-            assertThat(as(reader, "leader")).isEqualTo(new Said(0, "tester\n", ""));
+            assertThat(as(reader, "leader")).isEqualTo(new CommandResult(0, "tester\n", ""));
             assertThat(as(reader, "resume", "beat")).isEqualTo(
-                    new Said(2, "", "highlander: this needs the role operate; yours is read\n"));
+                    new CommandResult(2, "", "highlander: this needs the role operate; yours is read\n"));
         }
         assertThat(as(certificate("joe"), "resume", "beat").out).contains("was not suspended");
         assertThat(as(certificate("jim"), "leader").err).contains("wants a token");
@@ -344,7 +344,7 @@ class EverydayCommandsTest {
 
     @Test
     void theScriptsOfTheGoControllerMakeAndRemoveACronJob() throws Exception {
-        Said made = script("create-cronjob-crd.sh", "--name=tidy", "--schedule=*/5 * * * *",
+        CommandResult made = script("create-cronjob-crd.sh", "--name=tidy", "--schedule=*/5 * * * *",
                 "--command=echo \"it's\" \\$HOME `id` # all of it");
         assertThat(made.out).contains("workloadcronjob.highlander.plexobject.io/tidy created");
         await().atMost(Duration.ofSeconds(30)).until(() -> run("workloads", "tidy").code == 0 && isHealthy("tidy"));
@@ -360,7 +360,7 @@ class EverydayCommandsTest {
         assertThat(script("delete-workload-crd.sh", "--name=tidy", "--kind=CronJob").code).isEqualTo(2);
     }
 
-    private Said script(String name, String... arguments) throws Exception {
+    private CommandResult script(String name, String... arguments) throws Exception {
         List<String> line = new ArrayList<>(List.of("/bin/sh", Path.of("../../scripts", name).toString()));
         line.addAll(Arrays.asList(arguments));
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
@@ -369,6 +369,6 @@ class EverydayCommandsTest {
         Process process = builder.start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        return new Said(process.exitValue(), out, "");
+        return new CommandResult(process.exitValue(), out, "");
     }
 }

@@ -73,7 +73,7 @@ class AttemptsTest {
     void start(@TempDir Path directory) throws IOException, InterruptedException {
         folder = directory;
         world = RunningWorld.start(folder, CONFIG.replace("FOLDER", folder.toString()));
-        await().atMost(ChildUp.PATIENCE).until(() -> world.workload("backup").path("details").has("nextScheduleTime"));
+        await().atMost(ChildUp.TIMEOUT).until(() -> world.workload("backup").path("details").has("nextScheduleTime"));
         series = new ScrapedSeries(() -> page("/metrics"));
         table = new OnUp();
     }
@@ -111,7 +111,7 @@ class AttemptsTest {
         assertThat(failed.code).isOne();
         assertThat(failed.out).containsOnlyOnce("No such file").doesNotContain("pruned");
         assertThat(failed.err).endsWith("Failed: main exited with code 1\n");
-        await().atMost(ChildUp.PATIENCE)
+        await().atMost(ChildUp.TIMEOUT)
                 .until(() -> cli("workloads", "backup").out.contains("main exited with code 1"));
 
         Files.writeString(folder.resolve("dump"), "rows\n");
@@ -119,7 +119,7 @@ class AttemptsTest {
         assertThat(succeeded.code).isZero();
         assertThat(succeeded.out).isEqualTo("rows\npacked\npruned\n");
 
-        await().atMost(ChildUp.PATIENCE)
+        await().atMost(ChildUp.TIMEOUT)
                 .until(() -> world.kubectl().pods().withLabel("app", "backup").list().getItems().isEmpty());
         assertThat(cli("runs", "backup").out).containsSubsequence("ATTEMPTS", "Succeeded", "Failed",
                 "main exited with code 1");

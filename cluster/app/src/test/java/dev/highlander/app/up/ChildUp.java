@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 /** {@code highlander up} in a child JVM, on free ports. */
 final class ChildUp implements AutoCloseable {
     /** Generous, for busy machines. */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final Pattern CONSOLE = Pattern.compile("console +(http://127\\.0\\.0\\.1:\\d+/)");
     private static final Pattern KUBECONFIG = Pattern.compile("kubeconfig +(\\S+)");
@@ -84,7 +84,7 @@ final class ChildUp implements AutoCloseable {
 
     /** Waits for the banner. */
     ChildUp awaitAnnounced() {
-        await().atMost(PATIENCE).until(() -> said().contains("Ctrl-C stops everything") || !process.isAlive());
+        await().atMost(TIMEOUT).until(() -> said().contains("Ctrl-C stops everything") || !process.isAlive());
         assertThat(process.isAlive()).as("%s", said()).isTrue();
         return this;
     }
@@ -134,7 +134,7 @@ final class ChildUp implements AutoCloseable {
     /** Sends SIGKILL. */
     void kill() throws InterruptedException {
         process.destroyForcibly();
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     /** Sends SIGTERM and waits for the exit. */
@@ -145,7 +145,7 @@ final class ChildUp implements AutoCloseable {
 
     /** Returns the exit code. */
     int awaitExit() throws InterruptedException {
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as("%s", said()).isTrue();
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("%s", said()).isTrue();
         return process.exitValue();
     }
 
@@ -154,7 +154,7 @@ final class ChildUp implements AutoCloseable {
         if (process.isAlive()) {
             process.destroy();
             try {
-                if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+                if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                     process.destroyForcibly();
                 }
             } catch (InterruptedException e) {

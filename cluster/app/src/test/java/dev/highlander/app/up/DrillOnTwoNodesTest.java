@@ -67,12 +67,12 @@ class DrillOnTwoNodesTest {
             client.load(new ByteArrayInputStream(manifest.text().getBytes(StandardCharsets.UTF_8)))
                     .inNamespace("default")
                     .create();
-            await().atMost(ChildUp.PATIENCE)
+            await().atMost(ChildUp.TIMEOUT)
                     .untilAsserted(() -> assertThat(client.pods().inNamespace("default").withLabel(PrePull.LABEL)
                             .list().getItems())
                             .extracting(pod -> pod.getStatus().getPhase() + " " + Readiness.isPodReady(pod)).hasSize(4)
                             .containsOnly("Running true"));
-            await().atMost(ChildUp.PATIENCE).until(() -> starts("declared") == 1 && starts("injected") == 1
+            await().atMost(ChildUp.TIMEOUT).until(() -> starts("declared") == 1 && starts("injected") == 1
                     && !client.leases().inNamespace("default").withName("guard.statefulset.injected").require()
                             .getMetadata().getAnnotations().getOrDefault(Field.WITNESS_OFFERS.annotation(), "")
                             .isEmpty());
@@ -81,7 +81,7 @@ class DrillOnTwoNodesTest {
                 assertThat(run("drill", name, "--yes", "-n", "default", "--timeout", "2m", "--kubeconfig",
                         up.kubeconfig().toString())).contains("Ready:     again after", "PASSED")
                         .doesNotContain("same node");
-                await().atMost(ChildUp.PATIENCE).until(() -> starts(name) == 2);
+                await().atMost(ChildUp.TIMEOUT).until(() -> starts(name) == 2);
             }
             up.terminate();
         }

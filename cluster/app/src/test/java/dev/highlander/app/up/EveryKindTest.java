@@ -51,7 +51,7 @@ class EveryKindTest {
     private KubernetesClient client;
 
     /** A workload's desired state. */
-    private record Wish(Sleeper sleeper, boolean suspend) {}
+    private record DesiredState(Sleeper sleeper, boolean suspend) {}
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
@@ -80,7 +80,7 @@ class EveryKindTest {
     void fromCustomResources() {
         live("c", wishes -> {
             for (WorkloadKind kind : WorkloadKind.values()) {
-                Wish wish = wishes.get(kind);
+                DesiredState wish = wishes.get(kind);
                 if (wish == null) {
                     client.resources(CustomResources.type(kind)).inNamespace("default").withName(name("c", kind))
                             .delete();
@@ -99,11 +99,11 @@ class EveryKindTest {
     }
 
     /** Takes all kinds through their lifecycle together. */
-    private void live(String prefix, Consumer<Map<WorkloadKind, Wish>> write) {
-        Map<WorkloadKind, Wish> first = wishes(() -> new Wish(new Sleeper(), false));
+    private void live(String prefix, Consumer<Map<WorkloadKind, DesiredState>> write) {
+        Map<WorkloadKind, DesiredState> first = wishes(() -> new DesiredState(new Sleeper(), false));
         write.accept(first);
         run(prefix, first);
-        Map<WorkloadKind, Wish> second = wishes(() -> new Wish(new Sleeper(), false));
+        Map<WorkloadKind, DesiredState> second = wishes(() -> new DesiredState(new Sleeper(), false));
         write.accept(second);
         second.forEach((kind, wish) -> {
             if (kind != WorkloadKind.CRON_JOB) {
@@ -112,8 +112,8 @@ class EveryKindTest {
                         .isEmpty();
             }
         });
-        Map<WorkloadKind, Wish> third = new EnumMap<>(WorkloadKind.class);
-        second.forEach((kind, wish) -> third.put(kind, new Wish(wish.sleeper, true)));
+        Map<WorkloadKind, DesiredState> third = new EnumMap<>(WorkloadKind.class);
+        second.forEach((kind, wish) -> third.put(kind, new DesiredState(wish.sleeper, true)));
         write.accept(third);
         patiently().until(() -> Stream.of(WorkloadKind.values())
                 .allMatch(kind -> world.workload(name(prefix, kind)).path("phase").asText()
@@ -131,7 +131,7 @@ class EveryKindTest {
     }
 
     /** Triggers the cron job as {@code kubectl create job --from} does, instead of waiting for its schedule. */
-    private void run(String prefix, Map<WorkloadKind, Wish> wishes) {
+    private void run(String prefix, Map<WorkloadKind, DesiredState> wishes) {
         String name = name(prefix, WorkloadKind.CRON_JOB);
         CronJob cron = patiently().until(
                 () -> client.batch().v1().cronjobs().inNamespace("default").withName(name).get(), Objects::nonNull);
@@ -146,13 +146,13 @@ class EveryKindTest {
                 .until(() -> world.workload(name(prefix, kind)).path("healthy").asBoolean()));
     }
 
-    private static Map<WorkloadKind, Wish> wishes(java.util.function.Supplier<Wish> wish) {
-        Map<WorkloadKind, Wish> wishes = new EnumMap<>(WorkloadKind.class);
+    private static Map<WorkloadKind, DesiredState> wishes(java.util.function.Supplier<DesiredState> wish) {
+        Map<WorkloadKind, DesiredState> wishes = new EnumMap<>(WorkloadKind.class);
         Arrays.asList(WorkloadKind.values()).forEach(kind -> wishes.put(kind, wish.get()));
         return wishes;
     }
 
-    private static String fields(WorkloadKind kind, Wish wish) {
+    private static String fields(WorkloadKind kind, DesiredState wish) {
         return "image: busybox, script: {commands: ['exec sleep " + wish.sleeper.seconds()
                 + "']}, terminationGracePeriod: 2s, suspend: " + wish.suspend + switch (kind) {
                     case PROCESS -> "";

@@ -48,7 +48,7 @@ class SharedStoreTest {
             running = Running.start(
                     Configuration.load(file, Map.of("--port", "0", "--id", folder.getFileName().toString())).config(),
                     Optional.of(file), directory,
-                    ClusterOptions.passing(TestServices.RANGE).keptIn(new Storage.Shared(database)),
+                    ClusterOptions.passing(TestServices.RANGE).withStorage(new Storage.Shared(database)),
                     ControllerGroup.of(1),
                     new Output(new PrintWriter(new StringWriter())));
             client = new KubernetesClientBuilder()

@@ -60,7 +60,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Controllers implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Controllers.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
 
     private final Informers informers;
     private final MetadataClient metadata;
@@ -191,7 +191,7 @@ public final class Controllers implements AutoCloseable {
         }
         starter.interrupt();
         try {
-            starter.join(PATIENCE);
+            starter.join(SYNC_TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -99,9 +99,9 @@ final class AgentLogs implements PodLogs {
 
     private static String defaultContainer(Pod pod) throws Unavailable {
         Map<String, String> annotations = pod.getMetadata().getAnnotations();
-        String wished = annotations == null ? null : annotations.get(DEFAULT_CONTAINER);
-        if (wished != null) {
-            return known(pod, wished);
+        String annotated = annotations == null ? null : annotations.get(DEFAULT_CONTAINER);
+        if (annotated != null) {
+            return known(pod, annotated);
         }
         List<String> names = pod.getSpec().getContainers().stream().map(Container::getName).toList();
         if (names.size() == 1) {

@@ -47,13 +47,13 @@ final class AgentParts implements AutoCloseable {
     private final PodReports reports;
     private final Prober prober;
     private final HostPorts hostPorts;
-    private final Stops stops;
+    private final ContainerTerminator terminator;
     private final ClientReferences references;
     private final PodReconciler reconciler;
     private final Controller<PodUid> controller;
-    private final Controller<Duty> heartbeat;
-    private final Drained drained;
-    private final NodeSelf self;
+    private final Controller<NodeTask> heartbeat;
+    private final DrainedAttempts drained;
+    private final NodeStatusReporter self;
     private final StaticPods statics;
     private final TimeSource time;
     private final Informer<Pod> pods;
@@ -63,7 +63,7 @@ final class AgentParts implements AutoCloseable {
     private final Thread beginning;
 
     /** The node's periodic tasks. */
-    private enum Duty {
+    private enum NodeTask {
         STATUS,
         LEASE,
         PRESSURE,
@@ -81,33 +81,33 @@ final class AgentParts implements AutoCloseable {
         this.hostPorts = new HostPorts(addresses, time);
         this.prober = new Prober(runtime, options.address());
         Hooks hooks = new Hooks(prober);
-        this.stops = new Stops(runtime, hooks, this::changed);
+        this.terminator = new ContainerTerminator(runtime, hooks, this::changed);
         this.references = new ClientReferences(client, this::stale);
         MachineFacts facts = new MachineFacts(options.directory());
-        NodePressure pressure = new NodePressure(runtime, facts, options.eviction(), clock, this::byUid, this::evict);
-        this.self = new NodeSelf(client, options, runtime, facts, pressure, events, clock);
+        EvictionManager pressure = new EvictionManager(runtime, facts, options.eviction(), clock, this::byUid, this::evict);
+        this.self = new NodeStatusReporter(client, options, runtime, facts, pressure, events, clock);
         this.statics = new StaticPods(client, options.name(), options.manifests(), runtime, this::known, this::wake);
         PodVolumes volumes = new PodVolumes(runtime, references, new ClientTokens(client, clock), reports, clock,
                 addresses.getFirst(), self.capacity());
-        Epochs epochs = new Epochs(options.directory().resolve("epochs"));
+        EpochFence epochs = new EpochFence(options.directory().resolve("epochs"));
         epochs.prune();
-        this.drained = new Drained(options.directory().resolve("drained"));
+        this.drained = new DrainedAttempts(options.directory().resolve("drained"));
         ContainerStarter starter = new ContainerStarter(runtime, references, options.network(), volumes, reports, hooks,
                 clock,
                 home(), this::changed);
-        ContainerKeeper keeper = new ContainerKeeper(runtime, prober, stops, reports, time, clock, this::changed);
+        RunningContainers keeper = new RunningContainers(runtime, prober, terminator, reports, time, clock, this::changed);
         this.reconciler = new PodReconciler(runtime, addresses.getFirst(), hostPorts, clock, epochs, starter, keeper,
                 reports, volumes,
                 this::byUid, pressure::objection, drained.read());
         this.controller = Controller.named("node-pods").reconciler(reconciler).workers(WORKERS).time(time).build();
-        this.heartbeat = Controller.named("node-heartbeat").<Duty>reconciler(duty -> switch (duty) {
+        this.heartbeat = Controller.named("node-heartbeat").<NodeTask>reconciler(task -> switch (task) {
             case STATUS -> self.reportStatus();
             case LEASE -> self.renewLease();
             case PRESSURE -> pressure.look();
             case MANIFESTS -> statics.keep();
-        }).workers(Duty.values().length).backoff(HEARTBEAT).time(time).build();
+        }).workers(NodeTask.values().length).backoff(HEARTBEAT).time(time).build();
         this.pods = informers.watch(client, Pod.class).withField("spec.nodeName", options.name())
-                .index(BY_UID, pod -> List.of(StaticPods.uid(pod).value())).handler(new LastWords())
+                .index(BY_UID, pod -> List.of(StaticPods.uid(pod).value())).handler(new DeletionHandler())
                 .feed(StaticPods::uid, this::wake)
                 .start();
         this.logs = new AgentLogs(runtime, this::byName);
@@ -121,8 +121,8 @@ final class AgentParts implements AutoCloseable {
             TimeSource time) throws IOException {
         AgentParts parts = new AgentParts(client, runtime, options, clock, time);
         parts.heartbeat.start();
-        parts.heartbeat.enqueue(Duty.STATUS);
-        parts.heartbeat.enqueue(Duty.LEASE);
+        parts.heartbeat.enqueue(NodeTask.STATUS);
+        parts.heartbeat.enqueue(NodeTask.LEASE);
         parts.beginning.start();
         return parts;
     }
@@ -144,14 +144,14 @@ final class AgentParts implements AutoCloseable {
             throws InterruptedException {
         stopDeciding();
         self.leave();
-        heartbeat.enqueue(Duty.STATUS);
+        heartbeat.enqueue(NodeTask.STATUS);
         new Drain(runtime, prober, drained, this::byUid, reconciler, time, progress, forced).run(grace);
     }
 
     @Override
     public void close() {
         stopDeciding();
-        stops.close();
+        terminator.close();
         reconciler.close();
         hostPorts.close();
         heartbeat.close();
@@ -190,7 +190,7 @@ final class AgentParts implements AutoCloseable {
                 controller.enqueue(uid);
             }
             controller.start();
-            heartbeat.enqueue(Duty.PRESSURE);
+            heartbeat.enqueue(NodeTask.PRESSURE);
             log.info("node agent works: pods={}", pods.list().size());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -210,7 +210,7 @@ final class AgentParts implements AutoCloseable {
         while (true) {
             try {
                 statics.keep();
-                heartbeat.enqueue(Duty.MANIFESTS);
+                heartbeat.enqueue(NodeTask.MANIFESTS);
                 return;
             } catch (KubernetesClientException e) {
                 if (Thread.interrupted()) {
@@ -232,12 +232,12 @@ final class AgentParts implements AutoCloseable {
     }
 
     private void evict(PodUid uid, Pod pod, Refusal why) {
-        PodWork work = reconciler.work(uid);
+        PodState work = reconciler.work(uid);
         if (work.eviction.isEmpty()) {
             work.eviction = Optional.of(why);
             reports.warn(pod, null, why.reason(), why.message());
             // Report the pressure condition before the scheduler places another pod here.
-            heartbeat.enqueue(Duty.STATUS);
+            heartbeat.enqueue(NodeTask.STATUS);
         }
         wake(uid);
     }
@@ -266,7 +266,7 @@ final class AgentParts implements AutoCloseable {
     }
 
     /** Remembers a deleted pod's grace period, so that a force deletion is honoured. */
-    private final class LastWords implements ResourceEventHandler<Pod> {
+    private final class DeletionHandler implements ResourceEventHandler<Pod> {
         @Override
         public void onAdd(Pod pod) {
             // Its key is enqueued; that is enough.
@@ -280,7 +280,7 @@ final class AgentParts implements AutoCloseable {
         @Override
         public void onDelete(Pod last, boolean finalStateUnknown) {
             if (StaticPod.mirrored(last).isPresent()) {
-                heartbeat.enqueue(Duty.MANIFESTS); // recreate the mirror pod
+                heartbeat.enqueue(NodeTask.MANIFESTS); // recreate the mirror pod
                 return;
             }
             Long seconds = last.getMetadata().getDeletionGracePeriodSeconds();

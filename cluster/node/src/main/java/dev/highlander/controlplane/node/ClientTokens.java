@@ -21,9 +21,9 @@ final class ClientTokens implements Tokens {
 
     private final KubernetesClient client;
     private final InstantSource clock;
-    private final Map<Wish, Token> tokens = new ConcurrentHashMap<>();
+    private final Map<TokenKey, Token> tokens = new ConcurrentHashMap<>();
 
-    private record Wish(String pod, String audience) {}
+    private record TokenKey(String pod, String audience) {}
 
     private record Token(String text, Instant renewal) {}
 
@@ -35,8 +35,8 @@ final class ClientTokens implements Tokens {
     @Override
     public String token(Pod pod, ServiceAccountTokenProjection projection) throws ConfigurationMissing {
         String audience = projection.getAudience() == null ? "" : projection.getAudience();
-        Wish wish = new Wish(pod.getMetadata().getUid(), audience);
-        Token known = tokens.get(wish);
+        TokenKey key = new TokenKey(pod.getMetadata().getUid(), audience);
+        Token known = tokens.get(key);
         if (known != null && clock.instant().isBefore(known.renewal())) {
             return known.text();
         }
@@ -56,7 +56,7 @@ final class ClientTokens implements Tokens {
             if (text == null) {
                 throw new ConfigurationMissing("the API server gave no token for service account \"" + account + "\"");
             }
-            tokens.put(wish,
+            tokens.put(key,
                     new Token(text, clock.instant().plus(Duration.ofSeconds(seconds).multipliedBy(4).dividedBy(5))));
             return text;
         } catch (KubernetesClientException e) {
@@ -66,11 +66,11 @@ final class ClientTokens implements Tokens {
 
     /** Forgets the tokens of a pod. */
     void forget(String pod) {
-        tokens.keySet().removeIf(wish -> wish.pod().equals(pod));
+        tokens.keySet().removeIf(key -> key.pod().equals(pod));
     }
 
     /** Whether a pod has tokens that need renewal. */
-    boolean looksAfter(String pod) {
-        return tokens.keySet().stream().anyMatch(wish -> wish.pod().equals(pod));
+    boolean hasTokens(String pod) {
+        return tokens.keySet().stream().anyMatch(key -> key.pod().equals(pod));
     }
 }

@@ -43,12 +43,12 @@ import java.util.function.Consumer;
 /** Starts containers, and records the waiting reason when it cannot. */
 final class ContainerStarter {
     /** The polling interval during an image pull, in case no notification arrives. */
-    private static final Duration PULL_LOOK = Duration.ofSeconds(1);
+    private static final Duration PULL_POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofSeconds(10);
     /** The directory for DNS files. It is not a valid volume name, so it cannot clash. */
     private static final String NAMES = ".names";
     /** The timeout of a postStart hook. Kubernetes has none. */
-    private static final Duration HOOK_BOUND = Duration.ofMinutes(10);
+    private static final Duration HOOK_TIMEOUT = Duration.ofMinutes(10);
 
     private final ContainerRuntime runtime;
     private final References references;
@@ -73,13 +73,13 @@ final class ContainerStarter {
         this.changed = changed;
     }
 
-    void start(Pod pod, Action.Start start, PodWork work) throws InterruptedException {
+    void start(Pod pod, Action.Start start, PodState work) throws InterruptedException {
         Container container = start.container();
         try {
             if (!runtime.virtual() && !provide(pod, start, work)) {
                 return;
             }
-            Launch launch = runtime.virtual() ? LaunchOf.virtual(pod, start) : resolve(pod, start, work);
+            Launch launch = runtime.virtual() ? Launches.virtual(pod, start) : resolve(pod, start, work);
             LifecycleHandler hook = container.getLifecycle() == null ? null : container.getLifecycle().getPostStart();
             boolean hooked = hook != null && !runtime.virtual();
             if (hooked) {
@@ -95,13 +95,13 @@ final class ContainerStarter {
                         .start(() -> runHook(pod, container, hook, start.attempt(), work));
             }
         } catch (StartRefused e) {
-            hinder(pod, start, work, e.reason(), String.valueOf(e.getMessage()));
+            recordFailure(pod, start, work, e.reason(), String.valueOf(e.getMessage()));
         } catch (ConfigurationMissing e) {
-            hinder(pod, start, work, "CreateContainerConfigError", String.valueOf(e.getMessage()));
+            recordFailure(pod, start, work, "CreateContainerConfigError", String.valueOf(e.getMessage()));
         } catch (VolumeUnavailable e) {
-            hinder(pod, start, work, "CreateContainerConfigError", String.valueOf(e.getMessage()));
+            recordFailure(pod, start, work, "CreateContainerConfigError", String.valueOf(e.getMessage()));
         } catch (IOException | KubernetesClientException e) {
-            hinder(pod, start, work, "RunContainerError", String.valueOf(e.getMessage()));
+            recordFailure(pod, start, work, "RunContainerError", String.valueOf(e.getMessage()));
         }
     }
 
@@ -109,11 +109,11 @@ final class ContainerStarter {
      * Sets up the network and pulls the image; returns whether both are ready. They come first, because the environment
      * may contain the pod IP and the command may come from the image.
      */
-    private boolean provide(Pod pod, Action.Start start, PodWork work)
+    private boolean provide(Pod pod, Action.Start start, PodState work)
             throws ConfigurationMissing, IOException, InterruptedException {
         Container container = start.container();
-        runtime.openNetwork(start.attempt().pod(), LaunchOf.network(pod));
-        Image image = LaunchOf.image(container, credentials(pod));
+        runtime.openNetwork(start.attempt().pod(), Launches.network(pod));
+        Image image = Launches.image(container, credentials(pod));
         switch (runtime.image(start.attempt(), image)) {
             case ImageState.Ready(String event) -> {
                 if (!event.isEmpty()) {
@@ -126,9 +126,9 @@ final class ContainerStarter {
                     reports.tell(pod, container, "Pulling", "Pulling image \"" + image.reference() + "\"");
                 }
                 work.obstacles.put(container.getName(),
-                        new Obstacle("ContainerCreating", "", clock.instant().plus(PULL_LOOK)));
+                        new Obstacle("ContainerCreating", "", clock.instant().plus(PULL_POLL_INTERVAL)));
             }
-            case ImageState.Missing(String reason, String message) -> hinder(pod, start, work, reason, message);
+            case ImageState.Missing(String reason, String message) -> recordFailure(pod, start, work, reason, message);
         }
         return false;
     }
@@ -145,12 +145,12 @@ final class ContainerStarter {
         return found;
     }
 
-    private Launch resolve(Pod pod, Action.Start start, PodWork work)
+    private Launch resolve(Pod pod, Action.Start start, PodState work)
             throws StartRefused, ConfigurationMissing, VolumeUnavailable, IOException, InterruptedException {
         Container container = start.container();
         Environment environment = Environment.of(container, volumes.fields(pod), references, network.variables(pod));
         var made = work.volumes == null ? Map.<String, Path>of() : work.volumes;
-        return LaunchOf.launch(pod, start, environment,
+        return Launches.launch(pod, start, environment,
                 mounts(pod, start, Volumes.mounts(pod, container, made, environment)),
                 companion(pod, container), home);
     }
@@ -191,7 +191,7 @@ final class ContainerStarter {
                         "target container \"" + target.get() + "\" is not running")));
     }
 
-    private void hinder(Pod pod, Action.Start start, PodWork work, String reason, String message) {
+    private void recordFailure(Pod pod, Action.Start start, PodState work, String reason, String message) {
         work.postStart.remove(start.attempt());
         Obstacle before = work.obstacles.put(start.container().getName(),
                 new Obstacle(reason, message, clock.instant().plus(RETRY)));
@@ -200,9 +200,9 @@ final class ContainerStarter {
         }
     }
 
-    private void runHook(Pod pod, Container container, LifecycleHandler hook, Attempt attempt, PodWork work) {
+    private void runHook(Pod pod, Container container, LifecycleHandler hook, Attempt attempt, PodState work) {
         try {
-            Optional<String> failure = hooks.run(attempt, container, hook, HOOK_BOUND);
+            Optional<String> failure = hooks.run(attempt, container, hook, HOOK_TIMEOUT);
             if (failure.isEmpty()) {
                 work.postStart.remove(attempt);
             } else {

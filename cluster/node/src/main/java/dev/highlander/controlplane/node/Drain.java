@@ -40,14 +40,14 @@ final class Drain {
 
     private final ContainerRuntime runtime;
     private final Prober prober;
-    private final Drained drained;
+    private final DrainedAttempts drained;
     private final Function<PodUid, Optional<Pod>> pods;
     private final PodReconciler reconciler;
     private final TimeSource time;
     private final Consumer<String> progress;
     private final CompletionStage<?> forced;
 
-    Drain(ContainerRuntime runtime, Prober prober, Drained drained, Function<PodUid, Optional<Pod>> pods,
+    Drain(ContainerRuntime runtime, Prober prober, DrainedAttempts drained, Function<PodUid, Optional<Pod>> pods,
             PodReconciler reconciler, TimeSource time, Consumer<String> progress, CompletionStage<?> forced) {
         this.runtime = runtime;
         this.prober = prober;
@@ -60,7 +60,7 @@ final class Drain {
     }
 
     /** A container to terminate. */
-    private record Doomed(Attempt attempt, String pod, @Nullable Container container, boolean sidecar, boolean critical,
+    private record Target(Attempt attempt, String pod, @Nullable Container container, boolean sidecar, boolean critical,
             Duration grace) {
         Duration graceWithin(Duration bound) {
             return grace.compareTo(bound) < 0 ? grace : bound;
@@ -68,7 +68,7 @@ final class Drain {
     }
 
     void run(ShutdownGrace grace) throws InterruptedException {
-        List<Doomed> all = new ArrayList<>();
+        List<Target> all = new ArrayList<>();
         try {
             List<Attempt> attempts = new ArrayList<>();
             for (ObservedPod observed : runtime.list()) {
@@ -84,18 +84,18 @@ final class Drain {
         }
         log.info("draining the node: containers={} bound={}s", all.size(), grace.total().toSeconds());
         end(all.stream().filter(doomed -> !doomed.critical()).toList(), grace.ordinary());
-        end(all.stream().filter(Doomed::critical).toList(), grace.critical());
+        end(all.stream().filter(Target::critical).toList(), grace.critical());
         all.stream().map(doomed -> doomed.attempt().pod()).distinct().forEach(this::report);
     }
 
-    private void addLiving(ObservedPod observed, List<Doomed> all) {
+    private void addLiving(ObservedPod observed, List<Target> all) {
         Optional<Pod> pod = pods.apply(observed.record().uid());
         for (Map.Entry<String, ContainerHistory> entry : observed.containers().entrySet()) {
             if (!(entry.getValue().current() instanceof ContainerState.Exited)) {
                 Container container = pod.stream().flatMap(known -> ClientReferences.containers(known).stream())
                         .filter(known -> known.getName().equals(entry.getKey())).findFirst().orElse(null);
                 boolean sidecar = container != null && "Always".equals(container.getRestartPolicy());
-                all.add(new Doomed(entry.getValue().current().attempt(),
+                all.add(new Target(entry.getValue().current().attempt(),
                         observed.record().namespace() + "/" + observed.record().name(), container, sidecar,
                         pod.filter(ShutdownGrace::isCritical).isPresent(), observed.record().grace()));
             }
@@ -103,38 +103,38 @@ final class Drain {
     }
 
     /** Terminates one priority group. The sidecars get whatever time the other containers leave. */
-    private void end(List<Doomed> doomed, Duration bound) throws InterruptedException {
+    private void end(List<Target> doomed, Duration bound) throws InterruptedException {
         long began = time.nanos();
         endTogether(doomed.stream().filter(one -> !one.sidecar()).toList(), bound);
         Duration left = bound.minus(time.since(began));
-        endTogether(doomed.stream().filter(Doomed::sidecar).toList(), left.isNegative() ? Duration.ZERO : left);
+        endTogether(doomed.stream().filter(Target::sidecar).toList(), left.isNegative() ? Duration.ZERO : left);
     }
 
-    private void endTogether(List<Doomed> doomed, Duration bound) throws InterruptedException {
+    private void endTogether(List<Target> doomed, Duration bound) throws InterruptedException {
         if (doomed.isEmpty()) {
             return;
         }
-        Map<Attempt, Doomed> running = new ConcurrentHashMap<>();
+        Map<Attempt, Target> running = new ConcurrentHashMap<>();
         doomed.forEach(one -> running.put(one.attempt(), one));
         CountDownLatch ended = new CountDownLatch(doomed.size());
-        try (Stops stops = new Stops(runtime, new Hooks(prober), attempt -> {
+        try (ContainerTerminator terminator = new ContainerTerminator(runtime, new Hooks(prober), attempt -> {
             running.remove(attempt);
             ended.countDown();
         })) {
-            doomed.forEach(one -> stops.begin(one.attempt(), one.container(), one.graceWithin(bound),
+            doomed.forEach(one -> terminator.begin(one.attempt(), one.container(), one.graceWithin(bound),
                     (reason, message) -> log.warn("container {}: {} {}", one.attempt(), reason, message)));
-            var _ = forced.thenRun(stops::endGracePeriods);
+            var _ = forced.thenRun(terminator::endGracePeriods);
             await(ended, running.values(), bound);
         }
     }
 
-    private void await(CountDownLatch ended, Collection<Doomed> running, Duration bound) throws InterruptedException {
+    private void await(CountDownLatch ended, Collection<Target> running, Duration bound) throws InterruptedException {
         Duration waited = Duration.ZERO;
         for (Duration step = FIRST_REPORT; !ended.await(step.toMillis(),
                 TimeUnit.MILLISECONDS); step = REPORT_INTERVAL) {
             waited = waited.plus(step);
             Map<String, Duration> left = new TreeMap<>();
-            for (Doomed one : running) {
+            for (Target one : running) {
                 left.put(one.pod(), one.graceWithin(bound).minus(waited));
             }
             if (left.isEmpty()) {

@@ -47,25 +47,25 @@ final class PodReconciler implements Reconciler<PodUid> {
     private static final int ROUNDS = 4;
     private static final Duration RETRY = Duration.ofSeconds(10);
     private static final Duration PREDECESSOR = Duration.ofSeconds(1);
-    private static final Duration LOOK_AFTER = Duration.ofMinutes(1);
+    private static final Duration RESYNC_PERIOD = Duration.ofMinutes(1);
 
     private final ContainerRuntime runtime;
     private final String address;
     private final HostPorts hostPorts;
     private final InstantSource clock;
-    private final Epochs epochs;
+    private final EpochFence epochs;
     private final ContainerStarter starter;
-    private final ContainerKeeper keeper;
+    private final RunningContainers keeper;
     private final PodReports reports;
     private final PodVolumes volumes;
     private final Function<PodUid, Optional<Pod>> pods;
     private final Function<Pod, Optional<Refusal>> pressure;
     private final Set<Attempt> excused = ConcurrentHashMap.newKeySet();
-    private final Map<PodUid, PodWork> works = new ConcurrentHashMap<>();
+    private final Map<PodUid, PodState> works = new ConcurrentHashMap<>();
 
-    PodReconciler(ContainerRuntime runtime, String address, HostPorts hostPorts, InstantSource clock, Epochs epochs,
+    PodReconciler(ContainerRuntime runtime, String address, HostPorts hostPorts, InstantSource clock, EpochFence epochs,
             ContainerStarter starter,
-            ContainerKeeper keeper, PodReports reports, PodVolumes volumes, Function<PodUid, Optional<Pod>> pods,
+            RunningContainers keeper, PodReports reports, PodVolumes volumes, Function<PodUid, Optional<Pod>> pods,
             Function<Pod, Optional<Refusal>> pressure, Set<Attempt> excused) {
         this.runtime = runtime;
         this.address = address;
@@ -87,25 +87,25 @@ final class PodReconciler implements Reconciler<PodUid> {
     }
 
     /** Returns a pod's in-memory state. */
-    PodWork work(PodUid uid) {
-        return works.computeIfAbsent(uid, _ -> new PodWork());
+    PodState work(PodUid uid) {
+        return works.computeIfAbsent(uid, _ -> new PodState());
     }
 
     /** Stops all probes, leaving the containers running. */
     void close() {
-        works.values().forEach(PodWork::close);
+        works.values().forEach(PodState::close);
     }
 
     @Override
     public Outcome reconcile(PodUid uid) throws Exception {
         Optional<Pod> known = pods.apply(uid);
-        return known.isEmpty() ? bury(uid) : live(uid, known.get());
+        return known.isEmpty() ? cleanUp(uid) : live(uid, known.get());
     }
 
     /** Stops and removes everything of a pod that was deleted from the API server. */
-    private Outcome bury(PodUid uid) throws IOException, InterruptedException {
+    private Outcome cleanUp(PodUid uid) throws IOException, InterruptedException {
         Optional<ObservedPod> observed = runtime.observe(uid);
-        PodWork work = work(uid);
+        PodState work = work(uid);
         if (observed.isPresent() && observed.get().lives()) {
             Duration last = work.lastGrace;
             Duration grace = last == null ? observed.get().record().grace() : last;
@@ -128,7 +128,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     }
 
     private Outcome live(PodUid uid, Pod informed) throws IOException, InterruptedException {
-        PodWork work = work(uid);
+        PodState work = work(uid);
         Pod pod = reports.newest(informed, work);
         Optional<ObservedPod> before = runtime.observe(uid);
         if (before.isEmpty() && ended(pod)) {
@@ -138,7 +138,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         PodRecord record = before.map(ObservedPod::record).orElse(null);
         if (record == null) {
             record = new PodRecord(uid, pod.getMetadata().getNamespace(), pod.getMetadata().getName(),
-                    Epochs.of(pod).orElse(0L),
+                    EpochFence.of(pod).orElse(0L),
                     grace(pod), clock.instant());
         }
         boolean begun = before.map(seen -> !seen.containers().isEmpty()).orElse(false);
@@ -155,7 +155,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         return turn(uid, pod, record, work, refusal, preparation);
     }
 
-    private Outcome turn(PodUid uid, Pod pod, PodRecord record, PodWork work, Optional<Refusal> refusal,
+    private Outcome turn(PodUid uid, Pod pod, PodRecord record, PodState work, Optional<Refusal> refusal,
             Optional<Obstacle> preparation) throws IOException, InterruptedException {
         PodPlan plan = null;
         for (int round = 0; round < ROUNDS; round++) {
@@ -177,12 +177,12 @@ final class PodReconciler implements Reconciler<PodUid> {
         if (plan.finished()) {
             return reports.delete(reported.get());
         }
-        Duration again = plan.again().orElse(LOOK_AFTER);
-        return Outcome.again(again.compareTo(LOOK_AFTER) < 0 ? again : LOOK_AFTER);
+        Duration again = plan.again().orElse(RESYNC_PERIOD);
+        return Outcome.again(again.compareTo(RESYNC_PERIOD) < 0 ? again : RESYNC_PERIOD);
     }
 
     /** Ports are open before the pod is reported ready, and free before it is reported ended. */
-    private void forwardHostPorts(PodUid uid, Pod pod, PodPlan plan, PodWork work) {
+    private void forwardHostPorts(PodUid uid, Pod pod, PodPlan plan, PodState work) {
         if (plan.finished() || ended(plan.status())) {
             hostPorts.release(uid);
         } else if (runtime.address(uid).isPresent() || "Running".equals(plan.status().getPhase())) {
@@ -200,7 +200,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         Optional<Pod> known = pods.apply(uid);
         Optional<ObservedPod> observed = runtime.observe(uid);
         if (known.isPresent() && observed.isPresent()) {
-            PodWork work = work(uid);
+            PodState work = work(uid);
             Pod pod = reports.newest(known.get(), work);
             PodPlan plan = PodPlan.decide(
                     view(pod, observed.get().record(), work, observed.get().containers(), Optional.empty(),
@@ -209,7 +209,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         }
     }
 
-    private PodView view(Pod pod, PodRecord record, PodWork work, Map<String, ContainerHistory> containers,
+    private PodView view(Pod pod, PodRecord record, PodState work, Map<String, ContainerHistory> containers,
             Optional<Refusal> refusal, Optional<Obstacle> preparation) {
         boolean ending = pod.getMetadata().getDeletionTimestamp() != null || refusal.isPresent() || ended(pod);
         Map<String, Health> health = new HashMap<>();
@@ -231,7 +231,7 @@ final class PodReconciler implements Reconciler<PodUid> {
                 preparation, refusal,
                 preparation.isEmpty() && refusal.isEmpty(), record.startTime(), address,
                 runtime.address(record.uid()).orElse(address), scheme,
-                Lacks.of(pod, runtime.lacks()), interrupted(containers), clock.instant());
+                UnsupportedFeatures.of(pod, runtime.lacks()), interrupted(containers), clock.instant());
     }
 
     /** The exited containers that a shutdown has stopped, through this agent or directly. */
@@ -244,7 +244,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     }
 
     /** Applies the plan's actions. Returns whether a container was started, so that replanning is worthwhile. */
-    private boolean perform(PodPlan plan, Pod pod, PodWork work) throws InterruptedException {
+    private boolean perform(PodPlan plan, Pod pod, PodState work) throws InterruptedException {
         boolean started = false;
         for (Action action : plan.actions()) {
             switch (action) {
@@ -266,7 +266,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     }
 
     /** Runs pod admission once. The result is final: a rejected pod stays failed. */
-    private Optional<Refusal> refusal(PodUid uid, Pod pod, PodWork work) throws IOException {
+    private Optional<Refusal> refusal(PodUid uid, Pod pod, PodState work) throws IOException {
         if (!work.judged) {
             work.refusal = epochs.admit(pod).or(() -> pressure.apply(pod)).or(() -> Sysctls.refusal(pod))
                     .or(() -> hostPorts.reserve(uid, pod).map(conflict -> new Refusal("NodePorts",

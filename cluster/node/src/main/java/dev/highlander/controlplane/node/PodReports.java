@@ -31,7 +31,7 @@ final class PodReports {
     }
 
     /** The newer of what the informer has and what our last write returned. */
-    Pod newest(Pod informed, PodWork work) {
+    Pod newest(Pod informed, PodState work) {
         Pod written = work.written;
         if (written == null || version(informed) >= version(written)) {
             work.written = null;
@@ -45,7 +45,7 @@ final class PodReports {
      *
      * @return the current pod; empty on a conflict or if it was deleted
      */
-    Optional<Pod> report(Pod pod, PodStatus status, PodWork work) {
+    Optional<Pod> report(Pod pod, PodStatus status, PodState work) {
         if (status.equals(pod.getStatus())) {
             return Optional.of(pod);
         }

@@ -53,7 +53,7 @@ final class PodVolumes implements AutoCloseable {
      *
      * @return what blocks the pod's first start, if anything
      */
-    Optional<Obstacle> prepare(PodUid uid, Pod pod, PodWork work) {
+    Optional<Obstacle> prepare(PodUid uid, Pod pod, PodState work) {
         boolean over = pod.getMetadata().getDeletionTimestamp() != null;
         if (runtime.virtual() || over) {
             return Optional.empty();
@@ -62,7 +62,7 @@ final class PodVolumes implements AutoCloseable {
         if (before != null && clock.instant().isBefore(before.until()) && !work.stale) {
             return Optional.of(before);
         }
-        if (work.volumes != null && !work.stale && !tokens.looksAfter(uid.value())) {
+        if (work.volumes != null && !work.stale && !tokens.hasTokens(uid.value())) {
             return Optional.empty();
         }
         work.stale = false; // Reset first, so that a concurrent change is not lost.
@@ -89,7 +89,7 @@ final class PodVolumes implements AutoCloseable {
         references.close();
     }
 
-    private Optional<Obstacle> hindered(Pod pod, PodWork work, String message) {
+    private Optional<Obstacle> hindered(Pod pod, PodState work, String message) {
         reports.warn(pod, null, "FailedMount", message);
         if (work.volumes != null) {
             return Optional.empty(); // restarting containers can keep using the existing volumes

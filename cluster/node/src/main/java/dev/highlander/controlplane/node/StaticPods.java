@@ -36,11 +36,11 @@ import org.slf4j.LoggerFactory;
 final class StaticPods {
     private static final Logger log = LoggerFactory.getLogger(StaticPods.class);
     /** The polling interval of the manifest directory. */
-    private static final Duration LOOK = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     private static final int CONFLICT = 409;
     private static final int NOT_FOUND = 404;
-    private static final int MISTAKE = 400;
-    private static final int FAULT = 500;
+    private static final int CLIENT_ERROR = 400;
+    private static final int SERVER_ERROR = 500;
 
     private final KubernetesClient client;
     private final String node;
@@ -121,7 +121,7 @@ final class StaticPods {
                 delete(orphan);
             }
         }
-        return Outcome.again(LOOK);
+        return Outcome.again(POLL_INTERVAL);
     }
 
     private static boolean stands(Pod mirror, Pod pod) {
@@ -148,7 +148,7 @@ final class StaticPods {
             if (e.getCode() == CONFLICT) {
                 return; // our own mirror pod is not cached yet
             }
-            if (e.getCode() < MISTAKE || e.getCode() >= FAULT) {
+            if (e.getCode() < CLIENT_ERROR || e.getCode() >= SERVER_ERROR) {
                 throw e;
             }
             refused.add(uid);

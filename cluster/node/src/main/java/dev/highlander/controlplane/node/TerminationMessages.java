@@ -63,7 +63,7 @@ record TerminationMessages(ContainerRuntime runtime) {
     }
 
     /** The containers, with the message of each run that has ended. */
-    Map<String, ContainerHistory> add(Pod pod, Map<String, ContainerHistory> containers, PodWork work) {
+    Map<String, ContainerHistory> add(Pod pod, Map<String, ContainerHistory> containers, PodState work) {
         if (runtime.virtual()) {
             return containers;
         }
@@ -83,7 +83,7 @@ record TerminationMessages(ContainerRuntime runtime) {
     }
 
     private ContainerState.Exited withMessage(ContainerState.Exited exited, Container container, int limit,
-            Map<Attempt, String> known, PodWork work) {
+            Map<Attempt, String> known, PodState work) {
         String written = known.containsKey(exited.attempt())
                 ? known.get(exited.attempt())
                 : Stream.concat(Stream.ofNullable(work.fatalProbes.remove(exited.attempt())),

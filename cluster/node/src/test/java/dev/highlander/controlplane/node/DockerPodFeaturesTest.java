@@ -19,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 class DockerPodFeaturesTest extends PodFeaturesContract {
     private static @Nullable TestEngine engine;
 
-    private final NodeWorld world;
+    private final NodeFixture world;
 
     DockerPodFeaturesTest(@TempDir Path directory) throws Exception {
-        world = NodeWorld.withDocker(directory, requireNonNull(engine).socket());
+        world = NodeFixture.withDocker(directory, requireNonNull(engine).socket());
     }
 
     @BeforeAll
@@ -43,13 +43,13 @@ class DockerPodFeaturesTest extends PodFeaturesContract {
     }
 
     @Override
-    NodeWorld world() {
+    NodeFixture world() {
         return world;
     }
 
     @Override
     PodBuilder pod(String name, String script) {
-        return NodeWorld.pod(name, script).editSpec().withRestartPolicy("Never").editFirstContainer()
+        return NodeFixture.pod(name, script).editSpec().withRestartPolicy("Never").editFirstContainer()
                 .withImage(TestEngine.IMAGE).withImagePullPolicy("Never").endContainer().endSpec();
     }
 

@@ -42,17 +42,17 @@ class NodeLifeTest {
     @Test
     void aStaticPodRunsAsLongAsItsFileIsThereWhoeverDeletesItsMirror() throws Exception {
         Path folder = manifest("echo first; sleep 1000");
-        NodeWorld world = NodeWorld.withProcesses(directory, options -> options.withManifests(folder));
+        NodeFixture world = NodeFixture.withProcesses(directory, options -> options.withManifests(folder));
         try {
-            String name = "guard-" + NodeWorld.NODE;
+            String name = "guard-" + NodeFixture.NODE;
             Pod mirror = world.awaitReady(name);
-            long pid = NodeWorld.pid(mirror);
+            long pid = NodeFixture.pid(mirror);
             await().atMost(BOUND).until(() -> world.log(name).equals("first\n"));
 
             world.client.resource(mirror).delete();
-            Pod second = world.awaitPod(name, pod -> NodeWorld.ready(pod)
+            Pod second = world.awaitPod(name, pod -> NodeFixture.ready(pod)
                     && !pod.getMetadata().getUid().equals(mirror.getMetadata().getUid()));
-            assertThat(NodeWorld.pid(second)).isEqualTo(pid);
+            assertThat(NodeFixture.pid(second)).isEqualTo(pid);
 
             // A restarted agent adopts it.
             world.leave();
@@ -60,7 +60,7 @@ class NodeLifeTest {
             assertThat(ProcessHandle.of(pid)).isPresent();
 
             manifest("echo second; sleep 1000");
-            world.awaitPod(name, pod -> NodeWorld.ready(pod) && NodeWorld.pid(pod) != pid);
+            world.awaitPod(name, pod -> NodeFixture.ready(pod) && NodeFixture.pid(pod) != pid);
             await().atMost(BOUND).until(() -> world.log(name).equals("second\n"));
             assertThat(ProcessHandle.of(pid)).isEmpty();
 
@@ -74,10 +74,10 @@ class NodeLifeTest {
     @Test
     void aNodeUnderPressureEvictsAndSaysWhy() throws Exception {
         // The threshold is nearly all memory, so the node is under pressure from the first check.
-        NodeWorld world = NodeWorld.withProcesses(directory,
+        NodeFixture world = NodeFixture.withProcesses(directory,
                 options -> options.evictingAt(Thresholds.parse("memory.available<100%")));
         try {
-            world.create(NodeWorld.pod("modest", "sleep 1000").editSpec().editFirstContainer().withNewResources()
+            world.create(NodeFixture.pod("modest", "sleep 1000").editSpec().editFirstContainer().withNewResources()
                     .addToRequests("memory", new Quantity("1")).endResources().endContainer().endSpec());
             Pod evicted = world.awaitPhase("modest", "Failed");
             assertThat(evicted.getStatus().getReason()).isEqualTo("Evicted");
@@ -88,11 +88,11 @@ class NodeLifeTest {
                 assertThat(condition.getReason()).isEqualTo("TerminationByKubelet");
             });
             world.awaitEvent("Evicted", "The node was low on resource: memory.");
-            await().atMost(BOUND).until(() -> world.client.nodes().withName(NodeWorld.NODE).get().getStatus()
+            await().atMost(BOUND).until(() -> world.client.nodes().withName(NodeFixture.NODE).get().getStatus()
                     .getConditions().stream().anyMatch(condition -> condition.getType().equals("MemoryPressure")
                             && condition.getStatus().equals("True")));
 
-            world.create(NodeWorld.pod("careless", "sleep 1000"));
+            world.create(NodeFixture.pod("careless", "sleep 1000"));
             assertThat(world.awaitPhase("careless", "Failed").getStatus().getMessage())
                     .isEqualTo("The node had condition: [MemoryPressure]. ");
         } finally {
@@ -102,12 +102,12 @@ class NodeLifeTest {
 
     @Test
     void criticalPodsEndLast() throws Exception {
-        NodeWorld world = NodeWorld.withProcesses(directory);
+        NodeFixture world = NodeFixture.withProcesses(directory);
         try {
             Path order = directory.resolve("order");
             String script = "trap 'sleep 0.3; echo $NAME >> " + order + "; exit 0' TERM; while :; do sleep 0.05; done";
             for (String name : new String[]{"critical", "ordinary"}) {
-                var pod = NodeWorld.pod(name, script).editSpec().editFirstContainer()
+                var pod = NodeFixture.pod(name, script).editSpec().editFirstContainer()
                         .addToEnv(new EnvVarBuilder().withName("NAME").withValue(name).build()).endContainer();
                 if (name.equals("critical")) {
                     pod.withPriorityClassName("system-cluster-critical");
@@ -120,7 +120,7 @@ class NodeLifeTest {
             world.drain();
 
             assertThat(order).hasContent("ordinary\ncritical");
-            assertThat(world.client.nodes().withName(NodeWorld.NODE).get().getStatus().getConditions())
+            assertThat(world.client.nodes().withName(NodeFixture.NODE).get().getStatus().getConditions())
                     .anySatisfy(condition -> {
                         assertThat(condition.getType()).isEqualTo("Ready");
                         assertThat(condition.getMessage()).isEqualTo("node is shutting down");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 /** Fields of a pod that every runtime with real processes honours as a kubelet does. */
 @Timeout(120)
 abstract class PodFeaturesContract {
-    abstract NodeWorld world();
+    abstract NodeFixture world();
 
     /** A pod whose script runs on this runtime, once. */
     abstract PodBuilder pod(String name, String script);
@@ -116,6 +116,6 @@ abstract class PodFeaturesContract {
     }
 
     private ContainerStateTerminated terminated(String name, String phase) {
-        return NodeWorld.main(world().awaitPhase(name, phase)).getState().getTerminated();
+        return NodeFixture.main(world().awaitPhase(name, phase)).getState().getTerminated();
     }
 }

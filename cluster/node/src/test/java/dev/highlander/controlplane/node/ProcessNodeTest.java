@@ -31,12 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("long")
 class ProcessNodeTest {
-    private final NodeWorld world;
+    private final NodeFixture world;
     private final Path directory;
 
     ProcessNodeTest(@TempDir Path directory) throws Exception {
         this.directory = directory;
-        world = NodeWorld.withProcesses(directory);
+        world = NodeFixture.withProcesses(directory);
     }
 
     @AfterEach
@@ -49,66 +49,66 @@ class ProcessNodeTest {
 
     @Test
     void aKilledProcessComesBackAndADeletedPodIsGone() throws Exception {
-        world.create(NodeWorld.pod("web", "echo hello from $HOSTNAME; sleep 1000"));
+        world.create(NodeFixture.pod("web", "echo hello from $HOSTNAME; sleep 1000"));
         Pod first = world.awaitReady("web");
         await().untilAsserted(() -> assertThat(world.log("web")).isEqualTo("hello from web\n"));
-        ProcessHandle process = ProcessHandle.of(NodeWorld.pid(first)).orElseThrow();
+        ProcessHandle process = ProcessHandle.of(NodeFixture.pid(first)).orElseThrow();
         process.destroyForcibly();
-        Pod second = world.awaitPod("web", pod -> NodeWorld.ready(pod) && NodeWorld.main(pod).getRestartCount() == 1);
-        assertThat(NodeWorld.main(second).getLastState().getTerminated().getExitCode()).isEqualTo(137);
-        assertThat(NodeWorld.pid(second)).isNotEqualTo(NodeWorld.pid(first));
+        Pod second = world.awaitPod("web", pod -> NodeFixture.ready(pod) && NodeFixture.main(pod).getRestartCount() == 1);
+        assertThat(NodeFixture.main(second).getLastState().getTerminated().getExitCode()).isEqualTo(137);
+        assertThat(NodeFixture.pid(second)).isNotEqualTo(NodeFixture.pid(first));
         assertThat(world.log("web", LogOptions.ALL.ofPrevious())).isEqualTo("hello from web\n");
         world.awaitEvent("Started", "Started container main");
         world.client.pods().inNamespace("default").withName("web").delete();
         world.awaitGone("web");
         world.awaitEvent("Killing", "Stopping container main");
-        assertThat(ProcessHandle.of(NodeWorld.pid(second)).filter(ProcessHandle::isAlive)).isEmpty();
+        assertThat(ProcessHandle.of(NodeFixture.pid(second)).filter(ProcessHandle::isAlive)).isEmpty();
     }
 
     @Test
     void aRestartOfTheAgentAdoptsWhatRuns() throws Exception {
-        world.create(NodeWorld.pod("web", "echo once; sleep 1000"));
+        world.create(NodeFixture.pod("web", "echo once; sleep 1000"));
         Pod before = world.awaitReady("web");
         world.leave();
         world.comeBack();
         world.client.pods().inNamespace("default").withName("web")
                 .edit(pod -> new PodBuilder(pod).editMetadata().addToLabels("seen", "yes").endMetadata().build());
-        ProcessHandle.of(NodeWorld.pid(before)).orElseThrow().destroyForcibly();
-        Pod after = world.awaitPod("web", pod -> NodeWorld.main(pod).getRestartCount() == 1 && NodeWorld.ready(pod));
-        assertThat(NodeWorld.main(after).getLastState().getTerminated().getContainerID())
-                .isEqualTo(NodeWorld.main(before).getContainerID());
+        ProcessHandle.of(NodeFixture.pid(before)).orElseThrow().destroyForcibly();
+        Pod after = world.awaitPod("web", pod -> NodeFixture.main(pod).getRestartCount() == 1 && NodeFixture.ready(pod));
+        assertThat(NodeFixture.main(after).getLastState().getTerminated().getContainerID())
+                .isEqualTo(NodeFixture.main(before).getContainerID());
     }
 
     @Test
     void aPodThatWasDeletedMeanwhileIsEndedOnReturn() throws Exception {
-        world.create(NodeWorld.pod("web", "sleep 1000"));
+        world.create(NodeFixture.pod("web", "sleep 1000"));
         Pod pod = world.awaitReady("web");
         world.leave();
         world.client.pods().inNamespace("default").withName("web").withGracePeriod(0).delete();
         world.awaitGone("web");
-        assertThat(ProcessHandle.of(NodeWorld.pid(pod))).isPresent();
+        assertThat(ProcessHandle.of(NodeFixture.pid(pod))).isPresent();
         world.comeBack();
-        await().atMost(Duration.ofSeconds(20)).until(() -> ProcessHandle.of(NodeWorld.pid(pod)).isEmpty());
+        await().atMost(Duration.ofSeconds(20)).until(() -> ProcessHandle.of(NodeFixture.pid(pod)).isEmpty());
     }
 
     @Test
     void aDrainedNodeEndsItsContainersAndBringsThemBackAtOnce() throws Exception {
-        world.create(NodeWorld.pod("web", "trap 'echo bye; exit 0' TERM; echo up; while :; do sleep 0.05; done"));
+        world.create(NodeFixture.pod("web", "trap 'echo bye; exit 0' TERM; echo up; while :; do sleep 0.05; done"));
         Pod before = world.awaitReady("web");
         await().until(() -> world.log("web").contains("up"));
         world.drain();
-        assertThat(ProcessHandle.of(NodeWorld.pid(before)).filter(ProcessHandle::isAlive)).isEmpty();
-        Pod drained = world.awaitPod("web", pod -> NodeWorld.main(pod).getState().getTerminated() != null
-                || NodeWorld.main(pod).getState().getWaiting() != null);
+        assertThat(ProcessHandle.of(NodeFixture.pid(before)).filter(ProcessHandle::isAlive)).isEmpty();
+        Pod drained = world.awaitPod("web", pod -> NodeFixture.main(pod).getState().getTerminated() != null
+                || NodeFixture.main(pod).getState().getWaiting() != null);
         assertThat(drained.getStatus().getPhase()).isEqualTo("Running");
         world.comeBack();
-        Pod after = world.awaitPod("web", pod -> NodeWorld.ready(pod) && NodeWorld.main(pod).getRestartCount() == 1);
-        assertThat(NodeWorld.main(after).getLastState().getTerminated().getExitCode()).isZero();
+        Pod after = world.awaitPod("web", pod -> NodeFixture.ready(pod) && NodeFixture.main(pod).getRestartCount() == 1);
+        assertThat(NodeFixture.main(after).getLastState().getTerminated().getExitCode()).isZero();
     }
 
     @Test
     void aProgramThatAShutdownSignalsDirectlyHasNotSucceeded() throws Exception {
-        world.create(NodeWorld.pod("run", "trap 'echo bye; exit 0' TERM; echo up; while :; do sleep 0.05; done")
+        world.create(NodeFixture.pod("run", "trap 'echo bye; exit 0' TERM; echo up; while :; do sleep 0.05; done")
                 .editSpec().withRestartPolicy("Never").endSpec());
         String uid = world.awaitReady("run").getMetadata().getUid();
         await().until(() -> world.log("run").contains("up"));
@@ -119,7 +119,7 @@ class ProcessNodeTest {
 
         Pod failed = world.awaitPhase("run", "Failed");
         assertThat(failed.getStatus().getReason()).isEqualTo("Terminated");
-        assertThat(NodeWorld.main(failed).getState().getTerminated().getExitCode()).isZero();
+        assertThat(NodeFixture.main(failed).getState().getTerminated().getExitCode()).isZero();
         assertThat(world.log("run")).contains("bye");
     }
 
@@ -127,27 +127,27 @@ class ProcessNodeTest {
     void aNewPodOfTheSameNameWaitsForTheEndOfTheOld() throws Exception {
         Path trace = directory.resolve("trace");
         String script = "trap '' TERM; echo begin >> " + trace + "; while :; do sleep 0.05; done";
-        world.create(NodeWorld.pod("web", script));
+        world.create(NodeFixture.pod("web", script));
         Pod first = world.awaitReady("web");
         await().until(() -> Files.exists(trace));
         AtomicBoolean together = new AtomicBoolean();
         world.client.pods().inNamespace("default").withName("web").withGracePeriod(0).delete();
         world.awaitGone("web");
-        Pod second = world.create(NodeWorld.pod("web", script));
+        Pod second = world.create(NodeFixture.pod("web", script));
         Pod running = await().atMost(Duration.ofSeconds(20)).until(() -> world.get("web"), pod -> {
             boolean began = pod != null && pod.getMetadata().getUid().equals(second.getMetadata().getUid())
-                    && NodeWorld.ready(pod);
-            together.compareAndSet(false, began && ProcessHandle.of(NodeWorld.pid(first)).isPresent());
+                    && NodeFixture.ready(pod);
+            together.compareAndSet(false, began && ProcessHandle.of(NodeFixture.pid(first)).isPresent());
             return began;
         });
         assertThat(together).isFalse();
-        assertThat(NodeWorld.pid(running)).isNotEqualTo(NodeWorld.pid(first));
+        assertThat(NodeFixture.pid(running)).isNotEqualTo(NodeFixture.pid(first));
         await().untilAsserted(() -> assertThat(Files.readAllLines(trace)).hasSize(2));
     }
 
     @Test
     void configMapsReachEnvironmentAndFilesAndFilesFollowTheirChanges() throws Exception {
-        PodBuilder pod = NodeWorld.pod("web", "echo $GREETING; last=; while :; do f=$(cat $FILE/text); "
+        PodBuilder pod = NodeFixture.pod("web", "echo $GREETING; last=; while :; do f=$(cat $FILE/text); "
                 + "[ \"$f\" = \"$last\" ] || echo file $f; last=$f; sleep 0.02; done").editSpec().editFirstContainer()
                 .addNewEnv().withName("GREETING").withNewValueFrom().withNewConfigMapKeyRef("text", "conf", false)
                 .endValueFrom()
@@ -158,7 +158,7 @@ class ProcessNodeTest {
                 .withName("conf").withNewConfigMap().withName("conf").endConfigMap().endVolume().endSpec();
         world.create(pod);
         world.awaitEvent("FailedMount", "configmap \"conf\" not found");
-        world.awaitPod("web", found -> NodeWorld.waits(found, "ContainerCreating"));
+        world.awaitPod("web", found -> NodeFixture.waits(found, "ContainerCreating"));
         world.client.configMaps()
                 .resource(new ConfigMapBuilder().withNewMetadata().withName("conf").withNamespace("default")
                         .endMetadata().addToData("text", "one").build())
@@ -177,7 +177,7 @@ class ProcessNodeTest {
                 .withName("data").endMetadata().withNewSpec().withAccessModes("ReadWriteOnce").withNewResources()
                 .addToRequests("storage", new Quantity("1Gi")).endResources().endSpec().build()).create();
         // Without mount namespaces, the variable has the volume's path.
-        world.create(NodeWorld.pod("db", "echo kept > ${HIGHLANDER_MOUNT_DATA:-/data}/file; sleep 1000").editSpec()
+        world.create(NodeFixture.pod("db", "echo kept > ${HIGHLANDER_MOUNT_DATA:-/data}/file; sleep 1000").editSpec()
                 .addNewVolume().withName("data").withNewPersistentVolumeClaim().withClaimName("data")
                 .endPersistentVolumeClaim().endVolume()
                 .editContainer(0).addNewVolumeMount().withName("data").withMountPath("/data").endVolumeMount()
@@ -201,7 +201,7 @@ class ProcessNodeTest {
     @Test
     void initContainersAndSidecarsRunInOrder() throws Exception {
         Path trace = directory.resolve("trace");
-        PodBuilder pod = NodeWorld.pod("job", "echo main >> " + trace).editSpec().withRestartPolicy("OnFailure")
+        PodBuilder pod = NodeFixture.pod("job", "echo main >> " + trace).editSpec().withRestartPolicy("OnFailure")
                 .withInitContainers(script("one", "echo one >> " + trace).build(),
                         script("side", "echo side >> " + trace + "; sleep 1000").withRestartPolicy("Always").build(),
                         script("two", "echo two >> " + trace).build())
@@ -215,25 +215,25 @@ class ProcessNodeTest {
 
     @Test
     void aCrashLoopBacksOff() {
-        world.create(NodeWorld.pod("web", "exit 3"));
-        Pod pod = world.awaitPod("web", found -> NodeWorld.waits(found, "CrashLoopBackOff"));
-        assertThat(NodeWorld.main(pod).getRestartCount()).isEqualTo(1);
-        assertThat(NodeWorld.main(pod).getLastState().getTerminated().getExitCode()).isEqualTo(3);
-        assertThat(NodeWorld.main(pod).getState().getWaiting().getMessage())
+        world.create(NodeFixture.pod("web", "exit 3"));
+        Pod pod = world.awaitPod("web", found -> NodeFixture.waits(found, "CrashLoopBackOff"));
+        assertThat(NodeFixture.main(pod).getRestartCount()).isEqualTo(1);
+        assertThat(NodeFixture.main(pod).getLastState().getTerminated().getExitCode()).isEqualTo(3);
+        assertThat(NodeFixture.main(pod).getState().getWaiting().getMessage())
                 .startsWith("back-off 10s restarting failed container=main");
         world.awaitEvent("BackOff", "Back-off restarting failed container main in pod web_default");
     }
 
     @Test
     void aContainerThatFailsItsLivenessProbeIsRestarted() throws Exception {
-        world.create(NodeWorld.pod("web", "sleep 1000").editSpec().editFirstContainer().withNewLivenessProbe()
+        world.create(NodeFixture.pod("web", "sleep 1000").editSpec().editFirstContainer().withNewLivenessProbe()
                 .withPeriodSeconds(1)
                 .withFailureThreshold(1).withNewExec().withCommand("sh", "-c", "echo it is dead; exit 1").endExec()
                 .endLivenessProbe().endContainer().endSpec());
         Pod pod = world.awaitPod("web",
                 found -> !found.getStatus().getContainerStatuses().isEmpty()
-                        && NodeWorld.main(found).getRestartCount() >= 1);
-        assertThat(NodeWorld.main(pod).getRestartCount()).isPositive();
+                        && NodeFixture.main(found).getRestartCount() >= 1);
+        assertThat(NodeFixture.main(pod).getRestartCount()).isPositive();
         world.awaitEvent("Unhealthy", "Liveness probe failed: it is dead");
         world.awaitEvent("Killing", "Container main failed liveness probe, will be restarted");
     }
@@ -242,28 +242,28 @@ class ProcessNodeTest {
     void aPodIsReadyWhenItsReadinessProbeSucceeds() throws Exception {
         try (ServerSocket server = new ServerSocket(0)) {
             Path ready = directory.resolve("ready");
-            world.create(NodeWorld.pod("tcp", "sleep 1000").editSpec().editFirstContainer().withNewReadinessProbe()
+            world.create(NodeFixture.pod("tcp", "sleep 1000").editSpec().editFirstContainer().withNewReadinessProbe()
                     .withPeriodSeconds(1).withNewTcpSocket().withNewPort(server.getLocalPort()).endTcpSocket()
                     .endReadinessProbe()
                     .endContainer().endSpec());
-            world.create(NodeWorld.pod("exec", "sleep 1000").editSpec().editFirstContainer().withNewReadinessProbe()
+            world.create(NodeFixture.pod("exec", "sleep 1000").editSpec().editFirstContainer().withNewReadinessProbe()
                     .withPeriodSeconds(1).withNewExec().withCommand("test", "-e", ready.toString()).endExec()
                     .endReadinessProbe()
                     .endContainer().endSpec());
             world.awaitReady("tcp");
             Pod waiting = world.awaitPhase("exec", "Running");
-            assertThat(NodeWorld.ready(waiting)).isFalse();
+            assertThat(NodeFixture.ready(waiting)).isFalse();
             Files.createFile(ready);
             world.awaitReady("exec");
             Files.delete(ready);
-            world.awaitPod("exec", pod -> !NodeWorld.ready(pod));
+            world.awaitPod("exec", pod -> !NodeFixture.ready(pod));
         }
     }
 
     @Test
     void aStartupProbeHoldsTheOthersBack() throws Exception {
         Path up = directory.resolve("up");
-        world.create(NodeWorld.pod("web", "sleep 1000").editSpec().editFirstContainer().withNewStartupProbe()
+        world.create(NodeFixture.pod("web", "sleep 1000").editSpec().editFirstContainer().withNewStartupProbe()
                 .withPeriodSeconds(1)
                 .withFailureThreshold(60).withNewExec().withCommand("test", "-e", up.toString()).endExec()
                 .endStartupProbe()
@@ -271,16 +271,16 @@ class ProcessNodeTest {
                 .withCommand("test", "-e", up.toString()).endExec().endLivenessProbe().endContainer().endSpec());
         world.awaitEvent("Unhealthy", "Startup probe failed");
         Pod pod = world.awaitPhase("web", "Running");
-        assertThat(NodeWorld.main(pod).getStarted()).isFalse();
-        assertThat(NodeWorld.main(pod).getRestartCount()).isZero();
+        assertThat(NodeFixture.main(pod).getStarted()).isFalse();
+        assertThat(NodeFixture.main(pod).getRestartCount()).isZero();
         Files.createFile(up);
-        assertThat(NodeWorld.main(world.awaitReady("web")).getRestartCount()).isZero();
+        assertThat(NodeFixture.main(world.awaitReady("web")).getRestartCount()).isZero();
     }
 
     @Test
     void hooksRunAfterTheStartAndBeforeTheEnd() throws Exception {
         Path trace = directory.resolve("trace");
-        world.create(NodeWorld
+        world.create(NodeFixture
                 .pod("web", "trap 'echo term >> " + trace + "; exit 0' TERM; while :; do sleep 0.05; done").editSpec()
                 .editFirstContainer().withNewLifecycle().withNewPostStart().withNewExec()
                 .withCommand("sh", "-c", "echo post >> " + trace).endExec().endPostStart().withNewPreStop()
@@ -297,36 +297,36 @@ class ProcessNodeTest {
     void whatCannotStartSaysWhy() {
         world.create(new PodBuilder().withNewMetadata().withName("image").withNamespace("default").endMetadata()
                 .withNewSpec()
-                .withNodeName(NodeWorld.NODE)
+                .withNodeName(NodeFixture.NODE)
                 .withContainers(new ContainerBuilder().withName("main").withImage("nginx").build())
                 .endSpec());
-        Pod image = world.awaitPod("image", pod -> NodeWorld.waits(pod, "ErrImageNeverPull"));
-        assertThat(NodeWorld.main(image).getState().getWaiting().getMessage()).contains("set command");
-        world.create(NodeWorld.pod("missing", "true").editSpec().editFirstContainer().withCommand("/no/such/program")
+        Pod image = world.awaitPod("image", pod -> NodeFixture.waits(pod, "ErrImageNeverPull"));
+        assertThat(NodeFixture.main(image).getState().getWaiting().getMessage()).contains("set command");
+        world.create(NodeFixture.pod("missing", "true").editSpec().editFirstContainer().withCommand("/no/such/program")
                 .endContainer()
                 .withRestartPolicy("Never").endSpec());
         Pod missing = world.awaitPhase("missing", "Failed");
-        assertThat(NodeWorld.main(missing).getState().getTerminated().getReason()).isEqualTo("StartError");
-        world.create(NodeWorld.pod("env", "true").editSpec().editFirstContainer().addNewEnv().withName("X")
+        assertThat(NodeFixture.main(missing).getState().getTerminated().getReason()).isEqualTo("StartError");
+        world.create(NodeFixture.pod("env", "true").editSpec().editFirstContainer().addNewEnv().withName("X")
                 .withNewValueFrom()
                 .withNewSecretKeyRef("k", "none", false).endValueFrom().endEnv().endContainer().endSpec());
-        world.awaitPod("env", pod -> NodeWorld.waits(pod, "CreateContainerConfigError"));
+        world.awaitPod("env", pod -> NodeFixture.waits(pod, "CreateContainerConfigError"));
         world.awaitEvent("Failed", "Error: secret \"none\" not found");
     }
 
     @Test
     void aPodThatRunsTooLongFails() {
-        world.create(NodeWorld.pod("web", "sleep 1000").editSpec().withActiveDeadlineSeconds(2L).endSpec());
+        world.create(NodeFixture.pod("web", "sleep 1000").editSpec().withActiveDeadlineSeconds(2L).endSpec());
         world.awaitReady("web");
         Pod pod = world.awaitPhase("web", "Failed");
         assertThat(pod.getStatus().getReason()).isEqualTo("DeadlineExceeded");
-        assertThat(NodeWorld.main(pod).getState().getTerminated().getExitCode()).isGreaterThan(128);
+        assertThat(NodeFixture.main(pod).getState().getTerminated().getExitCode()).isGreaterThan(128);
     }
 
     @Test
     void logsAreFollowedAndRefusedInKubernetesWords() throws Exception {
         world.create(
-                NodeWorld.pod("web", "i=0; while [ $i -lt 20 ]; do i=$((i+1)); echo $i; sleep 0.02; done").editSpec()
+                NodeFixture.pod("web", "i=0; while [ $i -lt 20 ]; do i=$((i+1)); echo $i; sleep 0.02; done").editSpec()
                         .withRestartPolicy("Never").endSpec());
         world.awaitPod("web", pod -> !"Pending".equals(pod.getStatus().getPhase()));
         try (InputStream log = world.agent().logs().open("default", "web", "main", LogOptions.ALL.following())) {

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
 class ProcessPodFeaturesTest extends PodFeaturesContract {
-    private final NodeWorld world;
+    private final NodeFixture world;
 
     ProcessPodFeaturesTest(@TempDir Path directory) throws Exception {
-        world = NodeWorld.withProcesses(directory);
+        world = NodeFixture.withProcesses(directory);
     }
 
     @AfterEach
@@ -25,13 +25,13 @@ class ProcessPodFeaturesTest extends PodFeaturesContract {
     }
 
     @Override
-    NodeWorld world() {
+    NodeFixture world() {
         return world;
     }
 
     @Override
     PodBuilder pod(String name, String script) {
-        return NodeWorld.pod(name, script).editSpec().withRestartPolicy("Never").endSpec();
+        return NodeFixture.pod(name, script).editSpec().withRestartPolicy("Never").endSpec();
     }
 
     @Override

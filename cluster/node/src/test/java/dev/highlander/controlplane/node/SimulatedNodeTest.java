@@ -19,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("integration")
 class SimulatedNodeTest {
-    private final NodeWorld world;
+    private final NodeFixture world;
 
     SimulatedNodeTest(@TempDir Path directory) throws Exception {
-        world = NodeWorld.simulated(directory);
+        world = NodeFixture.simulated(directory);
     }
 
     @AfterEach
@@ -31,12 +31,12 @@ class SimulatedNodeTest {
     }
 
     private static PodBuilder labelled(String name, String outcome) {
-        return NodeWorld.pod(name, "true").editMetadata().addToLabels("outcome", outcome).endMetadata();
+        return NodeFixture.pod(name, "true").editMetadata().addToLabels("outcome", outcome).endMetadata();
     }
 
     @Test
     void aNodeRegistersItselfAndShowsThatItLives() {
-        Node node = await().until(() -> world.client.nodes().withName(NodeWorld.NODE).get(),
+        Node node = await().until(() -> world.client.nodes().withName(NodeFixture.NODE).get(),
                 found -> found != null && found.getStatus() != null
                         && found.getStatus().getCapacity() != null && !found.getStatus().getCapacity().isEmpty());
         assertThat(node.getMetadata().getLabels()).containsEntry("kubernetes.io/hostname", "node-a")
@@ -47,7 +47,7 @@ class SimulatedNodeTest {
         assertThat(node.getStatus().getNodeInfo().getContainerRuntimeVersion()).isEqualTo("simulated://1.0");
         assertThat(node.getStatus().getNodeInfo().getKubeletVersion()).isEqualTo("v1.32.0");
         Lease lease = await().until(
-                () -> world.client.leases().inNamespace("kube-node-lease").withName(NodeWorld.NODE).get(),
+                () -> world.client.leases().inNamespace("kube-node-lease").withName(NodeFixture.NODE).get(),
                 found -> found != null);
         assertThat(lease.getSpec().getHolderIdentity()).isEqualTo("node-a");
         assertThat(lease.getSpec().getLeaseDurationSeconds()).isEqualTo(40);
@@ -55,11 +55,11 @@ class SimulatedNodeTest {
 
     @Test
     void aPodRunsAtOnceAndGoesAtOnce() {
-        world.create(NodeWorld.pod("web", "true"));
+        world.create(NodeFixture.pod("web", "true"));
         Pod pod = world.awaitReady("web");
         assertThat(pod.getStatus().getPhase()).isEqualTo("Running");
         assertThat(pod.getStatus().getPodIP()).isEqualTo("127.0.0.1");
-        assertThat(NodeWorld.main(pod).getReady()).isTrue();
+        assertThat(NodeFixture.main(pod).getReady()).isTrue();
         world.client.pods().inNamespace("default").withName("web").delete();
         world.awaitGone("web");
     }
@@ -70,9 +70,9 @@ class SimulatedNodeTest {
         world.create(labelled("bad", "fail").editSpec().withRestartPolicy("Never").endSpec());
         world.create(labelled("stuck", "stuck"));
         world.awaitPhase("good", "Succeeded");
-        assertThat(NodeWorld.main(world.awaitPhase("bad", "Failed")).getState().getTerminated().getExitCode())
+        assertThat(NodeFixture.main(world.awaitPhase("bad", "Failed")).getState().getTerminated().getExitCode())
                 .isEqualTo(42);
-        world.awaitPod("stuck", pod -> NodeWorld.waits(pod, "ContainerCreating"));
+        world.awaitPod("stuck", pod -> NodeFixture.waits(pod, "ContainerCreating"));
         assertThat(world.awaitPhase("stuck", "Pending").getStatus().getStartTime()).isNotNull();
     }
 
@@ -80,7 +80,7 @@ class SimulatedNodeTest {
     @Tag("long")
     void manyPodsRun() {
         for (int i = 0; i < 60; i++) {
-            world.create(NodeWorld.pod("web-" + i, "true"));
+            world.create(NodeFixture.pod("web-" + i, "true"));
         }
         for (int i = 0; i < 60; i++) {
             world.awaitReady("web-" + i);
@@ -105,7 +105,7 @@ class SimulatedNodeTest {
     }
 
     private static PodBuilder epoch(String name, String epoch) {
-        return NodeWorld.pod(name, "true").editMetadata().addToAnnotations("highlander.plexobject.io/epoch", epoch)
+        return NodeFixture.pod(name, "true").editMetadata().addToAnnotations("highlander.plexobject.io/epoch", epoch)
                 .endMetadata();
     }
 }

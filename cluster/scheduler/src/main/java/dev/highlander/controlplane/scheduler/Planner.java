@@ -1,8 +1,8 @@
 package dev.highlander.controlplane.scheduler;
 
 import dev.highlander.controlplane.scheduler.PodQueue.Attempt;
-import dev.highlander.controlplane.scheduler.model.Cluster.Standing;
 import dev.highlander.controlplane.scheduler.model.Cluster;
+import dev.highlander.controlplane.scheduler.model.Cluster.Standing;
 import dev.highlander.controlplane.scheduler.model.NodeFacts;
 import dev.highlander.controlplane.scheduler.model.NodeState;
 import dev.highlander.controlplane.scheduler.model.PodFacts;
@@ -29,7 +29,7 @@ final class Planner {
     private final Set<String> schedulerNames;
     private final Cluster cluster = new Cluster();
     private final PodQueue queue;
-    private final Chooser chooser;
+    private final SchedulingAlgorithm algorithm;
     private final Nominations nominations = new Nominations();
     private final VolumeWaits volumes = new VolumeWaits();
     /** The previous state of preemption victims that the informer does not show as terminating yet, by UID. */
@@ -42,7 +42,7 @@ final class Planner {
      * @param choice the result; a pod is assumed on its selected node until {@link Planner#seen} or
      *     {@link Planner#bindingFailed}
      */
-    record Verdict(Attempt attempt, Choice choice) {}
+    record Verdict(Attempt attempt, ScheduleResult choice) {}
 
     /**
      * Creates a planner.
@@ -52,7 +52,7 @@ final class Planner {
     Planner(Set<String> schedulerNames, RandomGenerator random, long now) {
         this.schedulerNames = Set.copyOf(schedulerNames);
         this.queue = new PodQueue(now);
-        this.chooser = new Chooser(Filters.ALL, Score.ALL, random);
+        this.algorithm = new SchedulingAlgorithm(Filters.ALL, Score.ALL, random);
     }
 
     /** Handles an added or updated pod. */
@@ -60,10 +60,10 @@ final class Planner {
         if (pod.finished()) {
             gone(pod.uid(), now);
         } else if (pod.placed()) {
-            stands(pod, now);
+            onBoundPod(pod, now);
         } else if (!cluster.assumes(pod.uid())) {
             // An event that shows an assumed pod as unbound predates its binding.
-            waits(pod, now);
+            onPendingPod(pod, now);
         }
     }
 
@@ -127,9 +127,9 @@ final class Planner {
             return null;
         }
         PodFacts pod = attempt.pod();
-        Choice choice = chooser.choose(pod, cluster, nominations);
+        ScheduleResult choice = algorithm.choose(pod, cluster, nominations);
         switch (choice) {
-            case Choice.Node to -> {
+            case ScheduleResult.Node to -> {
                 cluster.assume(pod, to.node());
                 cluster.storage().assume(to.volumes(), to.node());
                 withdraw(pod.uid(), now);
@@ -138,16 +138,16 @@ final class Planner {
                 }
                 moved(pod, now);
             }
-            case Choice.Nowhere nowhere -> {
+            case ScheduleResult.Unschedulable nowhere -> {
                 queue.stuck(attempt, nowhere.why().helpedBy(), now);
                 switch (nowhere.room()) {
-                    case Room.Made made -> evict(pod, made, now);
-                    case Room.Awaited _ -> {
+                    case PreemptionResult.Nominated made -> evict(pod, made, now);
+                    case PreemptionResult.Awaited _ -> {
                     }
-                    case Room.None _ -> withdraw(pod.uid(), now);
+                    case PreemptionResult.None _ -> withdraw(pod.uid(), now);
                 }
             }
-            case Choice.GivenUp _ -> throw new IllegalStateException("only pods that wait for volumes are given up");
+            case ScheduleResult.VolumeBindingFailed _ -> throw new IllegalStateException("only pods that wait for volumes are given up");
         }
         return new Verdict(attempt, choice);
     }
@@ -168,7 +168,7 @@ final class Planner {
             return;
         }
         if (current.placed()) {
-            stands(current, now);
+            onBoundPod(current, now);
         } else {
             queue.failed(new Attempt(current, attempt.tries()), now);
         }
@@ -199,7 +199,7 @@ final class Planner {
         return queue.counts();
     }
 
-    private void stands(PodFacts shown, long now) {
+    private void onBoundPod(PodFacts shown, long now) {
         String uid = shown.uid();
         queue.remove(uid);
         withdraw(uid, now);
@@ -228,7 +228,7 @@ final class Planner {
         }
     }
 
-    private void waits(PodFacts pod, long now) {
+    private void onPendingPod(PodFacts pod, long now) {
         String uid = pod.uid();
         if (cluster.find(uid) != null) {
             // Bindings are permanent, so ignore stale state from a relist.
@@ -252,7 +252,7 @@ final class Planner {
         queue.put(pod, now);
     }
 
-    private void evict(PodFacts pod, Room.Made made, long now) {
+    private void evict(PodFacts pod, PreemptionResult.Nominated made, long now) {
         for (PodFacts victim : made.victims()) {
             evicted.put(victim.uid(), victim);
             cluster.replace(victim.ending());
@@ -267,12 +267,12 @@ final class Planner {
 
     private Verdict volumesOver(VolumeWaits.Over over, long now) {
         if (over.failure().isEmpty()) {
-            return new Verdict(over.attempt(), new Choice.Node(over.node(), VolumePlan.NONE));
+            return new Verdict(over.attempt(), new ScheduleResult.Node(over.node(), VolumePlan.NONE));
         }
         cluster.storage().forget(over.plan());
         leave(over.attempt().pod().uid(), now);
         queue.failed(over.attempt(), now);
-        return new Verdict(over.attempt(), new Choice.GivenUp(
+        return new Verdict(over.attempt(), new ScheduleResult.VolumeBindingFailed(
                 "running PreBind plugin \"VolumeBinding\": binding volumes: " + over.failure()));
     }
 

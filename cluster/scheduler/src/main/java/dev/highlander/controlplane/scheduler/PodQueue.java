@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PodQueue {
     static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), 2, Duration.ofSeconds(10), 0);
-    static final Duration STUCK_AT_MOST = Duration.ofMinutes(5);
+    static final Duration UNSCHEDULABLE_TIMEOUT = Duration.ofMinutes(5);
 
     private final Map<String, Waiting> pods = new HashMap<>();
     private final TreeSet<Waiting> active = new TreeSet<>(
@@ -44,19 +44,19 @@ final class PodQueue {
     /** Unschedulable pods, in the order in which they failed. */
     private final Set<Waiting> stuck = new LinkedHashSet<>();
     /** The number of unschedulable pods waiting for each event type, to skip the many events that help none. */
-    private final Map<ClusterEvent, Integer> hopes = new EnumMap<>(ClusterEvent.class);
+    private final Map<ClusterEvent, Integer> waitersByEvent = new EnumMap<>(ClusterEvent.class);
     private final long origin;
     private long nextOrder;
 
-    private enum Place {
-        ACTIVE, BACKING_OFF, STUCK, GATED
+    private enum State {
+        ACTIVE, BACKING_OFF, UNSCHEDULABLE, GATED
     }
 
     /** A queued pod. Its sort keys change only while it is in none of the sets. */
     private static final class Waiting {
         private PodFacts pod;
         private final long order;
-        private Place place = Place.GATED;
+        private State state = State.GATED;
         private int tries;
         private long backoffEnds;
         /** When the current state times out, relative to the origin. */
@@ -89,7 +89,7 @@ final class PodQueue {
         if (known == null) {
             Waiting added = new Waiting(pod, nextOrder++);
             pods.put(pod.uid(), added);
-            move(added, pod.gates().isEmpty() ? Place.ACTIVE : Place.GATED, now);
+            move(added, pod.gates().isEmpty() ? State.ACTIVE : State.GATED, now);
             return;
         }
         if (known.pod.wantsTheSameAs(pod)) {
@@ -98,7 +98,7 @@ final class PodQueue {
         }
         leave(known);
         known.pod = pod;
-        enter(known, pod.gates().isEmpty() ? ready(known, now) : Place.GATED, now);
+        enter(known, pod.gates().isEmpty() ? ready(known, now) : State.GATED, now);
     }
 
     void remove(String uid) {
@@ -124,12 +124,12 @@ final class PodQueue {
     void stuck(Attempt attempt, Set<ClusterEvent> helpedBy, long now) {
         Waiting back = back(attempt, now);
         back.helpedBy = helpedBy;
-        move(back, Place.STUCK, now);
+        move(back, State.UNSCHEDULABLE, now);
     }
 
     /** Requeues a pod with backoff after an error. */
     void failed(Attempt attempt, long now) {
-        move(back(attempt, now), Place.BACKING_OFF, now);
+        move(back(attempt, now), State.BACKING_OFF, now);
     }
 
     /**
@@ -139,7 +139,7 @@ final class PodQueue {
      * @param helps a queueing hint, called only for pods that wait for this event type
      */
     void happened(ClusterEvent event, Predicate<PodFacts> helps, long now) {
-        if (!hopes.containsKey(event)) {
+        if (!waitersByEvent.containsKey(event)) {
             return;
         }
         List<Waiting> freed = new ArrayList<>();
@@ -148,13 +148,13 @@ final class PodQueue {
                 freed.add(waiting);
             }
         }
-        freed.forEach(waiting -> move(waiting, waiting.tries == 1 ? Place.ACTIVE : ready(waiting, now), now));
+        freed.forEach(waiting -> move(waiting, waiting.tries == 1 ? State.ACTIVE : ready(waiting, now), now));
     }
 
     /** Requeues one unschedulable pod without a cluster event. */
     void free(String uid, long now) {
         Waiting waiting = pods.get(uid);
-        if (waiting != null && waiting.place == Place.STUCK) {
+        if (waiting != null && waiting.state == State.UNSCHEDULABLE) {
             move(waiting, ready(waiting, now), now);
         }
     }
@@ -177,15 +177,15 @@ final class PodQueue {
     }
 
     Counts counts() {
-        Map<Place, Integer> counts = new EnumMap<>(Place.class);
-        pods.values().forEach(waiting -> counts.merge(waiting.place, 1, Integer::sum));
-        return new Counts(counts.getOrDefault(Place.ACTIVE, 0), counts.getOrDefault(Place.BACKING_OFF, 0),
-                counts.getOrDefault(Place.STUCK, 0), counts.getOrDefault(Place.GATED, 0));
+        Map<State, Integer> counts = new EnumMap<>(State.class);
+        pods.values().forEach(waiting -> counts.merge(waiting.state, 1, Integer::sum));
+        return new Counts(counts.getOrDefault(State.ACTIVE, 0), counts.getOrDefault(State.BACKING_OFF, 0),
+                counts.getOrDefault(State.UNSCHEDULABLE, 0), counts.getOrDefault(State.GATED, 0));
     }
 
     private void release(long now) {
         while (!timed.isEmpty() && timed.first().due <= now - origin) {
-            move(timed.first(), Place.ACTIVE, now);
+            move(timed.first(), State.ACTIVE, now);
         }
     }
 
@@ -201,24 +201,24 @@ final class PodQueue {
         return back;
     }
 
-    private Place ready(Waiting waiting, long now) {
-        return waiting.tries > 0 && waiting.backoffEnds > now - origin ? Place.BACKING_OFF : Place.ACTIVE;
+    private State ready(Waiting waiting, long now) {
+        return waiting.tries > 0 && waiting.backoffEnds > now - origin ? State.BACKING_OFF : State.ACTIVE;
     }
 
-    private void move(Waiting waiting, Place to, long now) {
+    private void move(Waiting waiting, State to, long now) {
         leave(waiting);
         enter(waiting, to, now);
     }
 
     private void leave(Waiting waiting) {
-        switch (waiting.place) {
+        switch (waiting.state) {
             case ACTIVE -> active.remove(waiting);
             case BACKING_OFF -> timed.remove(waiting);
-            case STUCK -> {
+            case UNSCHEDULABLE -> {
                 timed.remove(waiting);
                 if (stuck.remove(waiting)) {
                     waiting.helpedBy.forEach(
-                            event -> hopes.computeIfPresent(event, (_, count) -> count == 1 ? null : count - 1));
+                            event -> waitersByEvent.computeIfPresent(event, (_, count) -> count == 1 ? null : count - 1));
                 }
             }
             case GATED -> {
@@ -226,19 +226,19 @@ final class PodQueue {
         }
     }
 
-    private void enter(Waiting waiting, Place to, long now) {
-        waiting.place = to;
+    private void enter(Waiting waiting, State to, long now) {
+        waiting.state = to;
         switch (to) {
             case ACTIVE -> active.add(waiting);
             case BACKING_OFF -> {
                 waiting.due = waiting.backoffEnds;
                 timed.add(waiting);
             }
-            case STUCK -> {
-                waiting.due = now - origin + STUCK_AT_MOST.toNanos();
+            case UNSCHEDULABLE -> {
+                waiting.due = now - origin + UNSCHEDULABLE_TIMEOUT.toNanos();
                 timed.add(waiting);
                 stuck.add(waiting);
-                waiting.helpedBy.forEach(event -> hopes.merge(event, 1, Integer::sum));
+                waiting.helpedBy.forEach(event -> waitersByEvent.merge(event, 1, Integer::sum));
             }
             case GATED -> {
             }

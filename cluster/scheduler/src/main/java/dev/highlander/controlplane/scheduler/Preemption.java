@@ -76,14 +76,14 @@ final class Preemption {
     }
 
     /** Finds a node and victims for an unschedulable pod. Leaves the cluster unchanged. */
-    Room seek(PodFacts pod, Refusals why, Cluster cluster, Nominations nominations) {
+    PreemptionResult seek(PodFacts pod, FitError why, Cluster cluster, Nominations nominations) {
         if (!pod.preempts()) {
-            return new Room.None("not eligible due to preemptionPolicy=Never.");
+            return new PreemptionResult.None("not eligible due to preemptionPolicy=Never.");
         }
         if (isAwaited(pod, why, cluster, nominations)) {
-            return new Room.Awaited("not eligible due to a terminating pod on the nominated node.");
+            return new PreemptionResult.Awaited("not eligible due to a terminating pod on the nominated node.");
         }
-        Trial trial = new Trial(pod, cluster, nominations, filters);
+        FilterRunner runner = new FilterRunner(pod, cluster, nominations, filters);
         Map<String, Integer> reasons = new HashMap<>();
         List<Candidate> candidates = new ArrayList<>();
         int nodes = why.emptiable().size();
@@ -93,16 +93,16 @@ final class Preemption {
         while (looked < nodes && (candidates.size() < enough || candidates.stream().allMatch(one -> one.broken > 0))) {
             NodeState node = cluster.node(why.emptiable().get((first + looked++) % nodes));
             if (node != null) {
-                look(pod, node, trial, cluster.budgets(), candidates, reasons);
+                look(pod, node, runner, cluster.budgets(), candidates, reasons);
             }
         }
         start = first + looked;
         if (candidates.isEmpty()) {
             reasons.put("Preemption is not helpful for scheduling", why.nodes() - nodes);
-            return new Room.None(Refusals.counted(why.nodes(), reasons));
+            return new PreemptionResult.None(FitError.counted(why.nodes(), reasons));
         }
         Candidate best = candidates.stream().min(LEAST_HARM).orElseThrow();
-        return new Room.Made(best.node, best.victims, nominations.after(pod, best.node));
+        return new PreemptionResult.Nominated(best.node, best.victims, nominations.after(pod, best.node));
     }
 
     /** A cheap precheck: whether the pod's CPU and memory would fit without the node's lower-priority pods. */
@@ -126,7 +126,7 @@ final class Preemption {
     }
 
     /** Whether a lower-priority pod is still terminating on the nominated node, in which case no more are preempted. */
-    private static boolean isAwaited(PodFacts pod, Refusals why, Cluster cluster, Nominations nominations) {
+    private static boolean isAwaited(PodFacts pod, FitError why, Cluster cluster, Nominations nominations) {
         String nominated = nominations.of(pod.uid());
         NodeState node = nominated == null || !why.emptiable().contains(nominated) ? null : cluster.node(nominated);
         if (node == null) {
@@ -140,7 +140,7 @@ final class Preemption {
         return false;
     }
 
-    private static void look(PodFacts pod, NodeState node, Trial trial, Collection<BudgetFacts> budgets,
+    private static void look(PodFacts pod, NodeState node, FilterRunner runner, Collection<BudgetFacts> budgets,
             List<Candidate> candidates, Map<String, Integer> reasons) {
         List<PodFacts> lesser = new ArrayList<>();
         node.pods().forEach(other -> {
@@ -154,23 +154,23 @@ final class Preemption {
         }
         Map<String, Standing> away = new LinkedHashMap<>();
         try {
-            lesser.forEach(other -> away.put(other.uid(), trial.without(other)));
-            Refusal refusal = trial.refuse(node);
+            lesser.forEach(other -> away.put(other.uid(), runner.without(other)));
+            Refusal refusal = runner.refuse(node);
             if (refusal != null) {
                 refusal.reasons().forEach(reason -> reasons.merge(reason, 1, Integer::sum));
                 return;
             }
             lesser.removeIf(PodFacts::terminating);
             lesser.sort(IMPORTANCE);
-            List<PodFacts> victims = victims(inOrderOfMercy(lesser, budgets), node, trial, away);
+            List<PodFacts> victims = victims(inReprieveOrder(lesser, budgets), node, runner, away);
             candidates.add(new Candidate(node.name(), victims, broken(victims, budgets).size()));
         } finally {
-            away.values().forEach(trial::with);
+            away.values().forEach(runner::with);
         }
     }
 
     /** Returns the victims, most important first. Reprieved pods are added back and removed from {@code away}. */
-    private static List<PodFacts> victims(Deque<PodFacts> lesser, NodeState node, Trial trial,
+    private static List<PodFacts> victims(Deque<PodFacts> lesser, NodeState node, FilterRunner runner,
             Map<String, Standing> away) {
         List<PodFacts> victims = new ArrayList<>();
         for (PodFacts other : lesser) {
@@ -178,11 +178,11 @@ final class Preemption {
             if (standing == null) {
                 throw new IllegalStateException("pod " + other.name() + " was not taken away");
             }
-            trial.with(standing);
-            if (trial.refuse(node) == null) {
+            runner.with(standing);
+            if (runner.refuse(node) == null) {
                 away.remove(other.uid());
             } else {
-                trial.without(other);
+                runner.without(other);
                 victims.add(other);
             }
         }
@@ -191,7 +191,7 @@ final class Preemption {
     }
 
     /** Orders the pods so that those whose preemption would violate a budget come first. */
-    private static Deque<PodFacts> inOrderOfMercy(List<PodFacts> pods, Collection<BudgetFacts> budgets) {
+    private static Deque<PodFacts> inReprieveOrder(List<PodFacts> pods, Collection<BudgetFacts> budgets) {
         List<PodFacts> protectedOnes = broken(pods, budgets);
         Deque<PodFacts> order = new ArrayDeque<>(protectedOnes);
         pods.stream().filter(pod -> !protectedOnes.contains(pod)).forEach(order::add);

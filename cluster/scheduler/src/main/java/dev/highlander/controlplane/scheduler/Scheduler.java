@@ -33,18 +33,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class Scheduler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Scheduler.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
     private static final int CONFLICT = 409;
 
     private final TimeSource time;
     private final Settings settings;
-    private final ClusterFeed feed;
-    private final Outbox outbox;
+    private final SchedulerInformers feed;
+    private final PodUpdater podUpdater;
     private final VolumeWriter volumes;
     private final Semaphore slots;
     private final Thread thread;
     /** Updates that have yet to be applied to the planner, in order. */
-    private final Queue<ObjLongConsumer<Planner>> untold = new ConcurrentLinkedQueue<>();
+    private final Queue<ObjLongConsumer<Planner>> pendingUpdates = new ConcurrentLinkedQueue<>();
     /**
      * While set, informers only enqueue updates instead of waiting for the lock. The scheduling thread applies them
      * afterwards.
@@ -53,7 +53,7 @@ public final class Scheduler implements AutoCloseable {
 
     /** Fair, so that a busy scheduling thread cannot starve informer updates. */
     private final ReentrantLock lock = new ReentrantLock(true);
-    private final Condition news = lock.newCondition();
+    private final Condition workAvailable = lock.newCondition();
     // The fields below are guarded by the lock.
     private final Planner planner;
     private boolean closed;
@@ -109,10 +109,10 @@ public final class Scheduler implements AutoCloseable {
         this.time = time;
         this.settings = settings;
         this.planner = new Planner(settings.names(), new SplittableRandom(), time.nanos());
-        this.outbox = new Outbox(client, settings.names(), time, clock);
+        this.podUpdater = new PodUpdater(client, settings.names(), time, clock);
         this.volumes = new VolumeWriter(client);
         this.slots = new Semaphore(settings.requests());
-        this.feed = new ClusterFeed(client, this::tell, time);
+        this.feed = new SchedulerInformers(client, this::tell, time);
         this.thread = Thread.ofVirtual().name("scheduler").unstarted(this::run);
     }
 
@@ -150,13 +150,13 @@ public final class Scheduler implements AutoCloseable {
             if (timer != null) {
                 timer.cancel();
             }
-            news.signalAll();
+            workAvailable.signalAll();
         } finally {
             lock.unlock();
         }
         feed.close();
         try {
-            if (!thread.join(PATIENCE) || !slots.tryAcquire(settings.requests(), PATIENCE.toMillis(),
+            if (!thread.join(SYNC_TIMEOUT) || !slots.tryAcquire(settings.requests(), SYNC_TIMEOUT.toMillis(),
                     TimeUnit.MILLISECONDS)) {
                 log.warn("scheduler={} closed with {} requests in flight", settings.names(),
                         settings.requests() - slots.availablePermits());
@@ -167,7 +167,7 @@ public final class Scheduler implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         thread.interrupt();
-        outbox.close();
+        podUpdater.close();
     }
 
     private void run() {
@@ -203,14 +203,14 @@ public final class Scheduler implements AutoCloseable {
                 long begin = time.nanos();
                 Verdict verdict = next(begin);
                 long end = time.nanos();
-                boolean told = passOn(end);
+                boolean told = applyUpdates(end);
                 if (verdict != null) {
                     count(verdict.choice(), end - begin);
                     return verdict;
                 }
                 if (!told) {
                     setTimer();
-                    news.await();
+                    workAvailable.await();
                 }
             }
             return null;
@@ -229,9 +229,9 @@ public final class Scheduler implements AutoCloseable {
     }
 
     /** Applies the pending updates to the planner. Returns whether there were any. */
-    private boolean passOn(long now) {
+    private boolean applyUpdates(long now) {
         boolean any = false;
-        for (ObjLongConsumer<Planner> change = untold.poll(); change != null; change = untold.poll()) {
+        for (ObjLongConsumer<Planner> change = pendingUpdates.poll(); change != null; change = pendingUpdates.poll()) {
             any = true;
             try {
                 change.accept(planner, now);
@@ -242,15 +242,15 @@ public final class Scheduler implements AutoCloseable {
         return any;
     }
 
-    private void count(Choice choice, long nanos) {
+    private void count(ScheduleResult choice, long nanos) {
         decisionNanos += nanos;
         switch (choice) {
-            case Choice.Node to -> placed += to.volumes().isEmpty() ? 1 : 0;
-            case Choice.Nowhere nowhere -> {
+            case ScheduleResult.Node to -> placed += to.volumes().isEmpty() ? 1 : 0;
+            case ScheduleResult.Unschedulable nowhere -> {
                 refused++;
-                evicted += nowhere.room() instanceof Room.Made made ? made.victims().size() : 0;
+                evicted += nowhere.room() instanceof PreemptionResult.Nominated made ? made.victims().size() : 0;
             }
-            case Choice.GivenUp _ -> failedBindings++;
+            case ScheduleResult.VolumeBindingFailed _ -> failedBindings++;
         }
     }
 
@@ -269,7 +269,7 @@ public final class Scheduler implements AutoCloseable {
     private void wake() {
         lock.lock();
         try {
-            news.signalAll();
+            workAvailable.signalAll();
         } finally {
             lock.unlock();
         }
@@ -279,37 +279,37 @@ public final class Scheduler implements AutoCloseable {
         Attempt attempt = verdict.attempt();
         try {
             switch (verdict.choice()) {
-                case Choice.Node(String node, var plan) when plan.isEmpty() ->
-                    check(attempt, node, "binding", outbox.bind(attempt.pod(), node));
-                case Choice.Node(String node, var plan) ->
+                case ScheduleResult.Node(String node, var plan) when plan.isEmpty() ->
+                    check(attempt, node, "binding", podUpdater.bind(attempt.pod(), node));
+                case ScheduleResult.Node(String node, var plan) ->
                     check(attempt, node, "volumes", volumes.write(plan, node));
-                case Choice.Nowhere nowhere -> refuse(attempt, nowhere);
-                case Choice.GivenUp(String message) ->
-                    outbox.refused(feed.pod(attempt.pod()), "SchedulerError", message, null);
+                case ScheduleResult.Unschedulable nowhere -> refuse(attempt, nowhere);
+                case ScheduleResult.VolumeBindingFailed(String message) ->
+                    podUpdater.refused(feed.pod(attempt.pod()), "SchedulerError", message, null);
             }
         } finally {
             slots.release();
         }
     }
 
-    private void refuse(Attempt attempt, Choice.Nowhere nowhere) {
+    private void refuse(Attempt attempt, ScheduleResult.Unschedulable nowhere) {
         PodFacts pod = attempt.pod();
         switch (nowhere.room()) {
-            case Room.None _ -> outbox.refused(feed.pod(pod), "Unschedulable", nowhere.message(), "");
-            case Room.Awaited _ -> outbox.refused(feed.pod(pod), "Unschedulable", nowhere.message(), null);
-            case Room.Made made -> {
+            case PreemptionResult.None _ -> podUpdater.refused(feed.pod(pod), "Unschedulable", nowhere.message(), "");
+            case PreemptionResult.Awaited _ -> podUpdater.refused(feed.pod(pod), "Unschedulable", nowhere.message(), null);
+            case PreemptionResult.Nominated made -> {
                 log.info("scheduler={} pod={} priority={} node={} evicts={}", pod.schedulerName(), pod.name(),
                         pod.priority(), made.node(), made.victims().stream().map(PodFacts::name).toList());
                 // Nominate first, so that the preemptor is visible by the time a victim is deleted.
-                outbox.refused(feed.pod(pod), "Unschedulable", nowhere.message(), made.node());
-                made.displaced().forEach(outbox::displaced);
+                podUpdater.refused(feed.pod(pod), "Unschedulable", nowhere.message(), made.node());
+                made.displaced().forEach(podUpdater::displaced);
                 made.victims().forEach(victim -> evict(victim, pod, made.node()));
             }
         }
     }
 
     private void evict(PodFacts victim, PodFacts preemptor, String node) {
-        Exception failure = outbox.evict(victim, feed.pod(victim), preemptor, node);
+        Exception failure = podUpdater.evict(victim, feed.pod(victim), preemptor, node);
         if (failure != null) {
             log.warn("scheduler={} pod={} node={} cannot be evicted: {}", preemptor.schedulerName(), victim.name(),
                     node, failure.toString());
@@ -339,18 +339,18 @@ public final class Scheduler implements AutoCloseable {
     }
 
     private void tell(ObjLongConsumer<Planner> change) {
-        untold.add(change);
+        pendingUpdates.add(change);
         if (deciding) {
             return;
         }
         lock.lock();
         try {
             long now = time.nanos();
-            passOn(now);
+            applyUpdates(now);
             OptionalLong next = planner.nextDue();
             // Also wake the thread if a pod is due before the timer, so that it resets the timer.
             if (planner.hasWork(now) || (next.isPresent() && (timer == null || next.getAsLong() - timerDue < 0))) {
-                news.signal();
+                workAvailable.signal();
             }
         } finally {
             lock.unlock();

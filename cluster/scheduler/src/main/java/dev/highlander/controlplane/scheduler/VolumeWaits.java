@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VolumeWaits {
     /** kube-scheduler's default bind timeout. */
-    static final Duration AT_MOST = Duration.ofMinutes(10);
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final Map<String, Wait> waits = new LinkedHashMap<>();
     private boolean changed;
@@ -40,9 +40,9 @@ final class VolumeWaits {
      */
     record Over(Attempt attempt, String node, VolumePlan plan, String failure) {}
 
-    void add(Attempt attempt, Choice.Node to, long now) {
+    void add(Attempt attempt, ScheduleResult.Node to, long now) {
         waits.put(attempt.pod().uid(),
-                new Wait(attempt, to.node(), to.volumes(), now + AT_MOST.toNanos(), new HashSet<>()));
+                new Wait(attempt, to.node(), to.volumes(), now + TIMEOUT.toNanos(), new HashSet<>()));
         changed = true;
     }
 

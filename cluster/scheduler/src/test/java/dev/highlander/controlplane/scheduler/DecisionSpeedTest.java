@@ -63,7 +63,7 @@ class DecisionSpeedTest {
             long begin = System.nanoTime();
             Planner.Verdict verdict = world.planner.next(world.time.nanos());
             nanos[i] = System.nanoTime() - begin;
-            assertThat(verdict).isNotNull().extracting(Planner.Verdict::choice).isInstanceOf(Choice.Node.class);
+            assertThat(verdict).isNotNull().extracting(Planner.Verdict::choice).isInstanceOf(ScheduleResult.Node.class);
         }
         Arrays.sort(nanos);
         log.info("{}: median {} µs, p99 {} µs, total {} ms", what, nanos[1000] / 1000, nanos[1980] / 1000,

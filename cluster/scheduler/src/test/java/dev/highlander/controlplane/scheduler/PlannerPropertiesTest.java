@@ -42,7 +42,7 @@ class PlannerPropertiesTest {
                 }
                 case 3 -> {
                     Verdict verdict = world.planner.next(world.time.nanos());
-                    if (verdict != null && verdict.choice() instanceof Choice.Node) {
+                    if (verdict != null && verdict.choice() instanceof ScheduleResult.Node) {
                         open.add(verdict);
                     }
                 }
@@ -59,7 +59,7 @@ class PlannerPropertiesTest {
         for (int round = 0; round < 20; round++) {
             world.time.pass(Duration.ofSeconds(11));
             for (Verdict verdict : world.verdicts()) {
-                if (verdict.choice() instanceof Choice.Node to) {
+                if (verdict.choice() instanceof ScheduleResult.Node to) {
                     bind(world, verdict, to.node(), truth);
                 }
             }
@@ -80,7 +80,7 @@ class PlannerPropertiesTest {
         }
         Verdict verdict = open.remove(random.nextInt(open.size()));
         String name = verdict.attempt().pod().name().name();
-        if (verdict.choice() instanceof Choice.Node to && random.nextBoolean()) {
+        if (verdict.choice() instanceof ScheduleResult.Node to && random.nextBoolean()) {
             bind(world, verdict, to.node(), truth);
         } else {
             PodBuilder now = world.edit(name);

@@ -43,12 +43,12 @@ class PreemptionPropertiesTest {
         }
         int wanted = 1 + random.nextInt(CORES);
         world.pod("new", cpu(Integer.toString(wanted)).andThen(priority(OURS)));
-        Choice choice = world.verdicts().getFirst().choice();
-        if (choice instanceof Choice.Node) {
+        ScheduleResult choice = world.verdicts().getFirst().choice();
+        if (choice instanceof ScheduleResult.Node) {
             return;
         }
         List<Way> ways = ways(standing, wanted);
-        if (!(((Choice.Nowhere) choice).room() instanceof Room.Made made)) {
+        if (!(((ScheduleResult.Unschedulable) choice).room() instanceof PreemptionResult.Nominated made)) {
             assertThat(ways).as("%s for %d cores", standing, wanted).isEmpty();
             return;
         }

@@ -26,7 +26,7 @@ class PreemptionTest {
                 .standing("low", "a", cpu("1").andThen(priority(1)))
                 .standing("middle", "a", cpu("2").andThen(priority(2)));
 
-        Choice.Nowhere decision = tried("vip", cpu("1").andThen(priority(10)));
+        ScheduleResult.Unschedulable decision = tried("vip", cpu("1").andThen(priority(10)));
         assertThat(victims(decision)).containsExactly("low");
         assertThat(decision.message()).isEqualTo("0/1 nodes are available: 1 Insufficient cpu.");
     }
@@ -99,7 +99,7 @@ class PreemptionTest {
         world.node("a").standing("low", "a", cpu("4"));
         tried("vip", cpu("4").andThen(priority(10)));
 
-        Choice.Nowhere decision = tried("king", cpu("4").andThen(priority(20)));
+        ScheduleResult.Unschedulable decision = tried("king", cpu("4").andThen(priority(20)));
         assertThat(room(decision).victims()).as("the victim of the other is going anyway").isEmpty();
         assertThat(room(decision).displaced()).extracting(pod -> pod.name().name()).containsExactly("vip");
         world.time.pass(Duration.ofSeconds(2));
@@ -151,17 +151,17 @@ class PreemptionTest {
                 .containsExactly("low");
     }
 
-    private Choice.Nowhere tried(String name, Consumer<PodBuilder> change) {
+    private ScheduleResult.Unschedulable tried(String name, Consumer<PodBuilder> change) {
         world.pod(name, change);
         return nowhere(world.verdicts().getLast());
     }
 
-    private static Room.Made room(Choice.Nowhere decision) {
-        assertThat(decision.room()).isInstanceOf(Room.Made.class);
-        return (Room.Made) decision.room();
+    private static PreemptionResult.Nominated room(ScheduleResult.Unschedulable decision) {
+        assertThat(decision.room()).isInstanceOf(PreemptionResult.Nominated.class);
+        return (PreemptionResult.Nominated) decision.room();
     }
 
-    private static List<String> victims(Choice.Nowhere decision) {
+    private static List<String> victims(ScheduleResult.Unschedulable decision) {
         return room(decision).victims().stream().map(pod -> pod.name().name()).toList();
     }
 

@@ -73,14 +73,14 @@ class ScoresTest {
         world.node("a").node("b").node("c").standing("cache", "b", label("app", "cache"));
         world.pod("web", pod -> pod.editSpec().withNewAffinity().withNewPodAffinity()
                 .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(50)
-                .withPodAffinityTerm(wish("cache")).endPreferredDuringSchedulingIgnoredDuringExecution()
+                .withPodAffinityTerm(preference("cache")).endPreferredDuringSchedulingIgnoredDuringExecution()
                 .endPodAffinity().endAffinity()
                 .endSpec());
         assertThat(world.settle()).containsEntry("web", "b");
 
         world.standing("grumpy", "c", pod -> pod.editSpec().withNewAffinity().withNewPodAntiAffinity()
                 .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(50)
-                .withPodAffinityTerm(wish("noisy")).endPreferredDuringSchedulingIgnoredDuringExecution()
+                .withPodAffinityTerm(preference("noisy")).endPreferredDuringSchedulingIgnoredDuringExecution()
                 .endPodAntiAffinity()
                 .endAffinity().endSpec());
         world.standing("filler", "a", cpu("1"));
@@ -134,7 +134,7 @@ class ScoresTest {
         assertThat(world.pod("p", cpu("1")).settle()).containsEntry("p", "b");
     }
 
-    private static PodAffinityTerm wish(String app) {
+    private static PodAffinityTerm preference(String app) {
         return new PodAffinityTermBuilder().withTopologyKey("kubernetes.io/hostname")
                 .withNewLabelSelector().addToMatchLabels("app", app).endLabelSelector().build();
     }

@@ -82,12 +82,12 @@ class VolumesTest {
 
         Verdict verdict = world.verdicts().getFirst();
         assertThat(verdict.choice())
-                .isEqualTo(new Choice.Node("b", new VolumePlan(Map.of("ns/data", "right"), List.of())));
+                .isEqualTo(new ScheduleResult.Node("b", new VolumePlan(Map.of("ns/data", "right"), List.of())));
         // A chosen volume is reserved before the API server shows the binding.
         world.pod("q", uses("more").andThen(cpu("1"))).pod("r", uses("most").andThen(cpu("1")));
         List<Verdict> others = world.verdicts();
         assertThat(others.getFirst().choice())
-                .isEqualTo(new Choice.Node("b", new VolumePlan(Map.of("ns/more", "huge"), List.of())));
+                .isEqualTo(new ScheduleResult.Node("b", new VolumePlan(Map.of("ns/more", "huge"), List.of())));
         assertThat(World.nowhere(others.getLast()).message()).startsWith("0/2 nodes are available: 1 Insufficient cpu,"
                 + " 1 node(s) didn't find available persistent volumes to bind.");
 
@@ -96,7 +96,7 @@ class VolumesTest {
         world.seen(bound("data", "right"));
         assertThat(world.verdicts()).filteredOn(done -> done.attempt().pod().name().name().equals("p"))
                 .singleElement()
-                .satisfies(done -> assertThat(done.choice()).isEqualTo(new Choice.Node("b", VolumePlan.NONE)));
+                .satisfies(done -> assertThat(done.choice()).isEqualTo(new ScheduleResult.Node("b", VolumePlan.NONE)));
     }
 
     @Test
@@ -125,14 +125,14 @@ class VolumesTest {
         world.pod("p", uses("data")).pod("q", uses("data"));
 
         assertThat(world.verdicts()).hasSize(2).allSatisfy(verdict -> assertThat(verdict.choice())
-                .isEqualTo(new Choice.Node("b", new VolumePlan(Map.of(), List.of("ns/data")))));
+                .isEqualTo(new ScheduleResult.Node("b", new VolumePlan(Map.of(), List.of("ns/data")))));
     }
 
     @Test
     void whenAVolumeCannotBeMadeThePodLooksAnew() {
         world.seen(storageClass("made", "x.io/p", "WaitForFirstConsumer")).seen(claim("data", "made").build());
         world.pod("p", uses("data"));
-        String node = ((Choice.Node) world.verdicts().getFirst().choice()).node();
+        String node = ((ScheduleResult.Node) world.verdicts().getFirst().choice()).node();
         world.seen(claim("data", "made").editMetadata()
                 .addToAnnotations("volume.kubernetes.io/selected-node", node).endMetadata().build());
         assertThat(world.verdicts()).isEmpty();
@@ -142,7 +142,7 @@ class VolumesTest {
                 + " provisioning failed for PVC \"ns/data\"");
         world.time.pass(Duration.ofSeconds(1));
         assertThat(world.verdicts()).singleElement()
-                .satisfies(verdict -> assertThat(verdict.choice()).isInstanceOf(Choice.Node.class));
+                .satisfies(verdict -> assertThat(verdict.choice()).isInstanceOf(ScheduleResult.Node.class));
 
         // The wait times out.
         world.time.pass(Duration.ofMinutes(10));

@@ -67,8 +67,8 @@ final class World {
         return this;
     }
 
-    static Choice.Nowhere nowhere(Verdict verdict) {
-        return (Choice.Nowhere) verdict.choice();
+    static ScheduleResult.Unschedulable nowhere(Verdict verdict) {
+        return (ScheduleResult.Unschedulable) verdict.choice();
     }
 
     World seen(PersistentVolumeClaim claim) {
@@ -109,9 +109,9 @@ final class World {
         Map<String, String> result = new HashMap<>();
         for (Verdict verdict : verdicts()) {
             result.put(verdict.attempt().pod().name().name(), switch (verdict.choice()) {
-                case Choice.Node to -> to.node();
-                case Choice.Nowhere nowhere -> nowhere.message();
-                case Choice.GivenUp(String message) -> message;
+                case ScheduleResult.Node to -> to.node();
+                case ScheduleResult.Unschedulable nowhere -> nowhere.message();
+                case ScheduleResult.VolumeBindingFailed(String message) -> message;
             });
         }
         return result;

@@ -125,16 +125,16 @@ public final class HistoryCheck {
     }
 
     private void revisionsInTime() {
-        List<Operation> byQuestion = acknowledged().sorted(Comparator.comparingLong(op -> op.invoked() - began))
+        List<Operation> byInvocation = acknowledged().sorted(Comparator.comparingLong(op -> op.invoked() - began))
                 .toList();
-        List<Operation> byAnswer = acknowledged().sorted(Comparator.comparingLong(op -> op.completed() - began))
+        List<Operation> byResponse = acknowledged().sorted(Comparator.comparingLong(op -> op.completed() - began))
                 .toList();
         int answered = 0;
         Operation newest = null;
-        for (Operation operation : byQuestion) {
-            while (answered < byAnswer.size()
-                    && byAnswer.get(answered).completed() - operation.invoked() < 0) {
-                Operation next = byAnswer.get(answered++);
+        for (Operation operation : byInvocation) {
+            while (answered < byResponse.size()
+                    && byResponse.get(answered).completed() - operation.invoked() < 0) {
+                Operation next = byResponse.get(answered++);
                 newest = newest == null || revision(next) > revision(newest) ? next : newest;
             }
             if (newest != null && revision(operation) <= revision(newest)) {

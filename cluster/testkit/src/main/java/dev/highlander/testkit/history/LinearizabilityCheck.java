@@ -63,22 +63,22 @@ final class LinearizabilityCheck {
     /** An invocation or a response in the linked list. */
     private static final class Event {
         private final int step;
-        private final boolean question;
+        private final boolean invocation;
         private final long instant;
-        private @Nullable Event answer;
+        private @Nullable Event response;
         private @Nullable Event before;
         private @Nullable Event after;
 
-        Event(int step, boolean question, long instant) {
+        Event(int step, boolean invocation, long instant) {
             this.step = step;
-            this.question = question;
+            this.invocation = invocation;
             this.instant = instant;
         }
     }
 
     private record Tried(BitSet taken, Entry state) {}
 
-    private record Taken(Event question, Entry before) {}
+    private record Taken(Event invocation, Entry before) {}
 
     private LinearizabilityCheck(String key, List<Operation> operations, long began) {
         this.key = key;
@@ -144,7 +144,7 @@ final class LinearizabilityCheck {
         String hindrance = "";
         Event event = head.after;
         while (missing > 0) {
-            if (event != null && event.question) {
+            if (event != null && event.invocation) {
                 Step step = steps.get(event.step);
                 Entry next = step.from(state);
                 if (next != null) {
@@ -178,10 +178,10 @@ final class LinearizabilityCheck {
             }
             Taken last = path.pop();
             state = last.before();
-            taken.clear(last.question().step);
-            missing += steps.get(last.question().step).required() ? 1 : 0;
-            unlift(last.question());
-            event = last.question().after;
+            taken.clear(last.invocation().step);
+            missing += steps.get(last.invocation().step).required() ? 1 : 0;
+            unlift(last.invocation());
+            event = last.invocation().after;
         }
         return Optional.empty();
     }
@@ -191,15 +191,15 @@ final class LinearizabilityCheck {
         List<Event> events = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
             Operation operation = steps.get(i).operation();
-            Event question = new Event(i, true, operation.invoked());
-            events.add(question);
+            Event invocation = new Event(i, true, operation.invoked());
+            events.add(invocation);
             if (steps.get(i).required()) {
-                question.answer = new Event(i, false, operation.completed());
-                events.add(question.answer);
+                invocation.response = new Event(i, false, operation.completed());
+                events.add(invocation.response);
             }
         }
         events.sort(Comparator.comparingLong((Event event) -> event.instant - began)
-                .thenComparing(event -> !event.question));
+                .thenComparing(event -> !event.invocation));
         Event head = new Event(-1, false, 0);
         Event last = head;
         for (Event event : events) {
@@ -210,19 +210,19 @@ final class LinearizabilityCheck {
         return head;
     }
 
-    private static void lift(Event question) {
-        unlink(question);
-        if (question.answer != null) {
-            unlink(question.answer);
+    private static void lift(Event invocation) {
+        unlink(invocation);
+        if (invocation.response != null) {
+            unlink(invocation.response);
         }
     }
 
     /** Undoes {@link #lift} in reverse order, so that each event's neighbours are still valid. */
-    private static void unlift(Event question) {
-        if (question.answer != null) {
-            link(question.answer);
+    private static void unlift(Event invocation) {
+        if (invocation.response != null) {
+            link(invocation.response);
         }
-        link(question);
+        link(invocation);
     }
 
     private static void unlink(Event event) {

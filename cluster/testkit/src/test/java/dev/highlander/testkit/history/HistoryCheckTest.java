@@ -1,6 +1,6 @@
 package dev.highlander.testkit.history;
 
-import static dev.highlander.testkit.history.Seen.entry;
+import static dev.highlander.testkit.history.HistoryBuilder.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +11,7 @@ import org.assertj.core.api.ObjectAssert;
 import org.junit.jupiter.api.Test;
 
 class HistoryCheckTest {
-    private static AbstractListAssert<?, ?, Promise, ObjectAssert<Promise>> broken(Seen seen) {
+    private static AbstractListAssert<?, ?, Promise, ObjectAssert<Promise>> broken(HistoryBuilder seen) {
         return assertThat(seen.violations()).as("%s", seen.violations()).extracting(Violation::promise);
     }
 
@@ -19,24 +19,24 @@ class HistoryCheckTest {
 
     @Test
     void anOrderlyHistoryIsFine() {
-        broken(new Seen().read("k", Entry.ABSENT, 0, 1).write("k", "x", 5, 2, 3).read("k", entry("x", 5), 4, 5)
+        broken(new HistoryBuilder().read("k", Entry.ABSENT, 0, 1).write("k", "x", 5, 2, 3).read("k", entry("x", 5), 4, 5)
                 .writeIf("k", "y", 5, 7, 6, 7).refused("k", "z", 5, entry("y", 7), 8, 9)
                 .read("k", entry("y", 7), 10, 11).write("l", "v", 8, 12, 13)).isEmpty();
-        broken(new Seen()).isEmpty();
+        broken(new HistoryBuilder()).isEmpty();
     }
 
     @Test
     void aReadMaySeeAConcurrentWriteOrNot() {
-        broken(new Seen().write("k", "x", 5, 0, 10).read("k", Entry.ABSENT, 1, 9)).isEmpty();
-        broken(new Seen().write("k", "x", 5, 0, 10).read("k", entry("x", 5), 1, 9)).isEmpty();
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 10).read("k", Entry.ABSENT, 1, 9)).isEmpty();
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 10).read("k", entry("x", 5), 1, 9)).isEmpty();
         // Intervals that touch count as concurrent.
-        broken(new Seen().write("k", "x", 5, 0, 10).read("k", Entry.ABSENT, 10, 11)).isEmpty();
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 10).read("k", Entry.ABSENT, 10, 11)).isEmpty();
     }
 
     @Test
     void aStaleReadIsFound() {
-        broken(new Seen().write("k", "x", 5, 0, 1).read("k", Entry.ABSENT, 2, 3)).containsExactly(Promise.LINEARIZABLE);
-        Seen seen = new Seen().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3).read("k", entry("x", 5), 4_000_000,
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).read("k", Entry.ABSENT, 2, 3)).containsExactly(Promise.LINEARIZABLE);
+        HistoryBuilder seen = new HistoryBuilder().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3).read("k", entry("x", 5), 4_000_000,
                 5_000_000);
         broken(seen).containsExactly(Promise.LINEARIZABLE);
         assertThat(seen.violations().getFirst().text()).contains("key 'k'", "'y' of revision 6",
@@ -46,62 +46,62 @@ class HistoryCheckTest {
     @Test
     void whatWasSeenOnceIsNotUnseen() {
         // The write is still under way, but one reader has seen it and a later one has not.
-        broken(new Seen().write("k", "x", 5, 0, 100).read("k", entry("x", 5), 10, 20).read("k", Entry.ABSENT, 30, 40))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 100).read("k", entry("x", 5), 10, 20).read("k", Entry.ABSENT, 30, 40))
                 .containsExactly(Promise.LINEARIZABLE);
-        broken(new Seen().write("k", "x", 5, 0, 100).read("k", entry("x", 5), 10, 30).read("k", Entry.ABSENT, 20, 40))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 100).read("k", entry("x", 5), 10, 30).read("k", Entry.ABSENT, 20, 40))
                 .isEmpty();
     }
 
     @Test
     void aWriteOfUnknownOutcomeMayTakeEffectAtAnyLaterTimeOrNever() {
-        Seen lost = new Seen().lostWrite("k", "x", 0, 1);
+        HistoryBuilder lost = new HistoryBuilder().lostWrite("k", "x", 0, 1);
         broken(lost.read("k", Entry.ABSENT, 100, 101)).isEmpty();
         broken(lost.read("k", entry("x", 9), 200, 201)).isEmpty();
         broken(lost.write("k", "y", 12, 300, 301).read("k", entry("y", 12), 302, 303)).isEmpty();
         // But not before its invocation, and not twice.
-        broken(new Seen().read("k", entry("x", 9), 0, 1).lostWrite("k", "x", 2, 3))
+        broken(new HistoryBuilder().read("k", entry("x", 9), 0, 1).lostWrite("k", "x", 2, 3))
                 .containsExactly(Promise.LINEARIZABLE);
         broken(lost.read("k", entry("x", 9), 400, 401)).containsExactly(Promise.LINEARIZABLE);
     }
 
     @Test
     void aConditionalWriteOfUnknownOutcomeTakesEffectOnlyIfItsConditionHolds() {
-        broken(new Seen().write("k", "x", 5, 0, 1).lostWriteIf("k", "y", 5, 2, 3).read("k", entry("y", 8), 10, 11))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).lostWriteIf("k", "y", 5, 2, 3).read("k", entry("y", 8), 10, 11))
                 .isEmpty();
-        broken(new Seen().write("k", "x", 5, 0, 1).write("k", "z", 6, 2, 3).lostWriteIf("k", "y", 5, 4, 5)
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).write("k", "z", 6, 2, 3).lostWriteIf("k", "y", 5, 4, 5)
                 .read("k", entry("y", 8), 10, 11)).containsExactly(Promise.LINEARIZABLE);
     }
 
     @Test
     void twoConditionalWritesOnOneRevisionCanNotBothBeDone() {
-        broken(new Seen().write("k", "x", 5, 0, 1).writeIf("k", "y", 5, 6, 2, 9).writeIf("k", "z", 5, 7, 2, 9))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).writeIf("k", "y", 5, 6, 2, 9).writeIf("k", "z", 5, 7, 2, 9))
                 .containsExactly(Promise.LINEARIZABLE);
-        broken(new Seen().write("k", "x", 5, 0, 1).writeIf("k", "y", 5, 6, 2, 9)
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).writeIf("k", "y", 5, 6, 2, 9)
                 .refused("k", "z", 5, entry("y", 6), 2, 9)).isEmpty();
-        broken(new Seen().writeIf("k", "y", 0, 6, 2, 9).refused("k", "z", 0, entry("y", 6), 2, 9)).isEmpty();
+        broken(new HistoryBuilder().writeIf("k", "y", 0, 6, 2, 9).refused("k", "z", 0, entry("y", 6), 2, 9)).isEmpty();
     }
 
     @Test
     void aRefusalThatTookEffectIsFound() {
         // Applied by one leader, then retried on the next, where it conflicts with itself.
-        broken(new Seen().write("k", "x", 5, 0, 1).refused("k", "y", 5, entry("y", 6), 2, 9)
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).refused("k", "y", 5, entry("y", 6), 2, 9)
                 .read("k", entry("y", 6), 10, 11)).containsExactly(Promise.LINEARIZABLE);
-        broken(new Seen().write("k", "x", 5, 0, 1).refused("k", "y", 5, entry("x", 5), 2, 9))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).refused("k", "y", 5, entry("x", 5), 2, 9))
                 .containsExactly(Promise.LINEARIZABLE);
     }
 
     @Test
     void valuesOutOfNowhereAreFound() {
-        broken(new Seen().read("k", entry("x", 5), 0, 1)).containsExactly(Promise.LINEARIZABLE);
-        broken(new Seen().add("k", new Action.Write("x"), 0, 1, new Outcome.Done(entry("y", 5))))
+        broken(new HistoryBuilder().read("k", entry("x", 5), 0, 1)).containsExactly(Promise.LINEARIZABLE);
+        broken(new HistoryBuilder().add("k", new Action.Write("x"), 0, 1, new Outcome.Done(entry("y", 5))))
                 .containsExactly(Promise.LINEARIZABLE);
-        broken(new Seen().add("k", new Action.Write("x"), 0, 1, new Outcome.Failed()).read("k", entry("x", 5), 2, 3))
+        broken(new HistoryBuilder().add("k", new Action.Write("x"), 0, 1, new Outcome.Failed()).read("k", entry("x", 5), 2, 3))
                 .containsExactly(Promise.LINEARIZABLE);
     }
 
     @Test
     void keysAreCheckedOneByOne() {
-        Seen seen = new Seen().write("k", "x", 5, 0, 1).read("l", Entry.ABSENT, 2, 3);
+        HistoryBuilder seen = new HistoryBuilder().write("k", "x", 5, 0, 1).read("l", Entry.ABSENT, 2, 3);
         broken(seen).isEmpty();
         broken(seen.read("k", Entry.ABSENT, 4, 5).read("l", entry("u", 1), 6, 7))
                 .containsExactly(Promise.LINEARIZABLE, Promise.LINEARIZABLE);
@@ -109,7 +109,7 @@ class HistoryCheckTest {
 
     @Test
     void manyConcurrentOperationsAreSearchedInTime() {
-        Seen seen = new Seen();
+        HistoryBuilder seen = new HistoryBuilder();
         long revision = 0;
         for (int round = 0; round < 300; round++) {
             long from = round * 100L;
@@ -132,68 +132,68 @@ class HistoryCheckTest {
 
     @Test
     void aTermHasOneLeader() {
-        broken(new Seen().lead("a", 1).lead("a", 1).lead("b", 2).lead("a", 3)).isEmpty();
-        Seen seen = new Seen().lead("a", 1).lead("b", 2).lead("c", 2);
+        broken(new HistoryBuilder().lead("a", 1).lead("a", 1).lead("b", 2).lead("a", 3)).isEmpty();
+        HistoryBuilder seen = new HistoryBuilder().lead("a", 1).lead("b", 2).lead("c", 2);
         broken(seen).containsExactly(Promise.ONE_LEADER);
         assertThat(seen.violations().getFirst().text()).isEqualTo("term 2 has the leaders [b, c]");
     }
 
     @Test
     void ownersFollowOneAnother() {
-        broken(new Seen().reign("a", 1, 0, 10).reign("b", 2, 10, 20).reign("a", 3, 25, 30)).isEmpty();
-        broken(new Seen().reign("a", 1, 0, 10).reign("b", 2, 9, 20)).containsExactly(Promise.ONE_OWNER);
+        broken(new HistoryBuilder().reign("a", 1, 0, 10).reign("b", 2, 10, 20).reign("a", 3, 25, 30)).isEmpty();
+        broken(new HistoryBuilder().reign("a", 1, 0, 10).reign("b", 2, 9, 20)).containsExactly(Promise.ONE_OWNER);
         // A term inside a long term, after a short one.
-        broken(new Seen().reign("a", 1, 0, 100).reign("b", 2, 10, 20).reign("c", 3, 50, 60))
+        broken(new HistoryBuilder().reign("a", 1, 0, 100).reign("b", 2, 10, 20).reign("c", 3, 50, 60))
                 .containsExactly(Promise.ONE_OWNER, Promise.ONE_OWNER);
     }
 
     @Test
     void epochsGrowAndAreGivenOnce() {
-        broken(new Seen().reign("a", 2, 0, 10).reign("b", 2, 11, 20)).containsExactly(Promise.EPOCHS_GROW);
-        broken(new Seen().reign("a", 3, 0, 10).reign("b", 2, 11, 20).reign("c", 3, 21, 22))
+        broken(new HistoryBuilder().reign("a", 2, 0, 10).reign("b", 2, 11, 20)).containsExactly(Promise.EPOCHS_GROW);
+        broken(new HistoryBuilder().reign("a", 3, 0, 10).reign("b", 2, 11, 20).reign("c", 3, 21, 22))
                 .containsExactly(Promise.EPOCHS_GROW, Promise.EPOCHS_GROW);
-        broken(new Seen().reign("b", 3, 11, 20).reign("a", 2, 0, 10)).isEmpty();
+        broken(new HistoryBuilder().reign("b", 3, 11, 20).reign("a", 2, 0, 10)).isEmpty();
     }
 
     // ---- Revisions and final state
 
     @Test
     void revisionsAreUniqueAndGrow() {
-        broken(new Seen().write("k", "x", 5, 0, 10).write("l", "y", 5, 0, 10)).containsExactly(Promise.REVISIONS_GROW);
-        broken(new Seen().write("k", "x", 5, 0, 10).write("l", "y", 4, 5, 15)).isEmpty();
-        broken(new Seen().write("k", "x", 5, 0, 10).write("l", "y", 4, 11, 15)).containsExactly(Promise.REVISIONS_GROW);
-        broken(new Seen().add("k", new Action.Write("x"), 0, 1, new Outcome.Done(Entry.ABSENT)))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 10).write("l", "y", 5, 0, 10)).containsExactly(Promise.REVISIONS_GROW);
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 10).write("l", "y", 4, 5, 15)).isEmpty();
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 10).write("l", "y", 4, 11, 15)).containsExactly(Promise.REVISIONS_GROW);
+        broken(new HistoryBuilder().add("k", new Action.Write("x"), 0, 1, new Outcome.Done(Entry.ABSENT)))
                 .contains(Promise.REVISIONS_GROW);
     }
 
     @Test
     void aWriteThatWasCarriedOutTwiceIsFound() {
-        broken(new Seen().write("k", "x", 5, 0, 1).read("k", entry("x", 8), 2, 3)).contains(Promise.REVISIONS_GROW);
-        broken(new Seen().lostWrite("k", "x", 0, 1).read("k", entry("x", 5), 2, 3).read("k", entry("x", 8), 4, 5))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).read("k", entry("x", 8), 2, 3)).contains(Promise.REVISIONS_GROW);
+        broken(new HistoryBuilder().lostWrite("k", "x", 0, 1).read("k", entry("x", 5), 2, 3).read("k", entry("x", 8), 4, 5))
                 .contains(Promise.REVISIONS_GROW);
     }
 
     @Test
     void whatWasAcknowledgedIsThereInTheEnd() {
-        Seen seen = new Seen().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3).write("l", "z", 7, 4, 5);
+        HistoryBuilder seen = new HistoryBuilder().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3).write("l", "z", 7, 4, 5);
         broken(seen.end(new EndState("a", Map.of("k", entry("y", 6), "l", entry("z", 7))))).isEmpty();
         // A later write of unknown outcome may have replaced it.
-        broken(new Seen().write("k", "x", 5, 0, 1).lostWrite("k", "y", 2, 3)
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).lostWrite("k", "y", 2, 3)
                 .end(new EndState("a", Map.of("k", entry("y", 9))))).isEmpty();
-        broken(new Seen().write("k", "x", 5, 0, 1).end(new EndState("a", Map.of()))).containsExactly(Promise.KEPT);
-        Seen lost = new Seen().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3)
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).end(new EndState("a", Map.of()))).containsExactly(Promise.KEPT);
+        HistoryBuilder lost = new HistoryBuilder().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3)
                 .end(new EndState("b", Map.of("k", entry("x", 5))));
         broken(lost).containsExactly(Promise.KEPT);
         assertThat(lost.violations().getFirst().text()).contains("node b", "'x' of revision 5", "write of 'y'");
-        broken(new Seen().write("k", "x", 5, 0, 1).end(new EndState("a", Map.of("k", entry("u", 5)))))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).end(new EndState("a", Map.of("k", entry("u", 5)))))
                 .containsExactly(Promise.KEPT);
     }
 
     @Test
     void allNodesHoldTheSame() {
         Map<String, Entry> same = Map.of("k", entry("x", 5));
-        broken(new Seen().end(new EndState("a", same)).end(new EndState("b", same))).isEmpty();
-        Seen seen = new Seen().end(new EndState("a", same))
+        broken(new HistoryBuilder().end(new EndState("a", same)).end(new EndState("b", same))).isEmpty();
+        HistoryBuilder seen = new HistoryBuilder().end(new EndState("a", same))
                 .end(new EndState("b", Map.of("k", entry("x", 5), "l", entry("y", 6))));
         broken(seen).containsExactly(Promise.REPLICAS_AGREE);
         assertThat(seen.violations().getFirst().text())
@@ -202,9 +202,9 @@ class HistoryCheckTest {
 
     @Test
     void anOperationIsWhole() {
-        assertThatThrownBy(() -> new Seen().read("k", Entry.ABSENT, 5, 4))
+        assertThatThrownBy(() -> new HistoryBuilder().read("k", Entry.ABSENT, 5, 4))
                 .hasMessageContaining("completed before it was invoked");
-        assertThatThrownBy(() -> new Seen().add("k", new Action.Write("x"), 0, 1, new Outcome.Refused(Entry.ABSENT)))
+        assertThatThrownBy(() -> new HistoryBuilder().add("k", new Action.Write("x"), 0, 1, new Outcome.Refused(Entry.ABSENT)))
                 .hasMessageContaining("expected that only of a conditional write");
         assertThatThrownBy(() -> new Entry("x", -1)).hasMessageContaining("revision -1, expected 0 or more");
         assertThatThrownBy(() -> new Reign("a", 1, 1, 5, 4)).hasMessageContaining("ends before it begins");

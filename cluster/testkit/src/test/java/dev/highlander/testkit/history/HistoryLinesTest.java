@@ -1,6 +1,6 @@
 package dev.highlander.testkit.history;
 
-import static dev.highlander.testkit.history.Seen.entry;
+import static dev.highlander.testkit.history.HistoryBuilder.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HistoryLinesTest {
     @Test
     void whatIsWrittenIsRead() {
-        History history = new Seen().read("k", Entry.ABSENT, -5, 1).write("k", "x \"y\" ü", 5, 2, 3)
+        History history = new HistoryBuilder().read("k", Entry.ABSENT, -5, 1).write("k", "x \"y\" ü", 5, 2, 3)
                 .writeIf("k", "y", 5, 6, 4, 5).refused("k", "z", 5, entry("y", 6), 6, 7).lostWrite("k", "u", 8, 9)
                 .lostWriteIf("k", "v", 6, 8, 9).add("k", new Action.Write("w"), 8, 9, new Outcome.Failed())
                 .reign("a", 3, 1, 2).lead("a", 3).end(new EndState("a", Map.of("k", entry("y", 6)))).history();

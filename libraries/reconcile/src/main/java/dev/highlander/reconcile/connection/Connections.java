@@ -78,7 +78,7 @@ final class Connections implements AutoCloseable {
         Config now = new ConfigBuilder(config).withRequestRetryBackoffLimit(0).build();
         if (credentials != null) {
             Credential credential = credentials.last();
-            Kubeconfigs.show(credential, now);
+            Kubeconfigs.applyCertificate(credential, now);
             certificate = credential.certificate();
         }
         return new Connection((StandardHttpClient<?, ?, ?>) transport.newBuilder(now).build());

@@ -168,7 +168,7 @@ public final class Kubeconfigs {
             Credentials credentials = new Credentials(source(clock), clock);
             config.setOauthTokenProvider(credentials);
             if (exec != null) {
-                show(credentials.last(), config);
+                applyCertificate(credentials.last(), config);
             }
         }
         detectKeyAlgorithm(config);
@@ -249,7 +249,7 @@ public final class Kubeconfigs {
     }
 
     /** Puts the credential's client certificate, if it has one, into a configuration. */
-    static void show(Credential credential, Config config) {
+    static void applyCertificate(Credential credential, Config config) {
         if (credential.certificate() != null) {
             config.setClientCertData(credential.certificate());
             config.setClientKeyData(credential.key());

@@ -40,7 +40,7 @@ public final class DeferredReaders extends SimpleModule {
                 List<SettableBeanProperty> properties = new ArrayList<>();
                 builder.getProperties().forEachRemaining(properties::add);
                 for (SettableBeanProperty property : properties) {
-                    if (LeanObjects.isModel(description.getBeanClass()) && isPlainPart(property)) {
+                    if (CompactObjectsModule.isModel(description.getBeanClass()) && isPlainPart(property)) {
                         builder.addOrReplaceProperty(property.withValueDeserializer(new Deferred(property)), true);
                     }
                 }
@@ -58,7 +58,7 @@ public final class DeferredReaders extends SimpleModule {
     private static boolean isPlainPart(SettableBeanProperty property) {
         JavaType type = property.getType();
         JavaType part = type.isCollectionLikeType() ? type.getContentType() : type;
-        return LeanObjects.isModel(part.getRawClass()) && !property.hasValueDeserializer()
+        return CompactObjectsModule.isModel(part.getRawClass()) && !property.hasValueDeserializer()
                 && !property.hasValueTypeDeserializer() && property.getAnnotation(JsonUnwrapped.class) == null;
     }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, PartialListWatch.Source<T> {
     /** The page size of client-go's pager. */
     private static final int PAGE = 500;
-    private static final int ANSWER_SECONDS = 60;
+    private static final int RESPONSE_TIMEOUT_SECONDS = 60;
     /** A watch lasts five to ten minutes, as in client-go, so that watches rebalance across API servers. */
     private static final int WATCH_SECONDS = 300;
     /** How long a watch may outlast its timeoutSeconds before its connection counts as dead. */
@@ -40,20 +40,20 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
     private static final int ERROR_LIMIT = 64 << 10;
 
     private final HttpClient http;
-    private final Address address;
+    private final ResourceQuery address;
     private final Class<T> type;
     private final Omissions omissions;
     private final int http1WatchSeconds;
     /** Whether the last watch was served over HTTP/1.1. */
     private volatile boolean http1;
     /** Created lazily by the listing thread, because it is most of an informer's startup cost. */
-    private @Nullable Frames<T> frames;
+    private @Nullable ResponseDecoder<T> decoder;
 
-    HttpListWatch(KubernetesClient client, Address address, Class<T> type, Omissions omissions) {
+    HttpListWatch(KubernetesClient client, ResourceQuery address, Class<T> type, Omissions omissions) {
         this(client, address, type, omissions, HTTP_1_WATCH_SECONDS);
     }
 
-    HttpListWatch(KubernetesClient client, Address address, Class<T> type, Omissions omissions,
+    HttpListWatch(KubernetesClient client, ResourceQuery address, Class<T> type, Omissions omissions,
             int http1WatchSeconds) {
         this.http1WatchSeconds = http1WatchSeconds;
         this.http = client.getHttpClient();
@@ -62,11 +62,11 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
         this.omissions = omissions;
     }
 
-    private Frames<T> frames() {
-        Frames<T> made = frames;
+    private ResponseDecoder<T> decoder() {
+        ResponseDecoder<T> made = decoder;
         if (made == null) {
-            made = new Frames<>(type, omissions);
-            frames = made;
+            made = new ResponseDecoder<>(type, omissions);
+            decoder = made;
         }
         return made;
     }
@@ -92,18 +92,18 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
 
     /** Lists page by page, passing the objects to {@code sink} instead of returning them. */
     Listed<T> list(String selector, String exactly, Consumer<T> sink) throws IOException, InterruptedException {
-        Frames<T> reading = frames();
+        ResponseDecoder<T> reading = decoder();
         boolean selected = !selector.isEmpty();
         List<String> unreadable = new ArrayList<>();
         String next = "";
         while (true) {
             HttpRequest request = http.newHttpRequestBuilder().uri(address.page(PAGE, next, selector, exactly))
-                    .setHeader("Accept", address.accept()).timeout(ANSWER_SECONDS, TimeUnit.SECONDS).build();
-            HttpResponse<byte[]> answer = await(http.sendAsync(request, byte[].class), ANSWER_SECONDS);
-            if (!answer.isSuccessful()) {
-                throw Frames.refusal(answer.body(), answer.code(), answer.header("Retry-After"));
+                    .setHeader("Accept", address.accept()).timeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS).build();
+            HttpResponse<byte[]> response = await(http.sendAsync(request, byte[].class), RESPONSE_TIMEOUT_SECONDS);
+            if (!response.isSuccessful()) {
+                throw ResponseDecoder.refusal(response.body(), response.code(), response.header("Retry-After"));
             }
-            Frames.Page<T> page = reading.page(answer.body());
+            ResponseDecoder.Page<T> page = reading.page(response.body());
             page.items().forEach(sink);
             unreadable.addAll(page.unreadable());
             selected &= page.selector().equals(selector);
@@ -126,22 +126,22 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
         URI uri = address.watch(revision, seconds, selector);
         HttpRequest request = http.newHttpRequestBuilder().uri(uri).setHeader("Accept", address.accept())
                 .forStreaming().build();
-        Frames<T> reading = frames();
+        ResponseDecoder<T> reading = decoder();
         Incoming incoming = new Incoming(
-                new Lines((bytes, offset, length) -> sink.accept(reading.event(bytes, offset, length))));
+                new LineSplitter((bytes, offset, length) -> sink.accept(reading.event(bytes, offset, length))));
         CompletableFuture<HttpResponse<AsyncBody>> asked = http.consumeBytes(request, incoming);
         try {
-            HttpResponse<AsyncBody> answer = await(asked, http1 ? http1WatchSeconds : ANSWER_SECONDS);
-            incoming.begin(answer);
+            HttpResponse<AsyncBody> response = await(asked, http1 ? http1WatchSeconds : RESPONSE_TIMEOUT_SECONDS);
+            incoming.begin(response);
             // Only HTTP/1.1 has this header.
-            http1 = answer.isSuccessful() ? answer.header("Transfer-Encoding") != null : http1;
+            http1 = response.isSuccessful() ? response.header("Transfer-Encoding") != null : http1;
             try {
                 CompletableFuture<Object> over = CompletableFuture.anyOf(incoming.ended, enough);
-                await(http1 && answer.isSuccessful()
+                await(http1 && response.isSuccessful()
                         ? over.completeOnTimeout(true, http1WatchSeconds * 1500L, TimeUnit.MILLISECONDS)
                         : over, seconds + OVERTIME_SECONDS);
             } finally {
-                answer.body().cancel();
+                response.body().cancel();
             }
         } finally {
             asked.cancel(true);
@@ -168,30 +168,30 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
 
     /** Consumes a watch's response body: events on success, otherwise the error. */
     private static final class Incoming implements AsyncBody.Consumer<List<ByteBuffer>> {
-        private final Lines lines;
+        private final LineSplitter lines;
         private final StringBuilder refusal = new StringBuilder();
         /** Completes when the stream ends. */
         final CompletableFuture<Void> ended = new CompletableFuture<>();
         private volatile boolean granted;
 
-        Incoming(Lines lines) {
+        Incoming(LineSplitter lines) {
             this.lines = lines;
         }
 
         /** Starts consuming the body. No data arrives before this call. */
-        void begin(HttpResponse<AsyncBody> answer) {
-            granted = answer.isSuccessful();
-            var ignored = answer.body().done().whenComplete((unused, failure) -> {
+        void begin(HttpResponse<AsyncBody> response) {
+            granted = response.isSuccessful();
+            var ignored = response.body().done().whenComplete((unused, failure) -> {
                 if (!granted) {
-                    reject(Frames.refusal(refusal.toString().getBytes(StandardCharsets.UTF_8), answer.code(),
-                            answer.header("Retry-After")));
+                    reject(ResponseDecoder.refusal(refusal.toString().getBytes(StandardCharsets.UTF_8), response.code(),
+                            response.header("Retry-After")));
                 } else if (failure != null) {
                     ended.completeExceptionally(failure);
                 } else {
                     ended.complete(null);
                 }
             });
-            answer.body().consume();
+            response.body().consume();
         }
 
         @Override

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the object type
  */
 public final class Informer<T extends HasMetadata> {
-    private final LocalCopy<T> copy;
+    private final InformerCache<T> cache;
     private final Reflector<T> reflector;
     /** Null unless the informer is sharded. */
     private final @Nullable PartialListWatch<T> parts;
     private final Thread thread;
 
-    Informer(String name, LocalCopy<T> copy, Reflector<T> reflector, @Nullable PartialListWatch<T> parts) {
-        this.copy = copy;
+    Informer(String name, InformerCache<T> cache, Reflector<T> reflector, @Nullable PartialListWatch<T> parts) {
+        this.cache = cache;
         this.reflector = reflector;
         this.parts = parts;
         this.thread = Thread.ofVirtual().name("informer " + name).unstarted(reflector);
@@ -35,12 +35,12 @@ public final class Informer<T extends HasMetadata> {
 
     /** Returns the cached object, or null. The key is {@code namespace/name}, or the name if cluster-scoped. */
     public @Nullable T get(String key) {
-        return copy.get(key);
+        return cache.get(key);
     }
 
     /** Returns all cached objects, in no particular order. */
     public List<T> list() {
-        return copy.list();
+        return cache.list();
     }
 
     /**
@@ -49,14 +49,14 @@ public final class Informer<T extends HasMetadata> {
      * @throws IllegalArgumentException if the informer has no such index
      */
     public List<T> byIndex(String index, String value) {
-        return copy.byIndex(index, value);
+        return cache.byIndex(index, value);
     }
 
     /**
      * Returns the last synced resourceVersion, or null before the first list. It is never ahead of the cached objects.
      */
     public @Nullable String revision() {
-        return copy.revision();
+        return cache.revision();
     }
 
     /** Returns the last error while the cache is stale and needs a successful list; otherwise empty. */
@@ -69,7 +69,7 @@ public final class Informer<T extends HasMetadata> {
      * share an informer between controllers. See {@link Informers.Source#feedAll}.
      */
     public <K> void feed(Function<? super T, ? extends Collection<? extends K>> keys, Consumer<K> sink) {
-        copy.add(new Feed<>(keys, sink));
+        cache.add(new Feed<>(keys, sink));
     }
 
     /**

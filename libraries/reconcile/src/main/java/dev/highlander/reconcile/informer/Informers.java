@@ -56,7 +56,7 @@ public final class Informers implements AutoCloseable {
 
     /** Starts building an informer for a type. Nothing runs before {@link Source#start}. */
     public <T extends HasMetadata> Source<T> watch(KubernetesClient client, Class<T> type) {
-        return new Source<>(this, client, type, Address.of(type));
+        return new Source<>(this, client, type, ResourceQuery.of(type));
     }
 
     /**
@@ -67,7 +67,7 @@ public final class Informers implements AutoCloseable {
      */
     public <T extends HasMetadata> Source<T> watch(KubernetesClient client, Class<T> type, String apiVersion,
             String plural) {
-        return new Source<>(this, client, type, Address.of(apiVersion, plural));
+        return new Source<>(this, client, type, ResourceQuery.of(apiVersion, plural));
     }
 
     /**
@@ -136,7 +136,7 @@ public final class Informers implements AutoCloseable {
         private final Informers owner;
         private final KubernetesClient client;
         private final Class<T> type;
-        private Address address;
+        private ResourceQuery address;
         private final Map<String, Function<T, List<String>>> indexes = new HashMap<>();
         private final List<ResourceEventHandler<? super T>> handlers = new ArrayList<>();
         private Omissions omissions = Omissions.NONE;
@@ -145,7 +145,7 @@ public final class Informers implements AutoCloseable {
         private Consumer<? super T> dropped = object -> {};
         private CountDownLatch limitsReady = new CountDownLatch(0);
 
-        private Source(Informers owner, KubernetesClient client, Class<T> type, Address address) {
+        private Source(Informers owner, KubernetesClient client, Class<T> type, ResourceQuery address) {
             this.owner = owner;
             this.client = client;
             this.type = type;
@@ -263,16 +263,16 @@ public final class Informers implements AutoCloseable {
             if (part != null && !limits.isEmpty()) {
                 throw new IllegalStateException("the informer of " + address + " cannot have both a part and a limit");
             }
-            LocalCopy<T> copy = new LocalCopy<>(indexes);
-            handlers.forEach(copy::add);
+            InformerCache<T> cache = new InformerCache<>(indexes);
+            handlers.forEach(cache::add);
             String name = address.toString();
             HttpListWatch<T> all = new HttpListWatch<>(client, address, type, omissions);
-            PartialListWatch<T> some = part == null ? null : new PartialListWatch<>(all, copy, part);
+            PartialListWatch<T> some = part == null ? null : new PartialListWatch<>(all, cache, part);
             ListWatch<T> whole = limits.isEmpty()
                     ? all
-                    : new LimitedListWatch<>(all, copy, new Limits<>(limits), limitsReady, dropped);
-            Informer<T> informer = new Informer<>(name, copy,
-                    new Reflector<>(name, some == null ? whole : some, copy, Thread::sleep, owner.resyncTimers.get()),
+                    : new LimitedListWatch<>(all, cache, new Limits<>(limits), limitsReady, dropped);
+            Informer<T> informer = new Informer<>(name, cache,
+                    new Reflector<>(name, some == null ? whole : some, cache, Thread::sleep, owner.resyncTimers.get()),
                     some);
             owner.start(informer);
             return informer;

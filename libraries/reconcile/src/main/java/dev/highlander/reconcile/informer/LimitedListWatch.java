@@ -15,16 +15,16 @@ import java.util.function.Consumer;
  */
 final class LimitedListWatch<T extends HasMetadata> implements ListWatch<T> {
     private final HttpListWatch<T> source;
-    private final LocalCopy<T> copy;
+    private final InformerCache<T> cache;
     private final Limits<T> limits;
     /** Released when the limits' predicates can be evaluated. */
     private final CountDownLatch ready;
     private final Consumer<? super T> dropped;
 
-    LimitedListWatch(HttpListWatch<T> source, LocalCopy<T> copy, Limits<T> limits, CountDownLatch ready,
+    LimitedListWatch(HttpListWatch<T> source, InformerCache<T> cache, Limits<T> limits, CountDownLatch ready,
             Consumer<? super T> dropped) {
         this.source = source;
-        this.copy = copy;
+        this.cache = cache;
         this.limits = limits;
         this.ready = ready;
         this.dropped = dropped;
@@ -48,7 +48,7 @@ final class LimitedListWatch<T extends HasMetadata> implements ListWatch<T> {
             sink.accept(change);
             switch (change.type()) {
                 case ADDED, MODIFIED -> limits.admit(change.object()).ifPresent(oldest -> {
-                    copy.forget(oldest);
+                    cache.forget(oldest);
                     dropped.accept(oldest);
                 });
                 case DELETED -> limits.remove(change.object());

@@ -30,7 +30,7 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
     }
 
     private final Source<T> source;
-    private final LocalCopy<T> copy;
+    private final InformerCache<T> cache;
     private volatile Wanted wanted;
     /** The shard that is cached; null for everything. Written only by the reflector's thread. */
     private volatile @Nullable Part held;
@@ -44,9 +44,9 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
      */
     private record Wanted(Part part, CompletableFuture<Void> over) {}
 
-    PartialListWatch(Source<T> source, LocalCopy<T> copy, Part first) {
+    PartialListWatch(Source<T> source, InformerCache<T> cache, Part first) {
         this.source = source;
-        this.copy = copy;
+        this.cache = cache;
         this.wanted = new Wanted(first, new CompletableFuture<>());
     }
 
@@ -105,9 +105,9 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
         Part gained = part.minus(before);
         if (gained != null) {
             Listed<T> listed = source.list(gained.selector(), revision);
-            copy.include(listed.items().stream().filter(object -> gained.has(uid(object))).toList());
+            cache.include(listed.items().stream().filter(object -> gained.has(uid(object))).toList());
         }
-        copy.exclude(object -> !part.has(uid(object)));
+        cache.exclude(object -> !part.has(uid(object)));
         held = part;
     }
 

@@ -42,7 +42,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
 
     private final String name;
     private final ListWatch<T> source;
-    private final LocalCopy<T> copy;
+    private final InformerCache<T> cache;
     private final Pause pause;
     private final BooleanSupplier resyncDue;
     private final CompletableFuture<Void> synced = new CompletableFuture<>();
@@ -51,7 +51,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
      * after it may fail every time.
      */
     private int failures;
-    private boolean troubled;
+    private boolean failing;
     /** Whether the last attempt lost its connection, and no event has come since. */
     private boolean disconnected;
     /** Whether a watch has been tried yet. */
@@ -68,10 +68,10 @@ final class Reflector<T extends HasMetadata> implements Runnable {
      * @param name the informer's name in logs
      * @param resyncDue checked before a watch is resumed; if it returns true, the reflector relists first
      */
-    Reflector(String name, ListWatch<T> source, LocalCopy<T> copy, Pause pause, BooleanSupplier resyncDue) {
+    Reflector(String name, ListWatch<T> source, InformerCache<T> cache, Pause pause, BooleanSupplier resyncDue) {
         this.name = name;
         this.source = source;
-        this.copy = copy;
+        this.cache = cache;
         this.pause = pause;
         this.resyncDue = resyncDue;
     }
@@ -90,27 +90,27 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     public void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                turn();
+                listAndWatch();
             }
         } catch (InterruptedException ignored) {
             // Interruption is the normal way to stop.
         }
     }
 
-    private void turn() throws InterruptedException {
+    private void listAndWatch() throws InterruptedException {
         try {
             String from = revision;
             if (from == null) {
                 from = replace(source.list());
             } else if (resyncDue.getAsBoolean()) {
-                from = replace(source.relist(copy::intern));
+                from = replace(source.relist(cache::intern));
             }
             watched = true;
             source.watch(from, this::take);
             disconnected = false;
             if (from.equals(revision)) {
                 // The watch ended without an event. Back off, in case the server keeps doing that.
-                rest(Duration.ZERO);
+                backOff(Duration.ZERO);
             }
         } catch (ListWatch.ExpiredException e) {
             log.debug("informer={} relists: {}", name, e.getMessage());
@@ -119,7 +119,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
                 failed(e);
             } else {
                 revision = null;
-                rest(Duration.ZERO);
+                backOff(Duration.ZERO);
             }
         } catch (IOException | RuntimeException e) {
             boolean resumable = e instanceof ListWatch.DisconnectedException
@@ -137,13 +137,13 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     private String replace(ListWatch.Listed<T> listed) {
         // An unreadable object is not deleted, so its last readable version stays.
         List<T> items = new ArrayList<>(listed.items());
-        listed.unreadable().stream().map(copy::get).flatMap(Stream::ofNullable).forEach(items::add);
-        copy.replace(items, listed.revision());
+        listed.unreadable().stream().map(cache::get).flatMap(Stream::ofNullable).forEach(items::add);
+        cache.replace(items, listed.revision());
         revision = listed.revision();
         listFailure = Optional.empty();
         disconnected = false;
         if (!watched) {
-            works();
+            succeeded();
         }
         synced.complete(null);
         return listed.revision();
@@ -152,21 +152,21 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     private void take(ListWatch.Change<T> change) {
         T object = change.object();
         if (change.type() == ListWatch.Type.DELETED) {
-            copy.remove(object, change.readable());
+            cache.remove(object, change.readable());
         } else if (change.type() == ListWatch.Type.BOOKMARK || !change.readable()) {
-            copy.reached(object.getMetadata().getResourceVersion());
+            cache.reached(object.getMetadata().getResourceVersion());
         } else {
-            copy.put(object);
+            cache.put(object);
         }
         revision = object.getMetadata().getResourceVersion();
         disconnected = false;
-        works();
+        succeeded();
     }
 
-    private void works() {
+    private void succeeded() {
         failures = 0;
-        if (troubled) {
-            troubled = false;
+        if (failing) {
+            failing = false;
             missing = Optional.empty();
             log.info("informer={} has the API server again", name);
         }
@@ -185,9 +185,9 @@ final class Reflector<T extends HasMetadata> implements Runnable {
                 log.warn("informer={} {}", name, denied.get());
             }
             missing = denied;
-            troubled = true;
-        } else if (!troubled) {
-            troubled = true;
+            failing = true;
+        } else if (!failing) {
+            failing = true;
             if (failure instanceof ListWatch.UnknownKindException) {
                 log.info("informer={} waits until the API server knows what it looks at: {}", name,
                         failure.getMessage());
@@ -195,11 +195,11 @@ final class Reflector<T extends HasMetadata> implements Runnable {
                 log.warn("informer={} lost the API server and keeps trying: {}", name, failure.toString());
             }
         }
-        rest(failure instanceof ListWatch.RejectedException rejected ? rejected.retryAfter() : Duration.ZERO);
+        backOff(failure instanceof ListWatch.RejectedException rejected ? rejected.retryAfter() : Duration.ZERO);
     }
 
     /** Sleeps for the backoff, or for Retry-After if that is longer. */
-    private void rest(Duration retryAfter) throws InterruptedException {
+    private void backOff(Duration retryAfter) throws InterruptedException {
         failures++;
         Duration backoff = BACKOFF.delay(failures, ThreadLocalRandom.current().nextDouble());
         pause.after(Collections.max(List.of(backoff, Collections.min(List.of(retryAfter, LONGEST_RETRY_AFTER)))));

@@ -15,7 +15,7 @@ public final class Responses {
      */
     public static <T extends HasMetadata> T read(byte[] body, Class<T> type) {
         try {
-            return new Frames<>(type, Omissions.NONE).object(body);
+            return new ResponseDecoder<>(type, Omissions.NONE).object(body);
         } catch (IOException e) {
             throw new KubernetesClientException("the response is no " + type.getSimpleName() + ": " + e.getMessage(),
                     e);

@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Test;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** The collection is partitioned by the first letter of the UID. The watch runs on the test thread. */
 class PartialListWatchTest {
-    private final LocalCopy<ConfigMap> copy = new LocalCopy<>(Map.of());
+    private final InformerCache<ConfigMap> copy = new InformerCache<>(Map.of());
     private final Server server = new Server();
     private final PartialListWatch<ConfigMap> partial = new PartialListWatch<>(server, copy, new Letters("ab"));
 

@@ -25,7 +25,7 @@ class ReflectorTest {
     private final List<String> told = new ArrayList<>();
     private final List<Duration> pauses = new ArrayList<>();
     private final Deque<Step> script = new ArrayDeque<>();
-    private final LocalCopy<ConfigMap> copy = new LocalCopy<>(
+    private final InformerCache<ConfigMap> copy = new InformerCache<>(
             Map.of("app", map -> List.of(map.getMetadata().getLabels().getOrDefault("app", ""))));
 
     /** The source's response to the next request. */
@@ -205,7 +205,7 @@ class ReflectorTest {
     }
 
     private static IOException rejection(int code, String message, @Nullable String retryAfter) {
-        return Frames.refusal(("{\"message\":\"" + message + "\"}").getBytes(StandardCharsets.UTF_8), code, retryAfter);
+        return ResponseDecoder.refusal(("{\"message\":\"" + message + "\"}").getBytes(StandardCharsets.UTF_8), code, retryAfter);
     }
 
     @Test

@@ -29,7 +29,7 @@ record BoundedHash(int virtualNodes, double factor) implements Strategy {
      * others.
      */
     private static final double WIDEST_BELOW = 1.1;
-    private static final int NOBODY = -1;
+    private static final int UNASSIGNED = -1;
 
     @Override
     public Ring assign(Ring present, List<Member> members) {
@@ -38,16 +38,16 @@ record BoundedHash(int virtualNodes, double factor) implements Strategy {
         }
         List<Member> sorted = members.stream().sorted(Comparator.comparing(Member::name)).toList();
         double mean = (double) SlotSet.SLOTS / sorted.size();
-        Deal deal = new Deal(present, sorted.stream().map(Member::name).toList(),
+        Assignment assignment = new Assignment(present, sorted.stream().map(Member::name).toList(),
                 (int) (mean / Math.min(factor, WIDEST_BELOW)), (int) Math.ceil(mean * factor));
         VirtualNodes nodes = new VirtualNodes(sorted, virtualNodes);
-        deal.free(deal.kept(), nodes);
-        deal.along(nodes);
-        return deal.ring();
+        assignment.free(assignment.kept(), nodes);
+        assignment.along(nodes);
+        return assignment.ring();
     }
 
     /** An assignment in progress. Members are identified by their index in {@code names}. */
-    private static final class Deal {
+    private static final class Assignment {
         private final List<String> names;
         private final int least;
         private final int most;
@@ -56,12 +56,12 @@ record BoundedHash(int virtualNodes, double factor) implements Strategy {
         /** The number of free slots that shards below the lower bound do not need. */
         private int spare;
 
-        Deal(Ring present, List<String> names, int least, int most) {
+        Assignment(Ring present, List<String> names, int least, int most) {
             this.names = names;
             this.least = least;
             this.most = most;
             this.counts = new int[names.size()];
-            Arrays.fill(owners, NOBODY);
+            Arrays.fill(owners, UNASSIGNED);
             Map<String, SlotSet> had = present.slots();
             IntStream.range(0, counts.length).forEach(
                     member -> had.getOrDefault(names.get(member), SlotSet.NONE).forEach(slot -> give(slot, member)));
@@ -93,9 +93,9 @@ record BoundedHash(int virtualNodes, double factor) implements Strategy {
         private void free(int[] kept, IntPredicate which) {
             for (int slot = 0; slot < owners.length; slot++) {
                 int owner = owners[slot];
-                if (owner != NOBODY && counts[owner] > kept[owner] && which.test(slot)) {
+                if (owner != UNASSIGNED && counts[owner] > kept[owner] && which.test(slot)) {
                     counts[owner]--;
-                    owners[slot] = NOBODY;
+                    owners[slot] = UNASSIGNED;
                 }
             }
         }
@@ -105,7 +105,7 @@ record BoundedHash(int virtualNodes, double factor) implements Strategy {
             spare = spare(counts);
             int[] next = IntStream.range(0, nodes.size()).toArray();
             for (int slot = 0; slot < owners.length; slot++) {
-                if (owners[slot] == NOBODY) {
+                if (owners[slot] == UNASSIGNED) {
                     int member = nodes.memberAt(withRoom(nodes, next, nodes.after(SlotSet.start(slot))));
                     spare -= counts[member] < least ? 0 : 1;
                     give(slot, member);

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 
 /**
  * Moves slots gradually from the most to the least loaded shards. A round moves at most {@value #PART_PER_ROUND} of the
- * ring, as in Google's Slicer (Adya et al., 2016), and nothing if loads differ by less than {@value #BEARABLE}. When
+ * ring, as in Google's Slicer (Adya et al., 2016), and nothing if loads differ by less than {@value #TOLERANCE}. When
  * workers join or leave, only their shares move, so the balance of earlier rounds is preserved. The loads must have
  * been measured on the given ring.
  */
@@ -16,7 +16,7 @@ record LeastLoaded() implements Strategy {
     /** The largest fraction of the ring that one rebalancing round moves. */
     static final double PART_PER_ROUND = 0.09;
     /** The tolerated difference between the highest and lowest load. */
-    static final double BEARABLE = 0.1;
+    static final double TOLERANCE = 0.1;
 
     @Override
     public Ring assign(Ring present, List<Member> members) {
@@ -30,9 +30,9 @@ record LeastLoaded() implements Strategy {
         double busiest = sorted.stream().mapToDouble(Member::load).max().orElseThrow();
         double idlest = sorted.stream().mapToDouble(Member::load).min().orElseThrow();
         if (IntStream.of(counts).sum() < SlotSet.SLOTS || IntStream.of(counts).anyMatch(count -> count == 0)) {
-            return new Shares(ignored -> regrouped(sorted, counts)).assign(present, sorted);
+            return new WeightedShares(ignored -> regrouped(sorted, counts)).assign(present, sorted);
         }
-        if (busiest - idlest >= BEARABLE) {
+        if (busiest - idlest >= TOLERANCE) {
             int[] wanted = wanted(sorted, counts);
             int given = give(sorted, wanted, counts);
             take(wanted, counts, given);
@@ -41,7 +41,7 @@ record LeastLoaded() implements Strategy {
         for (int i = 0; i < counts.length; i++) {
             result.put(sorted.get(i).name(), counts[i]);
         }
-        return Shares.deal(present, result);
+        return WeightedShares.deal(present, result);
     }
 
     /**

@@ -25,9 +25,9 @@ public interface Strategy {
         return switch (config.loadBalanceStrategy()) {
             case CONSISTENT_HASH -> new ConsistentHash(config.virtualNodes());
             case BOUNDED_HASH -> new BoundedHash(config.virtualNodes(), config.maxLoadFactor());
-            case ROUND_ROBIN -> new Shares(Shares::equal);
-            case WEIGHTED -> new Shares(Shares::byCapacity);
-            case ZONE_AWARE -> new Shares(Shares::byZone);
+            case ROUND_ROBIN -> new WeightedShares(WeightedShares::equal);
+            case WEIGHTED -> new WeightedShares(WeightedShares::byCapacity);
+            case ZONE_AWARE -> new WeightedShares(WeightedShares::byZone);
             case LEAST_LOADED -> new LeastLoaded();
         };
     }

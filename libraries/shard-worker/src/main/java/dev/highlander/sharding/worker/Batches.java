@@ -24,7 +24,7 @@ final class Batches {
     private final Processing processing;
     private final LoadMeter load;
     private final TimeSource time;
-    private final Semaphore places;
+    private final Semaphore concurrency;
     /** The batch that still accepts tasks. Guarded by this. */
     private @Nullable Batch open;
     /** The batches that are waiting for a concurrency permit. Guarded by this. */
@@ -38,7 +38,7 @@ final class Batches {
         this.processing = processing;
         this.load = load;
         this.time = time;
-        this.places = new Semaphore(processing.concurrency());
+        this.concurrency = new Semaphore(processing.concurrency());
     }
 
     /**
@@ -105,11 +105,11 @@ final class Batches {
 
         private void run() {
             try {
-                places.acquire();
+                concurrency.acquire();
                 try {
                     process(close(this));
                 } finally {
-                    places.release();
+                    concurrency.release();
                 }
                 items.forEach(item -> item.processed.complete(true));
             } catch (InterruptedException ignored) {

@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * descendants.
  */
 final class ExecProcessor implements Processor {
-    private static final int SHOWN = 500;
+    private static final int MAX_ERROR_LENGTH = 500;
     /** How long to wait for output after the exit: a leftover child process may keep the pipe open. */
-    private static final Duration LAST_WORDS = Duration.ofSeconds(1);
+    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(1);
 
     private final ObjectMapper json = new ObjectMapper();
     private final List<String> command;
@@ -46,16 +46,16 @@ final class ExecProcessor implements Processor {
         Process process = builder.start();
         try {
             // Pipe I/O is not interruptible, so each pipe has its own thread and this one waits only for the exit.
-            AtomicReference<String> said = new AtomicReference<>("");
+            AtomicReference<String> outputTail = new AtomicReference<>("");
             Thread reader = Thread.ofPlatform().daemon().name("exec-output")
-                    .start(() -> read(process.getInputStream(), said));
+                    .start(() -> read(process.getInputStream(), outputTail));
             Thread.ofPlatform().daemon().name("exec-input").start(() -> write(process.getOutputStream(), object));
             int code = process.waitFor();
             if (code != 0) {
-                reader.join(LAST_WORDS.toMillis());
+                reader.join(OUTPUT_TIMEOUT.toMillis());
                 throw new IOException(
                         command.getFirst() + " ended with exit code " + code + ": "
-                                + String.valueOf(said.get()).strip());
+                                + String.valueOf(outputTail.get()).strip());
             }
         } finally {
             if (process.isAlive()) {
@@ -73,14 +73,14 @@ final class ExecProcessor implements Processor {
     }
 
     /** Reads the output and keeps its tail. */
-    private static void read(InputStream output, AtomicReference<String> said) {
+    private static void read(InputStream output, AtomicReference<String> outputTail) {
         StringBuilder text = new StringBuilder();
         byte[] buffer = new byte[8192];
         try (output) {
             for (int read = output.read(buffer); read >= 0; read = output.read(buffer)) {
                 text.append(new String(buffer, 0, read, StandardCharsets.UTF_8));
-                text.delete(0, Math.max(0, text.length() - SHOWN));
-                said.set(text.toString());
+                text.delete(0, Math.max(0, text.length() - MAX_ERROR_LENGTH));
+                outputTail.set(text.toString());
             }
         } catch (IOException ignored) {
             // The command was killed.

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The objects whose last attempt failed, dead letters among them. They move with their slots, as gzipped JSON. Thread-safe. */
-final class Failures implements StateTransfer.Memory {
+final class Failures implements StateTransfer.SlotState {
     private static final Logger log = LoggerFactory.getLogger(Failures.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     /** The number of failures that fit into a ConfigMap, given the longest names and reasons. */

@@ -15,7 +15,7 @@ import java.util.List;
  * receiver with a {@link dev.highlander.ownership.fence.HttpFenceGate} rejects requests from a former owner.
  */
 final class HttpProcessor implements Processor {
-    private static final int SHOWN = 500;
+    private static final int MAX_ERROR_LENGTH = 500;
 
     private final ObjectMapper json = new ObjectMapper();
     private final HttpClient client;
@@ -48,11 +48,11 @@ final class HttpProcessor implements Processor {
     }
 
     private void send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        HttpResponse<String> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        if (answer.statusCode() < 200 || answer.statusCode() > 299) {
-            String body = answer.body();
-            throw new IOException(address.getHost() + " answered " + answer.statusCode() + ": "
-                    + body.substring(0, Math.min(SHOWN, body.length())).strip());
+        HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() < 200 || response.statusCode() > 299) {
+            String body = response.body();
+            throw new IOException(address.getHost() + " answered " + response.statusCode() + ": "
+                    + body.substring(0, Math.min(MAX_ERROR_LENGTH, body.length())).strip());
         }
     }
 

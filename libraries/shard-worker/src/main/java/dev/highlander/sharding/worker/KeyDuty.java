@@ -33,8 +33,8 @@ final class KeyDuty implements Duty {
     private final Tenure tenure;
     private final Processor processor;
     private final Claims claims;
-    private final KeyWork work;
-    private final InformedKeys keys;
+    private final TaskRunner work;
+    private final InformerKeySource keys;
     private final Failures failures = new Failures();
     private final StateTransfer failureTransfer;
     private final CrashJournal journal;
@@ -53,7 +53,7 @@ final class KeyDuty implements Duty {
     private boolean deadLettersMoved;
     private Optional<String> reportedReadError = Optional.empty();
     /** The state that moves with a slot. */
-    private final List<StateTransfer> luggage = new ArrayList<>();
+    private final List<StateTransfer> transfers = new ArrayList<>();
 
     /**
      * Starts the informers and the work queue.
@@ -81,16 +81,16 @@ final class KeyDuty implements Duty {
         this.failureTransfer = new StateTransfer(client, place.identity(), place.config(), "failures", failures);
         this.journal = new CrashJournal(failures,
                 new ConfigMapJournalStore(client, failureTransfer, place.identity().shard(), tenure), time);
-        this.work = new KeyWork(tenure, claims, failures, journal, processor, processing, place.identity().shard(),
+        this.work = new TaskRunner(tenure, claims, failures, journal, processor, processing, place.identity().shard(),
                 place.config().getMetadata().getUid(), time, clock);
-        this.keys = new InformedKeys(client, place.wanted(), place.identity().namespace(), work::offer, time);
+        this.keys = new InformerKeySource(client, place.wanted(), place.identity().namespace(), work::offer, time);
         this.reprocessesMovedKeys = processor.beginsAnew();
         if (hasKeys && !reprocessesMovedKeys) {
-            luggage.add(new StateTransfer(client, place.identity(), place.config(), "done", work.marks()));
+            transfers.add(new StateTransfer(client, place.identity(), place.config(), "done", work.marks()));
         }
         if (hasKeys && place.wanted().migration().filter(Migration::statePreserving).isPresent()) {
-            luggage.add(
-                    new StateTransfer(client, place.identity(), place.config(), "state", new StateTransfer.Memory() {
+            transfers.add(
+                    new StateTransfer(client, place.identity(), place.config(), "state", new StateTransfer.SlotState() {
                         @Override
                         public byte[] release(SlotSet slots) {
                             return processor.release(slots);
@@ -113,7 +113,7 @@ final class KeyDuty implements Duty {
         if (reprocessesMovedKeys) {
             work.marks().forget(gained);
         }
-        if (!luggage.isEmpty() || !recovering.isEmpty()) {
+        if (!transfers.isEmpty() || !recovering.isEmpty()) {
             adoptSavedState(gained);
         }
         if (!recovering.isEmpty()) {
@@ -125,11 +125,11 @@ final class KeyDuty implements Duty {
 
     private void adoptSavedState(SlotSet gained) {
         // The slots of a cancelled move may be among them.
-        luggage.forEach(StateTransfer::writeReleased);
+        transfers.forEach(StateTransfer::writeReleased);
         failureTransfer.writeReleased();
         try {
             List<ConfigMap> saved = failureTransfer.list();
-            luggage.forEach(one -> one.inherits(gained, saved));
+            transfers.forEach(one -> one.inherits(gained, saved));
             failureTransfer.inherits(gained, saved);
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
@@ -148,7 +148,7 @@ final class KeyDuty implements Duty {
         if (reprocessesMovedKeys) {
             failures.removeIf(failure -> slots.contains(failure.slot()) && !failure.suspected());
         }
-        luggage.forEach(one -> one.leaves(slots, epoch));
+        transfers.forEach(one -> one.leaves(slots, epoch));
         failureTransfer.leaves(slots, epoch);
         journal.release(slots);
     }
@@ -202,7 +202,7 @@ final class KeyDuty implements Duty {
         if (!tenure.owned().isEmpty()) {
             claims.sweep();
         }
-        KeyWork.Counts counts = work.counts();
+        TaskRunner.Counts counts = work.counts();
         return new Membership.Figures(work.load(), capacity, counts.queued(), count,
                 keys.sample(ShardInstanceStatus.SAMPLE), counts.processed(), counts.failed(), failures.deadLetters(),
                 failures.deadLetterCount(), work.oldestWaiting(tenure.ownedOrLeaving()), reportedReadError);

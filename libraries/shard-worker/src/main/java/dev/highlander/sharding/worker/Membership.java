@@ -220,7 +220,7 @@ public final class Membership {
             uid = now.getMetadata().getUid();
             restart();
         }
-        if (mustBeatFirst(now)) {
+        if (mustRenewFirst(now)) {
             // Renew the lease without reporting new progress.
             boolean ignored = send(now, reportedProgress);
             return Duration.ZERO;
@@ -232,7 +232,7 @@ public final class Membership {
         retried |= seen.holder().equals(tenure.token()) && retries.handle(now, following::retry);
         boolean released;
         try {
-            released = releaseIdle(now.getSpec()) && say(now);
+            released = releaseIdle(now.getSpec()) && reportProgress(now);
         } finally {
             // Notify even after a failure, so that a slot that leaves and returns is seen as newly gained.
             following.owns(tenure.owned(), slots(now.getSpec().arriving()));
@@ -241,7 +241,7 @@ public final class Membership {
             return Duration.ZERO;
         }
         if (tenure.isOver()) {
-            return comeBack(now.getSpec());
+            return rejoin(now.getSpec());
         }
         return now.getSpec().holder().equals(tenure.token()) ? report(now) : apply(now);
     }
@@ -277,7 +277,7 @@ public final class Membership {
     }
 
     /** Handles the loss of the shard: waits for tasks in flight to end, then rejoins with a new token. */
-    private Duration comeBack(ShardInstanceSpec spec) {
+    private Duration rejoin(ShardInstanceSpec spec) {
         tenure.lose();
         if (tenure.inWork() > 0) {
             return WORK_ENDING;
@@ -294,7 +294,7 @@ public final class Membership {
             return Duration.ZERO;
         }
         boolean displace = time.nanos() - waitingSince >= lease.toNanos();
-        Optional<ShardInstanceStatus> status = Account.candidate(now.statusOrSilent(), self(State.Acting), displace);
+        Optional<ShardInstanceStatus> status = WorkerStatuses.candidate(now.statusOrSilent(), self(State.Acting), displace);
         if (status.isPresent()) {
             waitingSince = time.nanos();
             write(now, status.get());
@@ -336,19 +336,19 @@ public final class Membership {
                 && reportedProgress.equals(progress(now.getSpec()))) {
             return reportedProgress.acknowledged() == now.getSpec().epoch() ? untilCount() : PREPARING;
         }
-        return say(now) && !finished ? untilCount() : Duration.ZERO;
+        return reportProgress(now) && !finished ? untilCount() : Duration.ZERO;
     }
 
     /** Reports the current progress. Returns whether the write succeeded. */
-    private boolean say(ShardInstance now) {
+    private boolean reportProgress(ShardInstance now) {
         Releases.Progress progress = progress(now.getSpec());
-        boolean heard = send(now, progress);
-        finished = heard && stopping && tenure.owned().isEmpty() && tenure.inWork() == 0 && progress.partial() == null;
-        return heard;
+        boolean accepted = send(now, progress);
+        finished = accepted && stopping && tenure.owned().isEmpty() && tenure.inWork() == 0 && progress.partial() == null;
+        return accepted;
     }
 
     /** Whether to send a heartbeat first. Transferring state can be slow, and the lease must not expire meanwhile. */
-    private boolean mustBeatFirst(ShardInstance now) {
+    private boolean mustRenewFirst(ShardInstance now) {
         ShardInstanceSpec spec = now.getSpec();
         boolean moving = !tenure.owned().containsAll(SlotSet.of(spec.hashRanges()))
                 || spec.leaving().stream().anyMatch(move -> !tenure.busy().containsAll(releases.unreleased(move)));
@@ -359,8 +359,8 @@ public final class Membership {
     /** Writes a heartbeat, which renews the lease. Returns whether the write succeeded. */
     private boolean send(ShardInstance now, Releases.Progress progress) {
         SlotSet recovered = SlotSet.of(now.getSpec().recovering()).and(tenure.owned()).minus(following.recovering());
-        ShardInstanceStatus status = Account.holder(now.getSpec(), now.statusOrSilent(),
-                new Account.Report(self(), progress, lease, counted, recovered, retries.results(),
+        ShardInstanceStatus status = WorkerStatuses.holder(now.getSpec(), now.statusOrSilent(),
+                new WorkerStatuses.Report(self(), progress, lease, counted, recovered, retries.results(),
                         clock.instant().toString()));
         long sent = tenure.promise(lease);
         if (!write(now, status)) {
@@ -426,7 +426,7 @@ public final class Membership {
                 return true;
             }
             ShardInstanceSpec spec = now.get().getSpec();
-            ShardInstanceStatus last = Account.holder(spec, now.get().statusOrSilent(), new Account.Report(
+            ShardInstanceStatus last = WorkerStatuses.holder(spec, now.get().statusOrSilent(), new WorkerStatuses.Report(
                     self(State.Ended), new Releases.Progress(spec.epoch(), null), lease, counted, SlotSet.NONE,
                     retries.results(), clock.instant().toString()));
             if (write(now.get(), last)) {

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class ShardWorker implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ShardWorker.class);
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), 2, Duration.ofSeconds(1), 0.2);
-    private static final Duration LOOK_FOR_SUCCESSORS = Duration.ofMillis(500);
+    private static final Duration SUCCESSOR_POLL_INTERVAL = Duration.ofMillis(500);
     /**
      * The liveness threshold. It exceeds the request timeouts of one step, so that an API server outage does not cause
      * a restart.
@@ -270,7 +270,7 @@ public final class ShardWorker implements AutoCloseable {
     /** Returns whether other workers took over. Gives up if none can, as when all workers stop at once. */
     private boolean awaitSuccessors(long begin) throws InterruptedException {
         while (hasSuccessor() && System.nanoTime() - begin < place.patience().toNanos()) {
-            if (finished.await(LOOK_FOR_SUCCESSORS.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (finished.await(SUCCESSOR_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
                 return true;
             }
         }

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class StateTransfer {
     private static final Logger log = LoggerFactory.getLogger(StateTransfer.class);
     /** The size limit of a ConfigMap, in bytes. */
-    private static final int MOST = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
     /** The label whose value is the kind of state. */
     static final String STATE = "shard.io/state";
     private static final String RANGES = "shard.io/ranges";
@@ -43,14 +43,14 @@ final class StateTransfer {
     private final Identity identity;
     private final ShardConfig config;
     private final String kind;
-    private final Memory memory;
+    private final SlotState memory;
     /** State that was released but not yet written. Used only by the reporting thread. */
     private final Deque<ConfigMap> unwritten = new ArrayDeque<>();
     /** The names under which that state was released, because it can be released only once. */
     private final Set<String> released = new HashSet<>();
 
     /** Per-slot state that can be transferred. */
-    interface Memory {
+    interface SlotState {
         /** Removes and returns the state of the given slots; empty if there is none. */
         byte[] release(SlotSet slots);
 
@@ -68,7 +68,7 @@ final class StateTransfer {
      *
      * @param kind distinguishes its ConfigMaps from those of other kinds
      */
-    StateTransfer(KubernetesClient client, Identity identity, ShardConfig config, String kind, Memory memory) {
+    StateTransfer(KubernetesClient client, Identity identity, ShardConfig config, String kind, SlotState memory) {
         this.client = client;
         this.identity = identity;
         this.config = config;
@@ -93,9 +93,9 @@ final class StateTransfer {
             if (state.length == 0) {
                 return;
             }
-            if (state.length > MOST) {
+            if (state.length > MAX_BYTES) {
                 log.error("shard={} epoch={} {} of {} bytes does not go along: at most {} do", identity.shard(), epoch,
-                        kind, state.length, MOST);
+                        kind, state.length, MAX_BYTES);
             } else {
                 unwritten.add(configMap(part == 0 ? name : name + "-" + part, slots, epoch, state));
             }

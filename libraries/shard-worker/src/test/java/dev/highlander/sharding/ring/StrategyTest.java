@@ -34,9 +34,9 @@ class StrategyTest {
         return Stream.of(new Promise("consistent-hash", new ConsistentHash(100), 1.6, 0),
                 new Promise("bounded-hash 1.1", new BoundedHash(100, 1.1), 1.11, 0.002),
                 new Promise("bounded-hash 1.25", new BoundedHash(100, 1.25), 1.26, 0.002),
-                new Promise("round-robin", new Shares(Shares::equal), 1.01, 0),
-                new Promise("weighted", new Shares(Shares::byCapacity), 1.01, 0),
-                new Promise("zone-aware", new Shares(Shares::byZone), Double.MAX_VALUE, 0.1),
+                new Promise("round-robin", new WeightedShares(WeightedShares::equal), 1.01, 0),
+                new Promise("weighted", new WeightedShares(WeightedShares::byCapacity), 1.01, 0),
+                new Promise("zone-aware", new WeightedShares(WeightedShares::byZone), Double.MAX_VALUE, 0.1),
                 new Promise("least-loaded", new LeastLoaded(), Double.MAX_VALUE, 0.002));
     }
 
@@ -106,14 +106,14 @@ class StrategyTest {
     @Test
     void whoCanDoTwiceAsMuchGetsTwiceAsMuch() {
         List<Member> members = List.of(new Member("small", 1, 0, ""), new Member("large", 2, 0, ""));
-        Ring ring = new Shares(Shares::byCapacity).assign(Ring.EMPTY, members);
+        Ring ring = new WeightedShares(WeightedShares::byCapacity).assign(Ring.EMPTY, members);
         assertThat(ring.slotsOf("large").size()).isBetween(10_922, 10_923);
     }
 
     @Test
     void aLostShardLeavesItsPartToItsOwnZone() {
         List<Member> all = List.of(zoned("a1", "a"), zoned("a2", "a"), zoned("b1", "b"), zoned("b2", "b"));
-        Strategy strategy = new Shares(Shares::byZone);
+        Strategy strategy = new WeightedShares(WeightedShares::byZone);
         Ring before = strategy.assign(Ring.EMPTY, all);
         Ring after = strategy.assign(before, all.subList(1, 4));
         assertThat(after.slotsOf("a2").size()).isEqualTo(SlotSet.SLOTS / 2);
@@ -122,7 +122,7 @@ class StrategyTest {
 
     @Test
     void aBusyShardGivesALittleAtATimeAndNobodyChasesSmallDifferences() {
-        Ring even = new Shares(Shares::equal).assign(Ring.EMPTY, members(2));
+        Ring even = new WeightedShares(WeightedShares::equal).assign(Ring.EMPTY, members(2));
         Strategy strategy = new LeastLoaded();
         Ring same = strategy.assign(even, List.of(loaded("shard-0", 0.55), loaded("shard-1", 0.5)));
         assertThat(same).isEqualTo(even);

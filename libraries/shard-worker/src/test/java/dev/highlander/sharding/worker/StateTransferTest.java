@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class StateTransferTest {
     private final TestCluster cluster = TestCluster.start();
-    private final Memory old = new Memory();
-    private final Memory next = new Memory();
+    private final SlotState old = new SlotState();
+    private final SlotState next = new SlotState();
 
     @AfterEach
     void end() {
@@ -25,7 +25,7 @@ class StateTransferTest {
     }
 
     /** Exports its state only once, as a real processor does. */
-    private static final class Memory implements StateTransfer.Memory {
+    private static final class SlotState implements StateTransfer.SlotState {
         byte[] state = new byte[0];
         final List<SlotSet> adopted = new ArrayList<>();
 
@@ -43,7 +43,7 @@ class StateTransferTest {
         }
     }
 
-    private StateTransfer transfer(String shard, StateTransfer.Memory memory) {
+    private StateTransfer transfer(String shard, StateTransfer.SlotState memory) {
         ShardConfig config = new ShardConfig();
         config.setMetadata(new ObjectMetaBuilder().withName("c").withNamespace("default").withUid("u").build());
         return new StateTransfer(cluster.client(), new Identity("default", "c", shard, "", ""), config, "state",
@@ -90,9 +90,9 @@ class StateTransferTest {
     void marksAndDeadLettersBeyondOneConfigMapAllArrive() {
         List<ObjectMeta> objects = IntStream.range(0, 70_000)
                 .mapToObj(i -> new ObjectMetaBuilder().withUid("uid-" + i).withResourceVersion("1").build()).toList();
-        Marks marks = new Marks();
+        ProcessedVersions marks = new ProcessedVersions();
         objects.forEach(object -> marks.done(object, 3));
-        assertThat(objects).allMatch(moved(marks, new Marks())::isDone);
+        assertThat(objects).allMatch(moved(marks, new ProcessedVersions())::isDone);
 
         Failures failures = new Failures();
         IntStream.range(0, 1000).forEach(i -> failures
@@ -102,7 +102,7 @@ class StateTransferTest {
         assertThat(arrived.deadLetters().getFirst().reason()).hasSize(601);
     }
 
-    private <T extends StateTransfer.Memory> T moved(T from, T to) {
+    private <T extends StateTransfer.SlotState> T moved(T from, T to) {
         transfer("a", from).leaves(SlotSet.ALL, 7);
         StateTransfer receiver = transfer("b", to);
         receiver.inherits(SlotSet.ALL, receiver.list());

@@ -53,16 +53,16 @@ public final class LabelSharder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LabelSharder.class);
     private static final int CONFLICT = 409;
     private static final int GONE = 404;
-    private static final int AT_ONCE = 16;
+    private static final int CONCURRENCY = 16;
     private static final int LONGEST_LABEL = 63;
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+    private static final Duration REQUEUE_DELAY = Duration.ofSeconds(1);
     private static final String ALL = "replicas";
 
     private final LabelWrites writes;
     private final LabelNames names;
     private final Strategy strategy;
     private final KeyRule rule;
-    private final Duration patience;
+    private final Duration drainTimeout;
     private final TimeSource time;
     private final Informers informers = new Informers();
     private final Informer<Lease> leases;
@@ -71,12 +71,12 @@ public final class LabelSharder implements AutoCloseable {
     private final Controller<String> reviewing;
     private final Thread starter;
     private volatile Ring ring = Ring.EMPTY;
-    private volatile Map<String, Labelling.Standing> standings = Map.of();
+    private volatile Map<String, Labelling.ReplicaState> standings = Map.of();
     /** When the wait began for each object that its owner has not released yet. */
     private final Map<Key, Long> asked = new ConcurrentHashMap<>();
 
     // Used only by the single worker of {@link #reviewing}.
-    private final Presence presence = new Presence();
+    private final ReplicaLeases presence = new ReplicaLeases();
     /** The UIDs of deleted Leases, which may still be in the informer cache. */
     private final Set<String> removed = new HashSet<>();
     private Set<String> members = Set.of();
@@ -87,9 +87,9 @@ public final class LabelSharder implements AutoCloseable {
         this.writes = new LabelWrites(client, namespace, names, spec);
         this.strategy = Strategy.of(spec);
         this.rule = KeyRule.parse(spec.keyBy());
-        this.patience = spec.migration().orElse(Migration.DEFAULT).timeout();
+        this.drainTimeout = spec.migration().orElse(Migration.DEFAULT).timeout();
         this.time = time;
-        this.labelling = Controller.named("labels").<Key>reconciler(this::label).workers(AT_ONCE).time(time).build();
+        this.labelling = Controller.named("labels").<Key>reconciler(this::label).workers(CONCURRENCY).time(time).build();
         this.reviewing = Controller.named(ALL).<String>reconciler(ignored -> review()).workers(1).time(time).build();
         this.objects = KeySource.informed(client, spec, namespace, labelling::enqueue, time);
         this.leases = informers.watch(client, Lease.class).inNamespace(namespace).withLabel(ShardNames.CONFIG, config)
@@ -145,7 +145,7 @@ public final class LabelSharder implements AutoCloseable {
         List<Lease> shown = leases.list();
         removed.retainAll(shown.stream().map(lease -> lease.getMetadata().getUid()).toList());
         List<Lease> present = shown.stream().filter(lease -> !removed.contains(lease.getMetadata().getUid())).toList();
-        Map<String, Labelling.Standing> next = new HashMap<>();
+        Map<String, Labelling.ReplicaState> next = new HashMap<>();
         Set<String> staying = new TreeSet<>();
         for (Lease lease : present) {
             String replica = lease.getMetadata().getName();
@@ -154,14 +154,14 @@ public final class LabelSharder implements AutoCloseable {
                         LONGEST_LABEL);
                 continue;
             }
-            Presence.State state = presence.of(lease, time.nanos());
-            if (state == Presence.State.LAPSED) {
+            ReplicaLeases.State state = presence.of(lease, time.nanos());
+            if (state == ReplicaLeases.State.LAPSED) {
                 log.warn("replica={} has not renewed its lease: others get its objects", replica);
                 writes.end(lease);
             }
             // An expired replica counts as ended only once the informer shows the revocation.
-            next.put(replica, state == Presence.State.ENDED ? Labelling.Standing.ENDED : Labelling.Standing.ACTING);
-            if (state == Presence.State.HELD && !Presence.isDrained(lease)) {
+            next.put(replica, state == ReplicaLeases.State.ENDED ? Labelling.ReplicaState.ENDED : Labelling.ReplicaState.ACTING);
+            if (state == ReplicaLeases.State.HELD && !ReplicaLeases.isDrained(lease)) {
                 staying.add(replica);
             }
         }
@@ -171,14 +171,14 @@ public final class LabelSharder implements AutoCloseable {
             members = staying;
             ring = strategy.assign(ring, members.stream().map(Member::of).toList());
             log.info("config={} replicas={}", names.config(), members);
-            lookAtAll();
+            requeueAll();
         }
-        present.stream().filter(lease -> next.get(lease.getMetadata().getName()) == Labelling.Standing.ENDED)
+        present.stream().filter(lease -> next.get(lease.getMetadata().getName()) == Labelling.ReplicaState.ENDED)
                 .forEach(this::remove);
-        return Outcome.again(LOOK_AGAIN);
+        return Outcome.again(REQUEUE_DELAY);
     }
 
-    private void lookAtAll() {
+    private void requeueAll() {
         // Dropping and regaining all slots requeues every key. Marking them as arriving keeps them cached.
         objects.follow(SlotSet.NONE, SlotSet.ALL);
         objects.follow(SlotSet.ALL, SlotSet.NONE);
@@ -191,8 +191,8 @@ public final class LabelSharder implements AutoCloseable {
         }
     }
 
-    private Labelling.Standing standing(String replica) {
-        return standings.getOrDefault(replica, Labelling.Standing.UNKNOWN);
+    private Labelling.ReplicaState standing(String replica) {
+        return standings.getOrDefault(replica, Labelling.ReplicaState.UNKNOWN);
     }
 
     private Outcome label(Key key) {
@@ -204,16 +204,16 @@ public final class LabelSharder implements AutoCloseable {
         Optional<String> wanted = ring.shardOf(objects.slotOf(object));
         try {
             return switch (Labelling.next(object.getMetadata(), names, wanted, this::standing)) {
-                case Labelling.Fine(boolean waiting) when waiting -> await(key, object);
-                case Labelling.Fine ignored -> {
+                case Labelling.NoChange(boolean waiting) when waiting -> await(key, object);
+                case Labelling.NoChange ignored -> {
                     asked.remove(key);
                     yield Outcome.done();
                 }
                 case Labelling.Drain ignored -> {
                     writes.drain(object);
-                    yield Outcome.again(patience);
+                    yield Outcome.again(drainTimeout);
                 }
-                case Labelling.Give give -> {
+                case Labelling.Assign give -> {
                     writes.give(object, give);
                     asked.remove(key);
                     yield Outcome.done();
@@ -234,16 +234,16 @@ public final class LabelSharder implements AutoCloseable {
     private Outcome await(Key key, GenericKubernetesResource object) {
         long since = asked.computeIfAbsent(key, ignored -> time.nanos());
         String owner = owner(object).orElse("");
-        if (time.since(since).compareTo(patience) < 0) {
-            return Outcome.again(LOOK_AGAIN);
+        if (time.since(since).compareTo(drainTimeout) < 0) {
+            return Outcome.again(REQUEUE_DELAY);
         }
         asked.put(key, time.nanos());
-        if (standing(owner) == Labelling.Standing.UNKNOWN) {
+        if (standing(owner) == Labelling.ReplicaState.UNKNOWN) {
             writes.createEnded(owner);
         } else {
             log.warn("replica={} has not released {}", owner, key.name());
         }
-        return Outcome.again(LOOK_AGAIN);
+        return Outcome.again(REQUEUE_DELAY);
     }
 
     private Optional<String> owner(GenericKubernetesResource object) {

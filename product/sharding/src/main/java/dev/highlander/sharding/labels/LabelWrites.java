@@ -41,7 +41,7 @@ final class LabelWrites {
     }
 
     /** Assigns an object to a replica. */
-    void give(GenericKubernetesResource object, Labelling.Give give) {
+    void give(GenericKubernetesResource object, Labelling.Assign give) {
         ObjectNode metadata = version(object);
         metadata.putObject("labels").put(names.shard(), give.to()).putNull(names.drain());
         metadata.putObject("annotations").put(names.epoch(), Long.toString(give.epoch()));

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** The next change to an object's shard labels. Pure. */
 sealed interface Labelling {
     /** No change: the labels are correct, or the sharder is {@code waiting} for the owner. */
-    record Fine(boolean waiting) implements Labelling {}
+    record NoChange(boolean waiting) implements Labelling {}
 
     /** Ask the current owner to release the object. */
     record Drain(String from) implements Labelling {}
@@ -18,10 +18,10 @@ sealed interface Labelling {
      *
      * @param epoch higher than that of any earlier owner
      */
-    record Give(String to, long epoch) implements Labelling {}
+    record Assign(String to, long epoch) implements Labelling {}
 
     /** The state of the replica that an object's label names. */
-    enum Standing {
+    enum ReplicaState {
         /** The replica may be processing the object. */
         ACTING,
         /** The replica has stopped, and must rejoin before it processes anything. */
@@ -32,7 +32,7 @@ sealed interface Labelling {
 
     /** Looks up a replica's state. */
     interface Replicas {
-        Standing of(String replica);
+        ReplicaState of(String replica);
     }
 
     /**
@@ -45,13 +45,13 @@ sealed interface Labelling {
         String owner = labels.getOrDefault(names.shard(), "");
         boolean drained = labels.containsKey(names.drain());
         if (wanted.isEmpty() || (wanted.get().equals(owner) && !drained)) {
-            return new Fine(false);
+            return new NoChange(false);
         }
-        if (owner.isEmpty() || replicas.of(owner) == Standing.ENDED) {
-            return new Give(wanted.get(), epoch(object, names) + 1);
+        if (owner.isEmpty() || replicas.of(owner) == ReplicaState.ENDED) {
+            return new Assign(wanted.get(), epoch(object, names) + 1);
         }
         // A drain is never cancelled, even if the owner is to keep the object: it may have just released it.
-        return drained || replicas.of(owner) == Standing.UNKNOWN ? new Fine(true) : new Drain(owner);
+        return drained || replicas.of(owner) == ReplicaState.UNKNOWN ? new NoChange(true) : new Drain(owner);
     }
 
     private static long epoch(ObjectMeta object, LabelNames names) {

@@ -13,7 +13,7 @@ import java.util.List;
  * held until it is reached, and the next round waits for fresh measurements. Not thread-safe.
  */
 final class LoadRounds {
-    private Ring course = Ring.EMPTY;
+    private Ring target = Ring.EMPTY;
     private long lastMove;
 
     /** Assumes that slots have just moved, because earlier moves are unknown. All times are monotonic nanoseconds. */
@@ -40,14 +40,14 @@ final class LoadRounds {
         if (due || !goesByLoad(config)) {
             return rule;
         }
-        Ring held = course;
+        Ring held = target;
         return (present, members) -> rule.assign(held.equals(Ring.EMPTY) ? present : held,
                 members.stream().map(Member::withoutLoad).toList());
     }
 
     /** Records a turn's target. */
     void follow(Turn turn, long now) {
-        course = turn.target();
+        target = turn.target();
         if (!turn.writes().isEmpty()) {
             lastMove = now;
         }

@@ -30,7 +30,7 @@ import java.util.TreeMap;
  */
 public final class Orchestrator {
     private final Situation situation;
-    private final Map<String, Draft> drafts;
+    private final Map<String, SpecDraft> drafts;
     /** The assignment in the stored specs. */
     private final Ring owned;
     /** For each slot, the epoch of its latest move; 0 if none. Older {@code leaving} entries for it are stale. */
@@ -38,7 +38,7 @@ public final class Orchestrator {
 
     private Orchestrator(Situation situation) {
         this.situation = situation;
-        this.drafts = Draft.of(situation.shards());
+        this.drafts = SpecDraft.of(situation.shards());
         Map<String, SlotSet> held = new TreeMap<>();
         drafts.forEach((name, draft) -> held.put(name, draft.held()));
         this.owned = Ring.of(held);
@@ -54,14 +54,14 @@ public final class Orchestrator {
         if (orchestrator.claim()) {
             return orchestrator.turn(Ring.EMPTY);
         }
-        orchestrator.drafts.values().forEach(Draft::clearRecovered);
+        orchestrator.drafts.values().forEach(SpecDraft::clearRecovered);
         orchestrator.appoint();
         return orchestrator.turn(orchestrator.move());
     }
 
     private Turn turn(Ring target) {
         Epochs epochs = new Epochs(situation.term(), situation.lastEpoch());
-        List<Turn.Write> writes = drafts.values().stream().filter(Draft::isChanged)
+        List<Turn.Write> writes = drafts.values().stream().filter(SpecDraft::isChanged)
                 .map(draft -> draft.write(epochs.next(), situation.now())).toList();
         return new Turn(writes, epochs.last(), target);
     }
@@ -69,7 +69,7 @@ public final class Orchestrator {
     /** Rule 1 of the protocol: nothing is decided before every shard bears an epoch of this term. */
     private boolean claim() {
         boolean claimed = false;
-        for (Draft draft : drafts.values()) {
+        for (SpecDraft draft : drafts.values()) {
             if (Epochs.term(draft.shard.spec().epoch()) != situation.term()) {
                 draft.touch("term " + situation.term() + " begins");
                 claimed = true;
@@ -84,7 +84,7 @@ public final class Orchestrator {
         long present = drafts.values().stream().filter(draft -> !draft.isVacant()).count();
         // If so many leases expire at once, it is more likely that this manager is not seeing the heartbeats.
         boolean mass = silent > 1 && silent * 3 > present;
-        for (Draft draft : drafts.values()) {
+        for (SpecDraft draft : drafts.values()) {
             Shard shard = draft.shard;
             Optional<String> next = Optional.ofNullable(shard.status().candidate()).map(WorkerProcess::token)
                     .filter(token -> !token.equals(shard.spec().holder()));
@@ -109,10 +109,10 @@ public final class Orchestrator {
         List<Member> ready = members(true);
         // Free slots go to the members that are ready now.
         Ring now = ready.size() == members.size() ? target : strategy.assign(planned, ready);
-        strikeWhatHasLeft();
-        giveWhatIsFree(now);
+        removeCompletedMoves();
+        assignFreeSlots(now);
         prepareAndTransfer(target);
-        setOut(target);
+        startMoves(target);
         return target;
     }
 
@@ -129,12 +129,12 @@ public final class Orchestrator {
     private Ring planned() {
         Map<String, SlotSet> slots = new TreeMap<>();
         drafts.forEach((name, draft) -> slots.put(name, draft.held()));
-        for (Draft draft : drafts.values()) {
+        for (SpecDraft draft : drafts.values()) {
             draft.leaving().forEach(moving -> slots.computeIfPresent(moving.other(),
                     (ignored, some) -> some.plus(moving.slots().minus(arrived(moving)))));
         }
-        for (Draft draft : drafts.values()) {
-            for (Draft.Moving moving : draft.arriving()) {
+        for (SpecDraft draft : drafts.values()) {
+            for (SpecDraft.Moving moving : draft.arriving()) {
                 SlotSet still = slots.getOrDefault(moving.other(), SlotSet.NONE).and(moving.slots());
                 slots.computeIfPresent(moving.other(), (ignored, some) -> some.minus(still));
                 slots.merge(draft.name(), still, SlotSet::plus);
@@ -144,18 +144,18 @@ public final class Orchestrator {
     }
 
     /** Returns the completed part of a move: slots that have an owner, or are already in a later move. */
-    private SlotSet arrived(Draft.Moving moving) {
+    private SlotSet arrived(SpecDraft.Moving moving) {
         return SlotSet.of(moving.slots().stream()
                 .filter(slot -> owned.shardOf(slot).isPresent() || lastLeft[slot] != moving.epoch()));
     }
 
     /** The last step of rule 5: removes completed moves from {@code leaving}. */
-    private void strikeWhatHasLeft() {
-        for (Draft draft : drafts.values()) {
-            for (Draft.Moving moving : draft.leaving()) {
+    private void removeCompletedMoves() {
+        for (SpecDraft draft : drafts.values()) {
+            for (SpecDraft.Moving moving : draft.leaving()) {
                 SlotSet arrived = arrived(moving);
                 if (!arrived.isEmpty()) {
-                    draft.strikeLeaving(arrived);
+                    draft.removeLeaving(arrived);
                 }
             }
         }
@@ -165,14 +165,14 @@ public final class Orchestrator {
      * Rules 3 and 5: assigns released slots to their new owners. A busy slot follows when its task ends. A move that is
      * not acknowledged in time is cancelled.
      */
-    private void giveWhatIsFree(Ring now) {
-        for (Draft draft : drafts.values()) {
-            for (Draft.Moving moving : draft.leaving()) {
+    private void assignFreeSlots(Ring now) {
+        for (SpecDraft draft : drafts.values()) {
+            for (SpecDraft.Moving moving : draft.leaving()) {
                 if (draft.shard.hasAcknowledged(moving.epoch())) {
                     give(draft.shard.released(moving), draft.recovering(), now,
                             "from " + draft.name() + ", which let go of epoch " + moving.epoch());
                 } else if (draft.shard.overdue().contains(moving.epoch()) && !draft.isVacant()) {
-                    draft.strikeLeaving(moving.slots());
+                    draft.removeLeaving(moving.slots());
                     draft.own(moving.slots(), "back, for it did not let go of them in time");
                 }
             }
@@ -185,7 +185,7 @@ public final class Orchestrator {
     /** Returns the slots that no shard owns or is releasing. */
     private SlotSet freeSlots() {
         SlotSet free = owned.free();
-        for (Draft draft : drafts.values()) {
+        for (SpecDraft draft : drafts.values()) {
             for (var leaving : draft.shard.spec().leaving()) {
                 free = free.minus(SlotSet.of(leaving.hashRanges()));
             }
@@ -193,7 +193,7 @@ public final class Orchestrator {
         return free;
     }
 
-    private Draft draft(String name) {
+    private SpecDraft draft(String name) {
         return Objects.requireNonNull(drafts.get(name), name);
     }
 
@@ -209,19 +209,19 @@ public final class Orchestrator {
      * preparations.
      */
     private void prepareAndTransfer(Ring target) {
-        for (Draft draft : drafts.values()) {
-            for (Draft.Moving moving : draft.arriving()) {
-                Draft source = drafts.get(moving.other());
+        for (SpecDraft draft : drafts.values()) {
+            for (SpecDraft.Moving moving : draft.arriving()) {
+                SpecDraft source = drafts.get(moving.other());
                 SlotSet there = source == null ? SlotSet.NONE : source.held().and(moving.slots());
                 SlotSet underWay = source == null ? SlotSet.NONE : onTheWay(source).and(moving.slots());
                 SlotSet wanted = target.split(there).getOrDefault(draft.name(), SlotSet.NONE);
                 SlotSet vain = moving.slots().minus(wanted).minus(underWay);
                 boolean late = draft.shard.overdue().contains(moving.epoch());
                 if (late || !draft.shard.isMember()) {
-                    draft.strikeArriving(moving.slots());
+                    draft.removeArriving(moving.slots());
                 } else {
                     if (!vain.isEmpty()) {
-                        draft.strikeArriving(vain);
+                        draft.removeArriving(vain);
                     }
                     if (!wanted.isEmpty() && source != null && !source.shard.isSilent() && draft.shard.isReady()
                             && draft.shard.hasAcknowledged(moving.epoch())) {
@@ -232,20 +232,20 @@ public final class Orchestrator {
         }
     }
 
-    private static SlotSet onTheWay(Draft source) {
-        return source.leaving().stream().map(Draft.Moving::slots).reduce(SlotSet.NONE, SlotSet::plus);
+    private static SlotSet onTheWay(SpecDraft source) {
+        return source.leaving().stream().map(SpecDraft.Moving::slots).reduce(SlotSet.NONE, SlotSet::plus);
     }
 
     /**
      * Starts moves towards the target. Slots of a vacant shard leave at once; others begin with the receiver's
      * preparation.
      */
-    private void setOut(Ring target) {
+    private void startMoves(Ring target) {
         int most = situation.config().migration().orElse(Migration.DEFAULT).maxConcurrent();
         Set<String> giving = giving();
         SlotSet expected = drafts.values().stream().flatMap(draft -> draft.arriving().stream())
-                .map(Draft.Moving::slots).reduce(SlotSet.NONE, SlotSet::plus);
-        for (Draft draft : new ArrayList<>(drafts.values())) {
+                .map(SpecDraft.Moving::slots).reduce(SlotSet.NONE, SlotSet::plus);
+        for (SpecDraft draft : new ArrayList<>(drafts.values())) {
             Map<String, SlotSet> parts = target.split(draft.held().minus(expected));
             parts.remove(draft.name());
             if (draft.isVacant()) {
@@ -254,7 +254,7 @@ public final class Orchestrator {
             } else if (!parts.isEmpty() && !draft.shard.isSilent() && draft.shard.worker().isPresent()
                     && (giving.contains(draft.name()) || giving.size() < most)) {
                 parts.forEach((name, part) -> {
-                    Draft receiver = draft(name);
+                    SpecDraft receiver = draft(name);
                     if (receiver.shard.isReady()) {
                         receiver.expect(part, draft.name());
                         giving.add(draft.name());
@@ -267,13 +267,13 @@ public final class Orchestrator {
     /** The sources that count against {@code migration.maxConcurrent}. One that only waits for a task does not, or it would delay other workers' moves. */
     private Set<String> giving() {
         Set<String> giving = new HashSet<>();
-        for (Draft draft : drafts.values()) {
+        for (SpecDraft draft : drafts.values()) {
             if (!draft.isVacant()
                     && draft.leaving().stream().anyMatch(moving -> !draft.shard.busy().containsAll(moving.slots()))) {
                 giving.add(draft.name());
             }
-            for (Draft.Moving moving : draft.arriving()) {
-                Draft source = drafts.get(moving.other());
+            for (SpecDraft.Moving moving : draft.arriving()) {
+                SpecDraft source = drafts.get(moving.other());
                 if (source == null || !source.shard.busy().containsAll(moving.slots())) {
                     giving.add(moving.other());
                 }

@@ -26,7 +26,7 @@ final class PrometheusMetric {
     private static final Logger log = LoggerFactory.getLogger(PrometheusMetric.class);
     private static final Duration INTERVAL = Duration.ofSeconds(15);
     private static final Duration STALE = Duration.ofMinutes(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final TimeSource time;
     private final ObjectMapper json = new ObjectMapper();
@@ -36,7 +36,7 @@ final class PrometheusMetric {
     private long askedAt;
     private long knownAt;
     private OptionalDouble known = OptionalDouble.empty();
-    private boolean troubled;
+    private boolean failing;
 
     PrometheusMetric(TimeSource time) {
         this.time = time;
@@ -61,28 +61,28 @@ final class PrometheusMetric {
 
     /** Whether the last query failed. */
     synchronized boolean isFailing() {
-        return troubled;
+        return failing;
     }
 
     private void ask(Metric metric) {
         if (client == null) {
-            client = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+            client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
         }
         URI address = URI.create(metric.url().replaceAll("/+$", "") + "/api/v1/query?query="
                 + URLEncoder.encode(metric.query(), StandardCharsets.UTF_8));
-        var ignored = client.sendAsync(HttpRequest.newBuilder(address).timeout(PATIENCE).build(),
+        var ignored = client.sendAsync(HttpRequest.newBuilder(address).timeout(TIMEOUT).build(),
                 HttpResponse.BodyHandlers.ofString()).thenApply(answer -> value(answer.body()))
                 .whenComplete((value, failure) -> answered(metric, value, failure));
     }
 
     private synchronized void answered(Metric metric, @Nullable Double value, @Nullable Throwable failure) {
         if (value == null) {
-            if (!troubled) {
+            if (!failing) {
                 log.warn("query=\"{}\" has no answer at {}: {}", metric.query(), metric.url(), String.valueOf(failure));
             }
-            troubled = true;
+            failing = true;
         } else if (metric.equals(asked)) {
-            troubled = false;
+            failing = false;
             known = OptionalDouble.of(value);
             knownAt = time.nanos();
         }

@@ -75,7 +75,7 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
     }
 
     /** The slots of a move on which its worker no longer acts. */
-    SlotSet released(Draft.Moving move) {
+    SlotSet released(SpecDraft.Moving move) {
         return hasAcknowledged(move.epoch()) ? move.slots().minus(busy()) : SlotSet.NONE;
     }
 
@@ -143,7 +143,7 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
     }
 
     /** The fields that affect the manager's decisions. Most heartbeats change none of them. */
-    record Essence(ShardInstanceSpec spec, Health health, boolean unwanted, Set<Long> overdue,
+    record DecisionInputs(ShardInstanceSpec spec, Health health, boolean unwanted, Set<Long> overdue,
             Optional<WorkerProcess> holder, Optional<WorkerProcess> candidate, long epoch,
             Optional<PartialRelease> release, boolean cannotRead, List<HashRange> recovered, Member member) {}
 
@@ -152,9 +152,9 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
      *
      * @param byLoad whether to include the load
      */
-    Essence essence(boolean byLoad) {
+    DecisionInputs decisionInputs(boolean byLoad) {
         Member member = member(1); // The real default capacity derives from the other shards' inputs.
-        return new Essence(spec, health, unwanted, overdue, Optional.ofNullable(status.holder()),
+        return new DecisionInputs(spec, health, unwanted, overdue, Optional.ofNullable(status.holder()),
                 Optional.ofNullable(status.candidate()), status.epoch(), release(), cannotRead(), status.recovered(),
                 byLoad ? member : member.withoutLoad());
     }

@@ -40,20 +40,20 @@ import org.slf4j.LoggerFactory;
 public final class ShardManager implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ShardManager.class);
     private static final String CONFIG = "config";
-    private static final int AT_ONCE = 4;
+    private static final int CONCURRENCY = 4;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     /** The liveness threshold. It exceeds the request timeouts of one reconciliation. */
     private static final Duration LONGEST_TURN = Duration.ofMinutes(10);
     private static final Set<Integer> REJECTED = Set.of(400, 403, 422);
 
     private final Events events;
-    private final ConfigWork.Tools tools;
+    private final ConfigReconciler.Dependencies tools;
     private final Informers informers = new Informers();
     private final Informer<ShardConfig> configs;
     private final Informer<ShardInstance> instances;
     private final Informer<StatefulSet> workers;
     private final Controller<NamespacedName> controller;
-    private final Map<NamespacedName, ConfigWork> works = new ConcurrentHashMap<>();
+    private final Map<NamespacedName, ConfigReconciler> works = new ConcurrentHashMap<>();
     /** The start time of each running reconciliation. */
     private final Map<NamespacedName, Long> turns = new ConcurrentHashMap<>();
     private final Thread starter;
@@ -62,8 +62,8 @@ public final class ShardManager implements AutoCloseable {
     private ShardManager(KubernetesClient client, ManagerSettings settings, ManagerListener listener, TimeSource time,
             InstantSource clock) {
         this.events = new Events(client, "shard-manager", null, clock, time);
-        this.tools = new ConfigWork.Tools(client, settings, listener, events, new AuthorPolicy(client), time, clock);
-        this.controller = Controller.named("shards").<NamespacedName>reconciler(this::turn).workers(AT_ONCE)
+        this.tools = new ConfigReconciler.Dependencies(client, settings, listener, events, new AuthorPolicy(client), time, clock);
+        this.controller = Controller.named("shards").<NamespacedName>reconciler(this::turn).workers(CONCURRENCY)
                 .time(time).build();
         this.configs = informers.watch(client, ShardConfig.class).feed(NamespacedName::of, controller::enqueue).start();
         this.instances = informers.watch(client, ShardInstance.class)
@@ -162,9 +162,9 @@ public final class ShardManager implements AutoCloseable {
 
     private Outcome reconcile(NamespacedName key, ShardConfig config, ShardConfigSpec spec)
             throws InterruptedException {
-        ConfigWork work = works.get(key);
+        ConfigReconciler work = works.get(key);
         if (work == null || !work.isOf(config)) {
-            work = ConfigWork.begin(tools, config, spec);
+            work = ConfigReconciler.begin(tools, config, spec);
             works.put(key, work);
             // The informer has not seen the new term yet.
             return Outcome.again(Duration.ofMillis(1));
@@ -172,7 +172,7 @@ public final class ShardManager implements AutoCloseable {
         // Read the resourceVersion first, so that an older shard that is missing from the cache was certainly deleted.
         String seen = instances.revision();
         List<ShardInstance> shards = instances.byIndex(CONFIG, key.toString());
-        return work.turn(new ConfigWork.Seen(config, spec, shards, seen == null ? 0 : Long.parseLong(seen),
+        return work.turn(new ConfigReconciler.Seen(config, spec, shards, seen == null ? 0 : Long.parseLong(seen),
                 workers.get(key.toString())));
     }
 

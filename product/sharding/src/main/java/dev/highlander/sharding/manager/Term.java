@@ -21,16 +21,16 @@ public final class Term {
     private final long number;
     private final LongSupplier time;
     private final InstantSource clock;
-    private final Picture picture = new Picture();
-    private final Instances instances;
-    private final Chronicle chronicle;
+    private final ShardCache cache = new ShardCache();
+    private final ShardWriter instances;
+    private final TermTimers timers;
     private final LoadRounds rounds;
     private long lastEpoch;
     private boolean superseded;
     /** The last input that produced no writes. Planning is skipped while the input stays the same. */
     private Optional<Basis> quiet = Optional.empty();
     /** Whether the config's term must be reread before any further decision. */
-    private boolean doubtful;
+    private boolean mustCheckTerm;
 
     /**
      * Starts a term whose number is already stored in the config's status.
@@ -47,8 +47,8 @@ public final class Term {
         this.number = number;
         this.time = time;
         this.clock = clock;
-        this.instances = new Instances(store, picture, atOnce, listener, clock);
-        this.chronicle = new Chronicle(number == 1, lease, listener, time.getAsLong());
+        this.instances = new ShardWriter(store, cache, atOnce, listener, clock);
+        this.timers = new TermTimers(number == 1, lease, listener, time.getAsLong());
         this.rounds = new LoadRounds(time.getAsLong());
     }
 
@@ -58,15 +58,15 @@ public final class Term {
 
     /** Loads the initial shards, which must come from the API server and not from a cache. */
     public void begin(Collection<ShardInstance> present) {
-        present.forEach(picture::put);
+        present.forEach(cache::put);
     }
 
     /** Merges an informer's contents, given its last synced resourceVersion. */
     public void see(Collection<ShardInstance> present, long revision, Duration lease) {
-        chronicle.gone(picture.show(present, revision), lease, time.getAsLong());
+        timers.gone(cache.show(present, revision), lease, time.getAsLong());
     }
 
-    private record Basis(ShardConfigSpec config, boolean free, List<Shard.Essence> shards) {}
+    private record Basis(ShardConfigSpec config, boolean free, List<Shard.DecisionInputs> shards) {}
 
     /**
      * The desired state for one reconciliation.
@@ -95,7 +95,7 @@ public final class Term {
         Epochs epochs = new Epochs(number, lastEpoch);
         // A newer manager may not have stamped a shard that just joined, so recheck the term: only the newest manager
         // may assign slots to it.
-        doubtful |= instances.settle(epochs);
+        mustCheckTerm |= instances.settle(epochs);
         lastEpoch = epochs.last();
         // Settling may have read a newer manager's write, which is inconsistent with the older versions of other
         // shards.
@@ -103,12 +103,12 @@ public final class Term {
             return new Done(List.of(), false);
         }
         long now = time.getAsLong();
-        List<Shard> shards = chronicle.judge(picture.list(), wanted.config(), wanted.surplus(), now);
+        List<Shard> shards = timers.judge(cache.list(), wanted.config(), wanted.surplus(), now);
         boolean free = !wanted.ending()
-                && chronicle.unownedAreFree(shards, wanted.expected(), wanted.gathering(), now);
+                && timers.unownedAreFree(shards, wanted.expected(), wanted.gathering(), now);
         boolean byLoad = rounds.isDue(wanted.config(), shards, now);
         Basis basis = new Basis(wanted.config(), free, shards.stream()
-                .map(shard -> shard.essence(byLoad))
+                .map(shard -> shard.decisionInputs(byLoad))
                 .toList());
         if (quiet.filter(basis::equals).isPresent()) {
             return new Done(shards, false);
@@ -119,7 +119,7 @@ public final class Term {
         rounds.follow(turn, now);
         quiet = turn.writes().isEmpty() ? Optional.of(basis) : Optional.empty();
         lastEpoch = turn.lastEpoch();
-        doubtful |= turn.writes().stream().anyMatch(write -> write.spec().hashRanges().isEmpty()
+        mustCheckTerm |= turn.writes().stream().anyMatch(write -> write.spec().hashRanges().isEmpty()
                 && shards.stream().anyMatch(shard -> shard.name().equals(write.shard()) && shard.spec().epoch() == 0));
         instances.write(turn);
         return new Done(shards, !turn.writes().isEmpty());
@@ -127,12 +127,12 @@ public final class Term {
 
     /** Whether a newer manager has taken the config over; then this one writes no more. */
     public boolean isOver() {
-        if (doubtful && !superseded) {
+        if (mustCheckTerm && !superseded) {
             long newest = store.term();
-            doubtful = false;
+            mustCheckTerm = false;
             superseded = newest > number;
         }
-        superseded |= picture.list().stream().anyMatch(shard -> Epochs.term(shard.getSpec().epoch()) > number);
+        superseded |= cache.list().stream().anyMatch(shard -> Epochs.term(shard.getSpec().epoch()) > number);
         return superseded;
     }
 
@@ -143,7 +143,7 @@ public final class Term {
 
     /** Deletes a shard that has no slots and no worker. */
     public void remove(String shard) {
-        picture.get(shard).ifPresent(instances::remove);
+        cache.get(shard).ifPresent(instances::remove);
     }
 
     /**
@@ -151,7 +151,7 @@ public final class Term {
      * more lease.
      */
     void discard(ShardInstance orphan, Duration lease) {
-        chronicle.gone(List.of(orphan), lease, time.getAsLong());
+        timers.gone(List.of(orphan), lease, time.getAsLong());
         try {
             store.delete(orphan);
         } catch (KubernetesClientException e) {
@@ -163,6 +163,6 @@ public final class Term {
 
     /** Returns the requeue delay: the time until the next lease expiry, capped at {@code longest}. */
     public Duration next(Duration longest) {
-        return chronicle.next(longest, time.getAsLong());
+        return timers.next(longest, time.getAsLong());
     }
 }

@@ -17,11 +17,11 @@ import java.util.Optional;
  * <p>Not thread-safe. Consecutive equal recommendations are stored once, to bound memory.
  */
 public final class ScalingPolicy {
-    private final Deque<Wish> wishes = new ArrayDeque<>();
+    private final Deque<Recommendation> recommendations = new ArrayDeque<>();
     private Optional<Long> begin = Optional.empty();
 
     /** A recommended number of workers, valid from {@code since} until the next recommendation. */
-    private record Wish(long since, int shards, String reason) {}
+    private record Recommendation(long since, int shards, String reason) {}
 
     /**
      * Records a sample and decides.
@@ -35,34 +35,34 @@ public final class ScalingPolicy {
         if (demand.shards() < least || demand.shards() > most) {
             return new ScalingDecision.ScaleTo(Math.clamp(demand.shards(), least, most), "Bounds");
         }
-        note(wish(config, demand, now), config, now);
+        note(recommendation(config, demand, now), config, now);
         if (!calm) {
             return new ScalingDecision.Hold("keys are changing hands");
         }
-        Optional<Wish> up = steady(now, config.scaleUpStabilization(), demand.shards(), true);
-        Optional<Wish> down = steady(now, config.scaleDownStabilization(), demand.shards(), false);
+        Optional<Recommendation> up = steady(now, config.scaleUpStabilization(), demand.shards(), true);
+        Optional<Recommendation> down = steady(now, config.scaleDownStabilization(), demand.shards(), false);
         return up.or(() -> down)
-                .<ScalingDecision>map(wish -> new ScalingDecision.ScaleTo(wish.shards(), wish.reason()))
+                .<ScalingDecision>map(recommendation -> new ScalingDecision.ScaleTo(recommendation.shards(), recommendation.reason()))
                 .orElse(new ScalingDecision.Hold("nothing has asked for another number for long enough"));
     }
 
-    private static Wish wish(ShardConfigSpec config, Demand demand, long now) {
+    private static Recommendation recommendation(ShardConfigSpec config, Demand demand, long now) {
         double aim = config.costPolicy().map(ShardConfigSpec.CostPolicy::targetLoad)
                 .orElse((config.scaleUpThreshold() + config.scaleDownThreshold()) / 2);
         boolean fits = demand.load() <= config.scaleUpThreshold() && demand.load() >= config.scaleDownThreshold();
         int byLoad = demand.replicasFor(enough(demand.ready() * demand.load(), aim));
         // Workers that are still to come are not cancelled while the others are overloaded.
         int forLoad = demand.load() > config.scaleUpThreshold() ? Math.max(byLoad, demand.shards()) : byLoad;
-        Wish wish = new Wish(now, fits ? demand.shards() : forLoad, "Load");
-        if (config.costPolicy().isPresent() && demand.load() <= config.scaleUpThreshold() && byLoad < wish.shards()) {
-            wish = new Wish(now, byLoad, "Cost");
+        Recommendation recommendation = new Recommendation(now, fits ? demand.shards() : forLoad, "Load");
+        if (config.costPolicy().isPresent() && demand.load() <= config.scaleUpThreshold() && byLoad < recommendation.shards()) {
+            recommendation = new Recommendation(now, byLoad, "Cost");
         }
         if (config.queueDepthThreshold() > 0
                 && demand.queued() > (long) config.queueDepthThreshold() * demand.ready()) {
             // A backlog need not be cleared at once, so at most double the workers.
             int byQueue = demand.replicasFor(
                     Math.min(2 * demand.ready(), enough((double) demand.queued(), config.queueDepthThreshold())));
-            wish = byQueue > wish.shards() ? new Wish(now, byQueue, "QueueDepth") : wish;
+            recommendation = byQueue > recommendation.shards() ? new Recommendation(now, byQueue, "QueueDepth") : recommendation;
         }
         if (config.metric().isPresent()) {
             // An unknown metric may be what needs the present workers, so it allows more of them but not fewer.
@@ -70,9 +70,9 @@ public final class ScalingPolicy {
             int byMetric = Double.isFinite(value)
                     ? demand.replicasFor(enough(value, config.metric().get().target()))
                     : demand.shards();
-            wish = byMetric > wish.shards() ? new Wish(now, byMetric, "Metric") : wish;
+            recommendation = byMetric > recommendation.shards() ? new Recommendation(now, byMetric, "Metric") : recommendation;
         }
-        return new Wish(now, Math.clamp(wish.shards(), config.minShards(), config.maxShards()), wish.reason());
+        return new Recommendation(now, Math.clamp(recommendation.shards(), config.minShards(), config.maxShards()), recommendation.reason());
     }
 
     /** Returns the workers needed for a total demand, rounded up with a tolerance for floating-point error. */
@@ -80,43 +80,43 @@ public final class ScalingPolicy {
         return (int) Math.min(ShardConfigSpec.MOST_SHARDS, Math.max(1, Math.ceil(all / each - 1e-6)));
     }
 
-    private void note(Wish wish, ShardConfigSpec config, long now) {
+    private void note(Recommendation recommendation, ShardConfigSpec config, long now) {
         if (begin.isEmpty()) {
             begin = Optional.of(now);
         }
-        if (wishes.isEmpty() || wishes.getLast().shards() != wish.shards()) {
-            wishes.add(wish);
+        if (recommendations.isEmpty() || recommendations.getLast().shards() != recommendation.shards()) {
+            recommendations.add(recommendation);
         }
         long longest = Math.max(config.scaleUpStabilization().toNanos(), config.scaleDownStabilization().toNanos());
         // Keep the recommendation that was in effect at the start of the window.
-        while (wishes.size() > 1 && now - second().since() >= longest) {
-            wishes.removeFirst();
+        while (recommendations.size() > 1 && now - second().since() >= longest) {
+            recommendations.removeFirst();
         }
     }
 
-    private Wish second() {
-        return wishes.stream().skip(1).findFirst().orElseThrow();
+    private Recommendation second() {
+        return recommendations.stream().skip(1).findFirst().orElseThrow();
     }
 
     /**
      * Returns the most conservative recommendation in the window, if the whole window was observed and all point in the
      * same direction.
      */
-    private Optional<Wish> steady(long now, Duration window, int present, boolean up) {
+    private Optional<Recommendation> steady(long now, Duration window, int present, boolean up) {
         if (begin.isEmpty() || now - begin.get() < window.toNanos()) {
             return Optional.empty();
         }
-        Optional<Wish> modest = Optional.empty();
-        for (var latest = wishes.descendingIterator(); latest.hasNext();) {
-            Wish wish = latest.next();
-            if (up ? wish.shards() <= present : wish.shards() >= present) {
+        Optional<Recommendation> modest = Optional.empty();
+        for (var latest = recommendations.descendingIterator(); latest.hasNext();) {
+            Recommendation recommendation = latest.next();
+            if (up ? recommendation.shards() <= present : recommendation.shards() >= present) {
                 return Optional.empty();
             }
             if (modest.isEmpty()
-                    || (up ? wish.shards() < modest.get().shards() : wish.shards() > modest.get().shards())) {
-                modest = Optional.of(wish);
+                    || (up ? recommendation.shards() < modest.get().shards() : recommendation.shards() > modest.get().shards())) {
+                modest = Optional.of(recommendation);
             }
-            if (now - wish.since() >= window.toNanos()) {
+            if (now - recommendation.since() >= window.toNanos()) {
                 break;
             }
         }

@@ -24,11 +24,11 @@ public final class ShardSimulation {
     /** The allowed ratio of actual to minimal moves. */
     private static final double MOST_MOVES = 1.1;
 
-    private final Events events = new Events();
-    private final Server server = new Server();
+    private final EventQueue events = new EventQueue();
+    private final SimulatedApiServer server = new SimulatedApiServer();
     private final List<SimulatedWorker> workers = new ArrayList<>();
     private final List<SimulatedManager> managers = new ArrayList<>();
-    private final Witness witness = new Witness(events, workers);
+    private final InvariantChecker checker = new InvariantChecker(events, workers);
     private final ShardConfigSpec config;
     private final Random chance;
     private int named;
@@ -77,7 +77,7 @@ public final class ShardSimulation {
         long end = events.now() + length.toNanos();
         while (events.next(end)) {
             if (watching) {
-                witness.look();
+                checker.look();
             }
         }
     }
@@ -87,7 +87,7 @@ public final class ShardSimulation {
     }
 
     private void start(String name, String pod) {
-        SimulatedWorker worker = new SimulatedWorker(events, server, chance, witness, name, pod,
+        SimulatedWorker worker = new SimulatedWorker(events, server, chance, checker, name, pod,
                 config.healthCheckInterval());
         if (!calm && chance.nextInt(3) == 0) {
             worker.machine.writeLegacyStatus();
@@ -143,7 +143,7 @@ public final class ShardSimulation {
         events.after(upTo(lease.dividedBy(2)), this::disturb);
     }
 
-    private void cut(Machine machine, Duration length, Runnable afterwards) {
+    private void cut(SimulatedMachine machine, Duration length, Runnable afterwards) {
         machine.cut(true);
         events.after(length, () -> {
             machine.cut(false);
@@ -185,13 +185,13 @@ public final class ShardSimulation {
         Duration recovered = bound;
         while (events.now() - begin < bound.toNanos()) {
             pass(Duration.ofMillis(100), true);
-            if (witness.served().equals(SlotSet.ALL)) {
+            if (checker.served().equals(SlotSet.ALL)) {
                 recovered = Duration.ofNanos(events.now() - begin);
                 break;
             }
         }
         if (recovered.equals(bound)) {
-            witness.violate("only " + witness.served() + " are served " + bound + " after all went well; "
+            checker.violate("only " + checker.served() + " are served " + bound + " after all went well; "
                     + managers.getLast().shards());
         }
         // Load balancing moves a tenth of the ring per round, which takes one lease to measure and up to two to
@@ -201,15 +201,15 @@ public final class ShardSimulation {
         List<Long> epochs = epochs();
         pass(config.healthCheckInterval().multipliedBy(4), true);
         if (!epochs.equals(epochs())) {
-            witness.violate("keys move still, long after all went well: " + epochs + " " + epochs());
+            checker.violate("keys move still, long after all went well: " + epochs + " " + epochs());
         }
         List<Shard> moving = managers.getLast().shards().stream().filter(Shard::isMoving).toList();
         if (!moving.isEmpty()) {
-            witness.violate("hand-overs do not end: " + moving);
+            checker.violate("hand-overs do not end: " + moving);
         }
         joinAndLeave();
         leaveWithSlowTask();
-        return new Result(seed, witness.violations(), witness.effects(), witness.refused(), recovered,
+        return new Result(seed, checker.violations(), checker.effects(), checker.refused(), recovered,
                 server.revision());
     }
 
@@ -220,7 +220,7 @@ public final class ShardSimulation {
         judge("joins", moves, workers.getLast().tenure.owned().size());
 
         // Skip workers whose shard has another candidate: that would be both a leave and a join.
-        SimulatedWorker eldest = workers.stream().filter(Witness::acts)
+        SimulatedWorker eldest = workers.stream().filter(InvariantChecker::acts)
                 .filter(this::isUnrivalled)
                 .findFirst().orElseThrow();
         int had = eldest.tenure.owned().size();
@@ -239,13 +239,13 @@ public final class ShardSimulation {
         slow.forEach(slot -> leaver.run(slot, enough.plus(config.healthCheckInterval()), () -> {}));
         leaver.end();
         pass(enough, true);
-        if (slow.isEmpty() || !witness.served().equals(SlotSet.ALL.minus(slow))) {
-            witness.violate(
-                    "a slow task in " + slow + " pauses " + SlotSet.ALL.minus(witness.served()).size() + " slots");
+        if (slow.isEmpty() || !checker.served().equals(SlotSet.ALL.minus(slow))) {
+            checker.violate(
+                    "a slow task in " + slow + " pauses " + SlotSet.ALL.minus(checker.served()).size() + " slots");
         }
         pass(config.healthCheckInterval().multipliedBy(2), true);
-        if (!witness.served().equals(SlotSet.ALL)) {
-            witness.violate("the slot of a slow task does not follow the others");
+        if (!checker.served().equals(SlotSet.ALL)) {
+            checker.violate("the slot of a slow task does not follow the others");
         }
     }
 
@@ -255,14 +255,14 @@ public final class ShardSimulation {
     }
 
     private long movesUntilRest() {
-        long before = witness.moves();
+        long before = checker.moves();
         pass(config.healthCheckInterval().multipliedBy(6), true);
-        return witness.moves() - before;
+        return checker.moves() - before;
     }
 
     private void judge(String change, long moves, int fewest) {
         if (fewest == 0 || moves < fewest || moves > fewest * MOST_MOVES) {
-            witness.violate("a worker " + change + " with " + fewest + " slots, and " + moves + " move");
+            checker.violate("a worker " + change + " with " + fewest + " slots, and " + moves + " move");
         }
     }
 

@@ -16,12 +16,12 @@ import java.util.TreeMap;
 /** A simulated shard manager, which may keep acting for a while after it has lost leadership. */
 final class SimulatedManager {
     private static final Duration AGAIN = Duration.ofMillis(200);
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+    private static final Duration REQUEUE_DELAY = Duration.ofSeconds(1);
 
-    private final Events events;
-    private final Server server;
+    private final EventQueue events;
+    private final SimulatedApiServer server;
     private final ShardConfigSpec config;
-    final Machine machine;
+    final SimulatedMachine machine;
     private final InstantSource clock = () -> Instant.EPOCH;
     private final TreeMap<String, ShardInstance> copy = new TreeMap<>();
     private long revision;
@@ -29,11 +29,11 @@ final class SimulatedManager {
     private boolean retired;
     private List<Shard> shards = List.of();
 
-    SimulatedManager(Events events, Server server, Random chance, ShardConfigSpec config) {
+    SimulatedManager(EventQueue events, SimulatedApiServer server, Random chance, ShardConfigSpec config) {
         this.events = events;
         this.server = server;
         this.config = config;
-        this.machine = new Machine(events, server, chance, this::hear);
+        this.machine = new SimulatedMachine(events, server, chance, this::hear);
         server.list().forEach(shard -> copy.put(shard.getMetadata().getName(), shard));
         this.revision = server.revision();
         this.term = new Term(machine, 1, server.nextTerm(), config.healthCheckInterval(), ManagerListener.NONE,
@@ -42,7 +42,7 @@ final class SimulatedManager {
         events.after(Duration.ZERO, () -> machine.run(this::turn));
     }
 
-    private void hear(Server.Change change) {
+    private void hear(SimulatedApiServer.Change change) {
         if (change.gone()) {
             copy.remove(change.shard().getMetadata().getName());
         } else {
@@ -85,8 +85,8 @@ final class SimulatedManager {
             if (done.wrote()) {
                 next = Duration.ofMillis(1);
             } else {
-                next = term.next(LOOK_AGAIN).compareTo(AGAIN) < 0 ? term.next(LOOK_AGAIN) : AGAIN;
-                removeTheEmpty(done.shards());
+                next = term.next(REQUEUE_DELAY).compareTo(AGAIN) < 0 ? term.next(REQUEUE_DELAY) : AGAIN;
+                removeEmptyShards(done.shards());
             }
         } catch (KubernetesClientException ignored) {
             // Retried below.
@@ -96,7 +96,7 @@ final class SimulatedManager {
         events.after(next, () -> machine.run(this::turn));
     }
 
-    private void removeTheEmpty(List<Shard> all) {
+    private void removeEmptyShards(List<Shard> all) {
         for (Shard shard : all) {
             if (shard.isVacant() && shard.isEmpty() && shard.status().candidate() == null) {
                 term.remove(shard.name());

@@ -26,12 +26,12 @@ final class SimulatedWorker {
     private static final Duration LONGEST_PREPARATION = Duration.ofSeconds(10);
     private static final Duration LATEST_EFFECT = Duration.ofSeconds(30);
 
-    private final Events events;
+    private final EventQueue events;
     private final Random chance;
-    private final Witness witness;
+    private final InvariantChecker checker;
     final String name;
     final String pod;
-    final Machine machine;
+    final SimulatedMachine machine;
     final Tenure tenure;
     private final Membership membership;
     /** The tasks in flight, with the holder token under which each started. */
@@ -41,14 +41,14 @@ final class SimulatedWorker {
     private long turnAt = Long.MAX_VALUE;
     private boolean ending;
 
-    SimulatedWorker(Events events, Server server, Random chance, Witness witness, String name, String pod,
+    SimulatedWorker(EventQueue events, SimulatedApiServer server, Random chance, InvariantChecker checker, String name, String pod,
             Duration lease) {
         this.events = events;
         this.chance = chance;
-        this.witness = witness;
+        this.checker = checker;
         this.name = name;
         this.pod = pod;
-        this.machine = new Machine(events, server, chance, this::hear);
+        this.machine = new SimulatedMachine(events, server, chance, this::hear);
         this.tenure = new Tenure("", machine::nanos, () -> turnSoon(Duration.ZERO));
         ShardInstance joining = new ShardInstance();
         joining.setMetadata(new ObjectMetaBuilder().withName(name).build());
@@ -70,7 +70,7 @@ final class SimulatedWorker {
         return ending;
     }
 
-    private void hear(Server.Change change) {
+    private void hear(SimulatedApiServer.Change change) {
         if (change.shard().getMetadata().getName().equals(name)) {
             if (change.gone()) {
                 membership.gone(change.shard());
@@ -137,10 +137,10 @@ final class SimulatedWorker {
     void runFatalTask() {
         anyBusySlot().ifPresent(slot -> tenure.enter(slot).ifPresent(permit -> {
             working.put(permit, tenure.token());
-            witness.begins(this, permit);
+            checker.begins(this, permit);
             events.after(some(LONGEST_WORK), () -> machine.run(() -> {
-                if (Witness.acts(this)) {
-                    witness.killedBy(slot);
+                if (InvariantChecker.acts(this)) {
+                    checker.killedBy(slot);
                 }
                 machine.die();
             }));
@@ -158,7 +158,7 @@ final class SimulatedWorker {
         tenure.enter(slot).ifPresent(permit -> {
             String token = tenure.token();
             working.put(permit, token);
-            witness.begins(this, permit);
+            checker.begins(this, permit);
             events.after(length, () -> machine.run(() -> {
                 finish(permit, token);
                 afterwards.run();
@@ -170,7 +170,7 @@ final class SimulatedWorker {
         working.remove(permit);
         // One effect in ten is delayed in the network, and may outlive its sender.
         Duration way = chance.nextInt(10) == 0 ? some(LATEST_EFFECT) : Duration.ZERO;
-        events.after(way, () -> witness.effect(permit.slot(), permit.epoch().value(), token));
+        events.after(way, () -> checker.effect(permit.slot(), permit.epoch().value(), token));
         permit.close();
     }
 
@@ -203,7 +203,7 @@ final class SimulatedWorker {
         /** A slot is recovering until a task has started in it. */
         @Override
         public SlotSet recovering() {
-            return witness.fatalSlots();
+            return checker.fatalSlots();
         }
 
         @Override
@@ -211,7 +211,7 @@ final class SimulatedWorker {
             SlotSet gained = owned.minus(told);
             told = owned;
             if (!gained.isEmpty()) {
-                witness.gains(gained);
+                checker.gains(gained);
                 IntStream.range(0, BUSY_SLOTS).filter(busy -> gained.contains(slot(busy)))
                         .forEach(SimulatedWorker.this::begin);
             }

@@ -2,7 +2,7 @@ package dev.highlander.sharding.labels;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.sharding.labels.Labelling.Standing;
+import dev.highlander.sharding.labels.Labelling.ReplicaState;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LabellingTest {
     private static final LabelNames NAMES = new LabelNames("sites");
 
-    private static Labelling next(String owner, boolean drained, Standing standing, Optional<String> wanted) {
+    private static Labelling next(String owner, boolean drained, ReplicaState standing, Optional<String> wanted) {
         Map<String, String> labels = new HashMap<>();
         if (!owner.isEmpty()) {
             labels.put(NAMES.shard(), owner);
@@ -32,15 +32,15 @@ class LabellingTest {
     @Test
     void anObjectIsTakenFromNobodyWhoMayBeAtWork() {
         Optional<String> b = Optional.of("b");
-        assertThat(next("", false, Standing.UNKNOWN, b)).isEqualTo(new Labelling.Give("b", 7));
-        assertThat(next("a", false, Standing.ACTING, b)).isEqualTo(new Labelling.Drain("a"));
-        assertThat(next("a", true, Standing.ACTING, b)).isEqualTo(new Labelling.Fine(true));
-        assertThat(next("a", false, Standing.UNKNOWN, b)).isEqualTo(new Labelling.Fine(true));
-        assertThat(next("a", false, Standing.ENDED, b)).isEqualTo(new Labelling.Give("b", 7));
-        assertThat(next("b", false, Standing.ACTING, b)).isEqualTo(new Labelling.Fine(false));
-        assertThat(next("a", false, Standing.ENDED, Optional.empty())).isEqualTo(new Labelling.Fine(false));
+        assertThat(next("", false, ReplicaState.UNKNOWN, b)).isEqualTo(new Labelling.Assign("b", 7));
+        assertThat(next("a", false, ReplicaState.ACTING, b)).isEqualTo(new Labelling.Drain("a"));
+        assertThat(next("a", true, ReplicaState.ACTING, b)).isEqualTo(new Labelling.NoChange(true));
+        assertThat(next("a", false, ReplicaState.UNKNOWN, b)).isEqualTo(new Labelling.NoChange(true));
+        assertThat(next("a", false, ReplicaState.ENDED, b)).isEqualTo(new Labelling.Assign("b", 7));
+        assertThat(next("b", false, ReplicaState.ACTING, b)).isEqualTo(new Labelling.NoChange(false));
+        assertThat(next("a", false, ReplicaState.ENDED, Optional.empty())).isEqualTo(new Labelling.NoChange(false));
         // It may have released the object already, but must acknowledge that itself.
-        assertThat(next("b", true, Standing.ACTING, b)).isEqualTo(new Labelling.Fine(true));
+        assertThat(next("b", true, ReplicaState.ACTING, b)).isEqualTo(new Labelling.NoChange(true));
     }
 
     private static Lease lease(String version, String holder) {
@@ -50,13 +50,13 @@ class LabellingTest {
 
     @Test
     void aLeaseLapsesWhenItWasNotRenewedForItsWholeLength() {
-        Presence presence = new Presence();
+        ReplicaLeases presence = new ReplicaLeases();
         long second = Duration.ofSeconds(1).toNanos();
-        assertThat(presence.of(lease("1", "a"), 0)).isEqualTo(Presence.State.HELD);
-        assertThat(presence.of(lease("1", "a"), 10 * second)).isEqualTo(Presence.State.HELD);
-        assertThat(presence.of(lease("2", "a"), 11 * second)).isEqualTo(Presence.State.HELD);
-        assertThat(presence.of(lease("2", "a"), 21 * second)).isEqualTo(Presence.State.HELD);
-        assertThat(presence.of(lease("2", "a"), 22 * second)).isEqualTo(Presence.State.LAPSED);
-        assertThat(presence.of(lease("3", ""), 22 * second)).isEqualTo(Presence.State.ENDED);
+        assertThat(presence.of(lease("1", "a"), 0)).isEqualTo(ReplicaLeases.State.HELD);
+        assertThat(presence.of(lease("1", "a"), 10 * second)).isEqualTo(ReplicaLeases.State.HELD);
+        assertThat(presence.of(lease("2", "a"), 11 * second)).isEqualTo(ReplicaLeases.State.HELD);
+        assertThat(presence.of(lease("2", "a"), 21 * second)).isEqualTo(ReplicaLeases.State.HELD);
+        assertThat(presence.of(lease("2", "a"), 22 * second)).isEqualTo(ReplicaLeases.State.LAPSED);
+        assertThat(presence.of(lease("3", ""), 22 * second)).isEqualTo(ReplicaLeases.State.ENDED);
     }
 }

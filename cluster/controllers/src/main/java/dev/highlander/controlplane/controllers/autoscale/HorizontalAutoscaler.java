@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.controlplane.controllers.autoscale.Measure.Result;
-import dev.highlander.controlplane.controllers.autoscale.Measure.Target;
+import dev.highlander.controlplane.controllers.autoscale.MetricEvaluator.Result;
+import dev.highlander.controlplane.controllers.autoscale.MetricEvaluator.Target;
 import dev.highlander.controlplane.controllers.autoscale.PodMetrics.UnavailableException;
 import dev.highlander.controlplane.controllers.autoscale.ScalingHistory.Allowed;
 import dev.highlander.controlplane.controllers.discovery.ApiResource;
@@ -45,7 +45,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
     private final ClusterView view;
     private final Informer<HorizontalPodAutoscaler> autoscalers;
     private final Discovery discovery;
-    private final Measure measure;
+    private final MetricEvaluator evaluator;
     private final Events events;
     private final Map<NamespacedName, ScalingHistory> histories = new ConcurrentHashMap<>();
     private final Map<String, ApiResource> resources = new ConcurrentHashMap<>();
@@ -56,7 +56,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
         this.view = view;
         this.autoscalers = view.all(HorizontalPodAutoscaler.class);
         this.discovery = new Discovery(view.client());
-        this.measure = new Measure(new PodMetrics(view.client()));
+        this.evaluator = new MetricEvaluator(new PodMetrics(view.client()));
         this.events = view.events("horizontal-pod-autoscaler");
         this.controller = Controller.named("horizontal-autoscalers").reconciler(this::reconcile).time(view.time())
                 .build();
@@ -84,12 +84,12 @@ public final class HorizontalAutoscaler implements ControlLoop {
             histories.remove(name);
             return Outcome.done();
         }
-        new Turn(autoscaler, histories.computeIfAbsent(name, _ -> new ScalingHistory())).run();
+        new Reconciliation(autoscaler, histories.computeIfAbsent(name, _ -> new ScalingHistory())).run();
         return Outcome.again(PERIOD);
     }
 
     /** One reconciliation of one autoscaler. */
-    private final class Turn {
+    private final class Reconciliation {
         private final HorizontalPodAutoscaler autoscaler;
         private final ScalingHistory history;
         private final Instant now = view.clock().instant();
@@ -100,7 +100,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
         private int desired;
         private boolean scaled;
 
-        Turn(HorizontalPodAutoscaler autoscaler, ScalingHistory history) {
+        Reconciliation(HorizontalPodAutoscaler autoscaler, ScalingHistory history) {
             this.autoscaler = autoscaler;
             this.history = history;
             this.conditions = new Conditions(autoscaler, now);
@@ -197,7 +197,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
             int failures = 0;
             for (MetricSpec spec : specs) {
                 try {
-                    Result result = measure.take(spec, target, now);
+                    Result result = evaluator.take(spec, target, now);
                     statuses.add(result.status());
                     highest = highest == null || result.replicas() > highest.replicas() ? result : highest;
                 } catch (UnavailableException e) {

@@ -35,13 +35,13 @@ final class ScalingHistory {
      * @param limited whether a limit applied
      * @param limit the reason and message of the {@code ScalingLimited} condition
      */
-    record Allowed(int replicas, Words able, boolean limited, Words limit) {}
+    record Allowed(int replicas, ConditionText able, boolean limited, ConditionText limit) {}
 
     /** A condition's reason and message. */
-    record Words(String reason, String message) {}
+    record ConditionText(String reason, String message) {}
 
-    private static final Words READY = new Words("ReadyForNewScale", "recommended size matches current size");
-    private static final Words WITHIN = new Words("DesiredWithinRange",
+    private static final ConditionText READY = new ConditionText("ReadyForNewScale", "recommended size matches current size");
+    private static final ConditionText WITHIN = new ConditionText("DesiredWithinRange",
             "the desired count is within the acceptable range");
 
     /** Records a recommendation and returns the replica count that is allowed now. */
@@ -52,12 +52,12 @@ final class ScalingHistory {
         HPAScalingRules down = behavior == null ? null : behavior.getScaleDown();
         int calm = stabilize(window(up, 0), window(down, USUAL_WINDOW), current, wanted, now);
         recommendations.add(new At(now, wanted));
-        Words able = calm == wanted
+        ConditionText able = calm == wanted
                 ? READY
                 : wanted >= current
-                        ? new Words("ScaleUpStabilized",
+                        ? new ConditionText("ScaleUpStabilized",
                                 "recent recommendations were lower than current one, applying the lowest recent recommendation")
-                        : new Words("ScaleDownStabilized",
+                        : new ConditionText("ScaleDownStabilized",
                                 "recent recommendations were higher than current one, applying the highest recent recommendation");
         return limit(behavior, current, calm, least, most, now, able);
     }
@@ -82,7 +82,7 @@ final class ScalingHistory {
 
     private Allowed limit(@Nullable HorizontalPodAutoscalerBehavior behavior, int current, int wanted, int least,
             int most,
-            Instant now, Words able) {
+            Instant now, ConditionText able) {
         int fastest = behavior == null
                 ? Math.max(FACTOR * current, LEAST_LIMIT)
                 : Math.max(current, upTo(behavior.getScaleUp(), current, now));
@@ -91,18 +91,18 @@ final class ScalingHistory {
             int bound = Math.min(most, fastest);
             if (wanted > bound) {
                 return new Allowed(bound, able, true, most > fastest
-                        ? new Words("ScaleUpLimit",
+                        ? new ConditionText("ScaleUpLimit",
                                 "the desired replica count is increasing faster than the maximum scale rate")
-                        : new Words("TooManyReplicas",
+                        : new ConditionText("TooManyReplicas",
                                 "the desired replica count is more than the maximum replica count"));
             }
         }
         int bound = Math.max(least, slowest);
         if (wanted < bound && (wanted < current || behavior == null)) {
             return new Allowed(bound, able, true, least < slowest
-                    ? new Words("ScaleDownLimit",
+                    ? new ConditionText("ScaleDownLimit",
                             "the desired replica count is decreasing faster than the maximum scale rate")
-                    : new Words("TooFewReplicas", "the desired replica count is less than the minimum replica count"));
+                    : new ConditionText("TooFewReplicas", "the desired replica count is less than the minimum replica count"));
         }
         return new Allowed(wanted, able, false, WITHIN);
     }

@@ -41,7 +41,7 @@ public final class CronJobController implements ControlLoop {
     private final Expectations<NamespacedName> jobs;
     private final Expectations<NamespacedName> statuses;
     /** The events of each CronJob's last reconciliation, for deduplication. */
-    private final ConcurrentHashMap<NamespacedName, List<CronNews>> told = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<NamespacedName, List<CronEvent>> told = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
 
     /**
@@ -126,8 +126,8 @@ public final class CronJobController implements ControlLoop {
         return found;
     }
 
-    private void tell(NamespacedName name, CronJob cronJob, List<CronNews> news) {
-        List<CronNews> before = requireNonNullElse(told.put(name, news), List.of());
+    private void tell(NamespacedName name, CronJob cronJob, List<CronEvent> news) {
+        List<CronEvent> before = requireNonNullElse(told.put(name, news), List.of());
         news.stream().filter(one -> !before.contains(one)).forEach(one -> events.record(Events.reference(cronJob),
                 one.reason().type(), one.reason().word(), one.message()));
     }

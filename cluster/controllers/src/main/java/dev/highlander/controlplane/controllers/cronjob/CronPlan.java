@@ -2,7 +2,7 @@ package dev.highlander.controlplane.controllers.cronjob;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.controlplane.controllers.cronjob.CronNews.Reason;
+import dev.highlander.controlplane.controllers.cronjob.CronEvent.Reason;
 import dev.highlander.controlplane.controllers.job.JobConditions;
 import dev.highlander.controlplane.controllers.loop.ClusterView;
 import dev.highlander.cron.CronSchedule;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param news the events to record
  * @param next the next scheduled time, or null if there is none
  */
-record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, List<CronNews> news,
+record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, List<CronEvent> news,
         @Nullable Instant next) {
     /** More missed start times than this suggest clock skew, and cause a warning. */
     private static final int MANY = 100;
@@ -53,7 +53,7 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
      */
     static CronPlan of(CronJob cronJob, Collection<Job> jobs, Instant now, ZoneId zone) {
         CronJobSpec spec = cronJob.getSpec();
-        List<CronNews> news = new ArrayList<>();
+        List<CronEvent> news = new ArrayList<>();
         List<Job> deleted = new ArrayList<>(oldest(cronJob, jobs, "Complete", spec.getSuccessfulJobsHistoryLimit()));
         deleted.addAll(oldest(cronJob, jobs, "Failed", spec.getFailedJobsHistoryLimit()));
         CronJobStatus status = status(cronJob, jobs, deleted, news);
@@ -61,17 +61,17 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
                 ? new Due(null, false, null, null)
                 : due(cronJob, status.getLastScheduleTime(), now, zone, news);
         if (due.tooLate != null) {
-            news.add(CronNews.of(Reason.MISS_SCHEDULE, CronNews.time(due.tooLate), due.tooLate));
+            news.add(CronEvent.of(Reason.MISS_SCHEDULE, CronEvent.time(due.tooLate), due.tooLate));
         }
         if (due.time == null) {
             return new CronPlan(deleted, null, status, news, due.next);
         }
         if (!status.getActive().isEmpty() && "Forbid".equals(spec.getConcurrencyPolicy())) {
-            news.add(CronNews.of(Reason.JOB_ALREADY_ACTIVE, "", due.time));
+            news.add(CronEvent.of(Reason.JOB_ALREADY_ACTIVE, "", due.time));
             return new CronPlan(deleted, null, status, news, due.next);
         }
         if (due.manyMissed) {
-            news.add(CronNews.of(Reason.TOO_MANY_MISSED_TIMES, "", due.time));
+            news.add(CronEvent.of(Reason.TOO_MANY_MISSED_TIMES, "", due.time));
         }
         CronJobStatus after = status;
         if ("Replace".equals(spec.getConcurrencyPolicy())) {
@@ -91,18 +91,18 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
      * Computes the active Jobs and the last schedule and success times. A Job whose status write was lost is recognised
      * by its scheduled time. Otherwise it would escape the concurrency policy and be created again.
      */
-    private static CronJobStatus status(CronJob cronJob, Collection<Job> jobs, List<Job> deleted, List<CronNews> news) {
+    private static CronJobStatus status(CronJob cronJob, Collection<Job> jobs, List<Job> deleted, List<CronEvent> news) {
         CronJobStatus before = requireNonNullElse(cronJob.getStatus(), new CronJobStatus());
         List<ObjectReference> active = new ArrayList<>();
         for (ObjectReference reference : requireNonNullElse(before.getActive(), List.<ObjectReference>of())) {
             Job job = find(jobs, one -> one.getMetadata().getUid().equals(reference.getUid()));
             JobCondition conclusion = job == null ? null : JobConditions.conclusion(job);
             if (job == null) {
-                news.add(CronNews.of(Reason.MISSING_JOB, reference.getName(), null));
+                news.add(CronEvent.of(Reason.MISSING_JOB, reference.getName(), null));
             } else if (conclusion == null) {
                 active.add(reference);
             } else if (!deleted.contains(job)) {
-                news.add(CronNews.of(Reason.SAW_COMPLETED_JOB,
+                news.add(CronEvent.of(Reason.SAW_COMPLETED_JOB,
                         reference.getName() + ", condition: " + conclusion.getType(), null));
             }
         }
@@ -111,7 +111,7 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
                 if (CronJobs.scheduled(cronJob, job) != null) {
                     active.add(Events.reference(job));
                 } else {
-                    news.add(CronNews.of(Reason.UNEXPECTED_JOB, nameOf(job), null));
+                    news.add(CronEvent.of(Reason.UNEXPECTED_JOB, nameOf(job), null));
                 }
             }
         }
@@ -137,7 +137,7 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
     }
 
     private static Due due(CronJob cronJob, @Nullable String scheduled, Instant now, ZoneId standard,
-            List<CronNews> news) {
+            List<CronEvent> news) {
         CronJobSpec spec = cronJob.getSpec();
         String named = spec.getTimeZone();
         ZoneId zone;
@@ -146,10 +146,10 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
             zone = named == null ? standard : ZoneId.of(named, ZoneId.SHORT_IDS);
             schedule = CronSchedule.parse(spec.getSchedule());
         } catch (DateTimeException e) {
-            news.add(CronNews.of(Reason.UNKNOWN_TIME_ZONE, named + ": " + e.getMessage(), null));
+            news.add(CronEvent.of(Reason.UNKNOWN_TIME_ZONE, named + ": " + e.getMessage(), null));
             return new Due(null, false, null, null);
         } catch (IllegalArgumentException e) {
-            news.add(CronNews.of(Reason.UNPARSEABLE_SCHEDULE, spec.getSchedule() + ": " + e.getMessage(), null));
+            news.add(CronEvent.of(Reason.UNPARSEABLE_SCHEDULE, spec.getSchedule() + ": " + e.getMessage(), null));
             return new Due(null, false, null, null);
         }
         Instant from = Instant.parse(scheduled != null ? scheduled : cronJob.getMetadata().getCreationTimestamp());
@@ -158,9 +158,9 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
         if (last.isEmpty()) {
             return new Due(null, false, null, next);
         }
-        Long patience = spec.getStartingDeadlineSeconds();
-        Instant oldest = patience == null ? from : now.minusSeconds(patience);
-        if (patience != null && !last.get().isAfter(oldest)) {
+        Long deadline = spec.getStartingDeadlineSeconds();
+        Instant oldest = deadline == null ? from : now.minusSeconds(deadline);
+        if (deadline != null && !last.get().isAfter(oldest)) {
             return new Due(null, false, last.get(), next);
         }
         boolean many = schedule.count(oldest.isAfter(from) ? oldest : from, now, zone, MANY + 1) > MANY;

@@ -86,14 +86,14 @@ record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration>
         }
 
         /** Plans the missing and surplus pods of one node. */
-        private void node(String node, Fit.Verdict verdict) {
+        private void node(String node, NodeEligibility.Verdict verdict) {
             List<Pod> pods = view.on(node);
-            if (verdict == Fit.Verdict.NONE) {
+            if (verdict == NodeEligibility.Verdict.NONE) {
                 pods.forEach(this::surplus);
                 return;
             }
             if (pods.isEmpty()) {
-                if (verdict == Fit.Verdict.RUN) {
+                if (verdict == NodeEligibility.Verdict.RUN) {
                     nodes.add(node);
                 }
                 return;
@@ -110,7 +110,7 @@ record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration>
             }
             if (view.maxSurge() == 0) {
                 alive.stream().skip(1).forEach(this::surplus);
-            } else if (verdict == Fit.Verdict.RUN && pods.stream().allMatch(DaemonPlan::ends)) {
+            } else if (verdict == NodeEligibility.Verdict.RUN && pods.stream().allMatch(DaemonPlan::ends)) {
                 nodes.add(node); // alongside the terminating pods
             } else {
                 thin(alive);
@@ -145,10 +145,10 @@ record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration>
         private void replace() {
             int unavailable = 0;
             List<Pod> candidates = new ArrayList<>();
-            for (Map.Entry<String, Fit.Verdict> entry : view.verdicts().entrySet()) {
+            for (Map.Entry<String, NodeEligibility.Verdict> entry : view.verdicts().entrySet()) {
                 Optional<Pod> pod = view.on(entry.getKey()).stream().filter(PodStates::active).findFirst();
                 boolean available = pod.filter(view::isAvailable).isPresent();
-                if (!available && (pod.isPresent() || entry.getValue() == Fit.Verdict.RUN)) {
+                if (!available && (pod.isPresent() || entry.getValue() == NodeEligibility.Verdict.RUN)) {
                     unavailable++;
                 }
                 if (pod.isPresent() && !view.isCurrent(pod.get())) {
@@ -167,12 +167,12 @@ record DaemonPlan(List<Removal> removals, List<String> nodes, Optional<Duration>
         private void surge() {
             int surging = 0;
             List<String> candidates = new ArrayList<>();
-            for (Map.Entry<String, Fit.Verdict> entry : view.verdicts().entrySet()) {
+            for (Map.Entry<String, NodeEligibility.Verdict> entry : view.verdicts().entrySet()) {
                 List<Pod> alive = view.on(entry.getKey()).stream().filter(PodStates::active).toList();
                 if (alive.size() > 1) {
                     surging++; // the old pod is deleted once the new one is available
                 } else if (alive.size() == 1 && !view.isCurrent(alive.getFirst())) {
-                    if (entry.getValue() != Fit.Verdict.RUN) {
+                    if (entry.getValue() != NodeEligibility.Verdict.RUN) {
                         remove(alive.getFirst(), Why.OUTDATED); // no new pod may be scheduled here
                     } else if (view.isAvailable(alive.getFirst())) {
                         candidates.add(entry.getKey());

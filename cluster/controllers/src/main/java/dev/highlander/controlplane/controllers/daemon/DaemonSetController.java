@@ -58,7 +58,7 @@ public final class DaemonSetController implements ControlLoop {
     private final PodWriter pods;
     private final Revisions revisions;
     private final Expectations<NamespacedName> statuses;
-    private final FailedPods failed;
+    private final FailedPodBackoff failed;
     private final Pace pace;
     private final Controller<NamespacedName> controller;
 
@@ -73,7 +73,7 @@ public final class DaemonSetController implements ControlLoop {
         this.revisions = new Revisions(view, DaemonPods.REVISION);
         this.statuses = new Expectations<>(name -> sets.get(name.toString()), sets::revision, view.time(),
                 PodWriter.PATIENCE);
-        this.failed = new FailedPods(view.time());
+        this.failed = new FailedPodBackoff(view.time());
         this.pace = new Pace(view.time());
         this.controller = Controller.named(COMPONENT).reconciler(this::reconcile).workers(WORKERS).time(view.time())
                 .build();
@@ -130,7 +130,7 @@ public final class DaemonSetController implements ControlLoop {
         DaemonPlan plan = DaemonPlan.of(seen, node -> failed.hold(uid, node));
         KubernetesClientException refusal = null;
         if (!plan.isEmpty()) {
-            refusal = carryOut(seen, plan);
+            refusal = apply(seen, plan);
             if (refusal == null) {
                 return AWAIT_EVENTS;
             }
@@ -145,7 +145,7 @@ public final class DaemonSetController implements ControlLoop {
     }
 
     /** Applies the plan. Returns the API error, or null. */
-    private @Nullable KubernetesClientException carryOut(DaemonView seen, DaemonPlan plan) throws InterruptedException {
+    private @Nullable KubernetesClientException apply(DaemonView seen, DaemonPlan plan) throws InterruptedException {
         DaemonSet set = seen.set();
         plan.removals().forEach(removal -> tell(set, removal));
         try {

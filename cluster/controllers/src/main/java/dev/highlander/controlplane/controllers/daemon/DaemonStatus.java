@@ -26,20 +26,20 @@ final class DaemonStatus {
         int ready = 0;
         int available = 0;
         int updated = 0;
-        for (Map.Entry<String, Fit.Verdict> node : view.verdicts().entrySet()) {
+        for (Map.Entry<String, NodeEligibility.Verdict> node : view.verdicts().entrySet()) {
             List<Pod> pods = view.on(node.getKey());
             if (pods.isEmpty()) {
                 continue;
             }
-            if (node.getValue() != Fit.Verdict.RUN) {
+            if (node.getValue() != NodeEligibility.Verdict.RUN) {
                 misscheduled++;
                 continue;
             }
-            Pod eldest = pods.getFirst();
+            Pod oldest = pods.getFirst();
             current++;
-            ready += PodStates.ready(eldest) ? 1 : 0;
-            available += view.isAvailable(eldest) ? 1 : 0;
-            updated += view.isCurrent(eldest) ? 1 : 0;
+            ready += PodStates.ready(oldest) ? 1 : 0;
+            available += view.isAvailable(oldest) ? 1 : 0;
+            updated += view.isCurrent(oldest) ? 1 : 0;
         }
         int desired = view.desired();
         return new DaemonSetStatusBuilder(known(view.set()))

@@ -29,17 +29,17 @@ import org.jspecify.annotations.Nullable;
  * @param pods the pods by target node, oldest first; terminated pods that are being deleted are omitted
  * @param now the wall clock time
  */
-record DaemonView(DaemonSet set, String hash, SortedMap<String, Fit.Verdict> verdicts, Map<String, List<Pod>> pods,
+record DaemonView(DaemonSet set, String hash, SortedMap<String, NodeEligibility.Verdict> verdicts, Map<String, List<Pod>> pods,
         Instant now) {
     /** Bound pods sort first, so that an unscheduled duplicate is the one deleted. */
-    private static final Comparator<Pod> ELDEST = Comparator
+    private static final Comparator<Pod> OLDEST = Comparator
             .comparing((Pod pod) -> requireNonNullElse(pod.getSpec().getNodeName(), "").isEmpty())
             .thenComparing(pod -> requireNonNullElse(pod.getMetadata().getCreationTimestamp(), ""))
             .thenComparing(pod -> pod.getMetadata().getName());
 
     static DaemonView of(DaemonSet set, String hash, Collection<Node> nodes, Collection<Pod> pods, Instant now) {
-        Fit fit = Fit.of(set);
-        SortedMap<String, Fit.Verdict> verdicts = new TreeMap<>();
+        NodeEligibility fit = NodeEligibility.of(set);
+        SortedMap<String, NodeEligibility.Verdict> verdicts = new TreeMap<>();
         nodes.forEach(node -> verdicts.put(node.getMetadata().getName(), fit.judge(node)));
         Map<String, List<Pod>> byNode = new HashMap<>();
         for (Pod pod : pods) {
@@ -47,7 +47,7 @@ record DaemonView(DaemonSet set, String hash, SortedMap<String, Fit.Verdict> ver
                 byNode.computeIfAbsent(DaemonPods.node(pod), _ -> new ArrayList<>()).add(pod);
             }
         }
-        byNode.values().forEach(list -> list.sort(ELDEST));
+        byNode.values().forEach(list -> list.sort(OLDEST));
         return new DaemonView(set, hash, verdicts, byNode, now);
     }
 
@@ -58,7 +58,7 @@ record DaemonView(DaemonSet set, String hash, SortedMap<String, Fit.Verdict> ver
 
     /** The number of nodes that should run a pod. */
     int desired() {
-        return (int) verdicts.values().stream().filter(verdict -> verdict == Fit.Verdict.RUN).count();
+        return (int) verdicts.values().stream().filter(verdict -> verdict == NodeEligibility.Verdict.RUN).count();
     }
 
     /** Whether the update strategy is RollingUpdate. */

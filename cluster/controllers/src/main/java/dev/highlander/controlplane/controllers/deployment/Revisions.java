@@ -32,7 +32,7 @@ final class Revisions {
     private static final Set<String> OWN = Set.of(REVISION, EARLIER, DESIRED, MOST,
             "kubectl.kubernetes.io/last-applied-configuration", "deprecated.deployment.rollback.to");
     /** The maximum length of the revision history annotation, as in Kubernetes. */
-    private static final int MEMORY = 2000;
+    private static final int MAX_HISTORY_LENGTH = 2000;
 
     private Revisions() {}
 
@@ -92,7 +92,7 @@ final class Revisions {
         Deque<String> all = new ArrayDeque<>(known == null || known.isEmpty() ? List.of() : List.of(known.split(",")));
         all.add(revision);
         String text = String.join(",", all);
-        while (text.length() > MEMORY) {
+        while (text.length() > MAX_HISTORY_LENGTH) {
             all.remove();
             text = String.join(",", all);
         }

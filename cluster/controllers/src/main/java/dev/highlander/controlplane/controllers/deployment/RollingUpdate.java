@@ -18,7 +18,7 @@ final class RollingUpdate {
     /**
      * Returns the size that the current ReplicaSet may grow to from {@code size}, which is 0 if it does not exist yet.
      */
-    static int grown(Limits limits, Lineage lineage, int size) {
+    static int grown(Limits limits, DeploymentReplicaSets lineage, int size) {
         int room = limits.most() - Sizes.sum(lineage.all(), Sizes::wanted);
         return room > 0 && size < limits.replicas() && lineage.settled()
                 ? size + Math.min(room, limits.replicas() - size)
@@ -26,14 +26,14 @@ final class RollingUpdate {
     }
 
     /** The sizes of the replica sets that change in this step, by name. */
-    static Map<String, Integer> sizes(Limits limits, Lineage lineage, ReplicaSet current) {
+    static Map<String, Integer> sizes(Limits limits, DeploymentReplicaSets lineage, ReplicaSet current) {
         int size = Sizes.wanted(current);
         int next = size > limits.replicas() ? limits.replicas() : grown(limits, lineage, size);
         return next == size ? shrunk(limits, lineage, current) : Map.of(current.getMetadata().getName(), next);
     }
 
     /** Scales old ReplicaSets down: first by their unavailable pods, then as far as maxUnavailable allows. */
-    private static Map<String, Integer> shrunk(Limits limits, Lineage lineage, ReplicaSet current) {
+    private static Map<String, Integer> shrunk(Limits limits, DeploymentReplicaSets lineage, ReplicaSet current) {
         List<ReplicaSet> old = lineage.old().stream().filter(set -> Sizes.wanted(set) > 0).toList();
         int idle = Sizes.sum(lineage.all(), Sizes::wanted) - limits.leastAvailable()
                 - (Sizes.wanted(current) - Sizes.available(current));

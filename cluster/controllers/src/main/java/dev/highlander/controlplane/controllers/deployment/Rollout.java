@@ -47,9 +47,9 @@ record Rollout(Deployment deployment, Collection<ReplicaSet> sets, Predicate<Rep
     /** The next step. */
     Decision decide() {
         Limits limits = Limits.of(deployment);
-        Lineage lineage = Lineage.of(deployment, sets);
+        DeploymentReplicaSets lineage = DeploymentReplicaSets.of(deployment, sets);
         if (deployment.getMetadata().getDeletionTimestamp() != null) {
-            Report report = new Report(deployment, limits, lineage, now);
+            RolloutStatus report = new RolloutStatus(deployment, limits, lineage, now);
             report.availability();
             return new Decision(status(report.status(), null), null);
         }
@@ -61,10 +61,10 @@ record Rollout(Deployment deployment, Collection<ReplicaSet> sets, Predicate<Rep
         ReplicaSet created = scales || lineage.current() != null ? null : create(limits, lineage);
 
         long revision = Revisions.after(lineage.old());
-        Lineage after = new Lineage(
+        DeploymentReplicaSets after = new DeploymentReplicaSets(
                 lineage.current() == null ? created : changed(lineage.current(), sizes, limits, revision),
                 lineage.old().stream().map(set -> changed(set, sizes, limits, 0)).toList());
-        Report report = report(limits, after, created != null, paused, scales);
+        RolloutStatus report = report(limits, after, created != null, paused, scales);
 
         List<Write> writes = new ArrayList<>();
         if (created != null) {
@@ -100,16 +100,16 @@ record Rollout(Deployment deployment, Collection<ReplicaSet> sets, Predicate<Rep
         return after.equals(deployment) ? null : new Write.Status(after);
     }
 
-    private Map<String, Integer> sizes(Limits limits, Lineage lineage) {
+    private Map<String, Integer> sizes(Limits limits, DeploymentReplicaSets lineage) {
         ReplicaSet current = lineage.current();
         if (limits.rolling()) {
             return current == null ? Map.of() : RollingUpdate.sizes(limits, lineage, current);
         }
-        return Recreation.sizes(limits, lineage, occupied);
+        return RecreateStrategy.sizes(limits, lineage, occupied);
     }
 
-    private @Nullable ReplicaSet create(Limits limits, Lineage lineage) {
-        if (!limits.rolling() && !Recreation.cleared(lineage, occupied)) {
+    private @Nullable ReplicaSet create(Limits limits, DeploymentReplicaSets lineage) {
+        if (!limits.rolling() && !RecreateStrategy.cleared(lineage, occupied)) {
             return null;
         }
         int size = limits.rolling() ? RollingUpdate.grown(limits, lineage, 0) : limits.replicas();
@@ -169,8 +169,8 @@ record Rollout(Deployment deployment, Collection<ReplicaSet> sets, Predicate<Rep
                         .build();
     }
 
-    private Report report(Limits limits, Lineage after, boolean created, boolean paused, boolean scales) {
-        Report report = new Report(deployment, limits, after, now);
+    private RolloutStatus report(Limits limits, DeploymentReplicaSets after, boolean created, boolean paused, boolean scales) {
+        RolloutStatus report = new RolloutStatus(deployment, limits, after, now);
         report.paused(paused);
         if (after.current() != null) {
             report.found(after.current(), created);

@@ -18,7 +18,7 @@ final class Scaling {
     private Scaling() {}
 
     /** Whether the Deployment's replica count has changed since its ReplicaSets were last scaled. */
-    static boolean due(Limits limits, Lineage lineage) {
+    static boolean due(Limits limits, DeploymentReplicaSets lineage) {
         // Recreate has no proportions to keep.
         return limits.rolling() && lineage.active().stream().anyMatch(
                 set -> Revisions.size(set, Revisions.DESIRED, limits.replicas()) != limits.replicas());
@@ -30,7 +30,7 @@ final class Scaling {
      * @param reported the Deployment's {@code status.replicas}
      * @param occupied whether a ReplicaSet has pods that have not terminated
      */
-    static Map<String, Integer> sizes(Limits limits, Lineage lineage, int reported, Predicate<ReplicaSet> occupied) {
+    static Map<String, Integer> sizes(Limits limits, DeploymentReplicaSets lineage, int reported, Predicate<ReplicaSet> occupied) {
         List<ReplicaSet> active = lineage.active();
         if (active.size() < 2) {
             ReplicaSet only = active.isEmpty() ? lineage.newest() : active.getFirst();
@@ -71,7 +71,7 @@ final class Scaling {
         List<ReplicaSet> sets = new ArrayList<>(active);
         // On a tie, the newer one grows first and the older one shrinks first.
         sets.sort(Comparator.comparingInt(Sizes::wanted).reversed()
-                .thenComparing(change > 0 ? Lineage.BY_AGE.reversed() : Lineage.BY_AGE));
+                .thenComparing(change > 0 ? DeploymentReplicaSets.BY_AGE.reversed() : DeploymentReplicaSets.BY_AGE));
         Map<String, Integer> sizes = new LinkedHashMap<>();
         int left = change;
         for (ReplicaSet set : sets) {

@@ -31,7 +31,7 @@ record BudgetStatus(PodDisruptionBudgetStatus status, List<Pod> overstaying, @Nu
 
     private static final String ALLOWED = "DisruptionAllowed";
 
-    static BudgetStatus of(PodDisruptionBudget budget, List<Pod> pods, Need need, Instant now) {
+    static BudgetStatus of(PodDisruptionBudget budget, List<Pod> pods, RequiredPods need, Instant now) {
         Map<String, String> evicted = evicted(budget);
         Map<String, String> awaited = new TreeMap<>();
         List<Pod> overstaying = new ArrayList<>();

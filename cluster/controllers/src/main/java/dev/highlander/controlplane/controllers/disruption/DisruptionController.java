@@ -95,9 +95,9 @@ public final class DisruptionController implements ControlLoop {
         }
     }
 
-    private Need need(PodDisruptionBudget budget, List<Pod> pods) throws Scales.UnknownScaleException {
-        if (!Need.asksForScale(budget.getSpec())) {
-            return Need.of(budget.getSpec(), pods.size(), 0);
+    private RequiredPods need(PodDisruptionBudget budget, List<Pod> pods) throws Scales.UnknownScaleException {
+        if (!RequiredPods.asksForScale(budget.getSpec())) {
+            return RequiredPods.of(budget.getSpec(), pods.size(), 0);
         }
         Scales.Sum sum = scales.of(pods);
         if (!sum.unmanaged().isEmpty()) {
@@ -107,7 +107,7 @@ public final class DisruptionController implements ControlLoop {
                             + ". They are not counted. To account for them, please set"
                             + " \".spec.minAvailable\" to an integer value.");
         }
-        return Need.of(budget.getSpec(), pods.size(), sum.pods());
+        return RequiredPods.of(budget.getSpec(), pods.size(), sum.pods());
     }
 
     private void write(PodDisruptionBudget budget, PodDisruptionBudgetStatus status) {

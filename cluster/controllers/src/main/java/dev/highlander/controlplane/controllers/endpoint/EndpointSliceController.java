@@ -27,12 +27,12 @@ import java.util.Map;
  */
 public final class EndpointSliceController implements ControlLoop {
     private static final String MANAGER = "endpointslice-controller.k8s.io";
-    private static final Duration HOMELESS = Duration.ofSeconds(1);
+    private static final Duration UNKNOWN_NODE_RETRY = Duration.ofSeconds(1);
 
     private final ClusterView view;
     private final Informer<Service> services;
     private final SliceWriter slices;
-    private final ChangeTimes changes = new ChangeTimes();
+    private final TriggerTimeTracker changes = new TriggerTimeTracker();
     private final Pace pace;
     private final Controller<NamespacedName> controller;
 
@@ -79,20 +79,20 @@ public final class EndpointSliceController implements ControlLoop {
         }
         List<Pod> pods = ServicePods.of(service, view);
         SliceEndpoints wanted = SliceEndpoints.of(service, pods, view);
-        SlicePlan plan = SlicePlan.of(wanted.byShape(), slices.of(name), like(service), changes.ofNext(service, pods),
+        SlicePlan plan = SlicePlan.of(wanted.byShape(), slices.of(name), template(service), changes.ofNext(service, pods),
                 true);
-        slices.carryOut(name, service, plan);
+        slices.apply(name, service, plan);
         changes.settled(name, pods);
         // Estimate the cost for throttling: one write holds at most one slice's endpoints.
         int written = Math.min(pods.size(), SlicePlan.MOST_ENDPOINTS) * (plan.created().size() + plan.updated().size());
         if (written > 0) {
             pace.looked(name, written);
         }
-        return wanted.homeless() ? Outcome.again(HOMELESS) : Outcome.done();
+        return wanted.nodeUnknown() ? Outcome.again(UNKNOWN_NODE_RETRY) : Outcome.done();
     }
 
     /** Returns the metadata template for a Service's slices: labels and owner reference. */
-    private static ObjectMeta like(Service service) {
+    private static ObjectMeta template(Service service) {
         Map<String, String> labels = new HashMap<>(
                 requireNonNullElse(service.getMetadata().getLabels(), Map.<String, String>of()));
         labels.remove(ServicePods.HEADLESS);

@@ -75,7 +75,7 @@ public final class EndpointSliceMirroring implements ControlLoop {
         }
         List<EndpointSlice> found = slices.of(name);
         if (written != null && isCopied(service, written)) {
-            slices.carryOut(name, written, SlicePlan.of(byShape(written), found, like(written), null, false));
+            slices.apply(name, written, SlicePlan.of(byShape(written), found, template(written), null, false));
         } else if (!found.isEmpty()) {
             slices.delete(name, found);
         }
@@ -117,7 +117,7 @@ public final class EndpointSliceMirroring implements ControlLoop {
                 .withTargetRef(address.getTargetRef()).build();
     }
 
-    private static ObjectMeta like(Endpoints written) {
+    private static ObjectMeta template(Endpoints written) {
         Map<String, String> labels = new HashMap<>(
                 requireNonNullElse(written.getMetadata().getLabels(), Map.<String, String>of()));
         labels.put(SliceWriter.SERVICE, written.getMetadata().getName());

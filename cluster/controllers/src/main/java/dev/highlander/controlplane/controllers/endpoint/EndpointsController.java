@@ -37,7 +37,7 @@ public final class EndpointsController implements ControlLoop {
     private final ClusterView view;
     private final Informer<Service> services;
     private final Informer<Endpoints> endpoints;
-    private final ChangeTimes changes = new ChangeTimes();
+    private final TriggerTimeTracker changes = new TriggerTimeTracker();
     private final Pace pace;
     /** Services that have existed, so that Endpoints created before their Service are not mistaken for leftovers. */
     private final Set<NamespacedName> known = ConcurrentHashMap.newKeySet();
@@ -151,10 +151,10 @@ public final class EndpointsController implements ControlLoop {
         if (found != null && found.getMetadata().getAnnotations() != null) {
             annotations.putAll(found.getMetadata().getAnnotations());
         }
-        annotations.remove(ChangeTimes.ANNOTATION);
+        annotations.remove(TriggerTimeTracker.ANNOTATION);
         annotations.remove(OVER_CAPACITY);
         if (changed != null) {
-            annotations.put(ChangeTimes.ANNOTATION, changed);
+            annotations.put(TriggerTimeTracker.ANNOTATION, changed);
         }
         if (subsets.truncated()) {
             annotations.put(OVER_CAPACITY, "truncated");

@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * The desired endpoints of a Service's EndpointSlices. Terminating pods are included and marked as such.
  *
  * @param byShape the endpoints, grouped by address type and ports
- * @param homeless whether a pod was skipped because its node is not known yet
+ * @param nodeUnknown whether a pod was skipped because its node is not known yet
  */
-record SliceEndpoints(Map<SliceShape, List<Endpoint>> byShape, boolean homeless) {
+record SliceEndpoints(Map<SliceShape, List<Endpoint>> byShape, boolean nodeUnknown) {
     private static final String ZONE = "topology.kubernetes.io/zone";
 
     static SliceEndpoints of(Service service, List<Pod> pods, ClusterView view) {
         boolean publish = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
-        boolean homeless = false;
+        boolean nodeUnknown = false;
         Map<SliceShape, List<Endpoint>> byShape = new LinkedHashMap<>();
         for (Pod pod : pods) {
             Node node = pod.getSpec().getNodeName() == null
@@ -38,13 +38,13 @@ record SliceEndpoints(Map<SliceShape, List<Endpoint>> byShape, boolean homeless)
                     : view.all(Node.class).get(pod.getSpec().getNodeName());
             List<EndpointPort> ports = ports(service, pod);
             if (node == null && !publish) {
-                homeless = true;
+                nodeUnknown = true;
             } else if (!ports.isEmpty() || service.getSpec().getPorts().isEmpty()) {
                 byShape.computeIfAbsent(new SliceShape(SliceShape.IPV4, ports), _ -> new ArrayList<>())
                         .add(endpoint(service, pod, node, publish));
             }
         }
-        return new SliceEndpoints(byShape, homeless);
+        return new SliceEndpoints(byShape, nodeUnknown);
     }
 
     private static List<EndpointPort> ports(Service service, Pod pod) {

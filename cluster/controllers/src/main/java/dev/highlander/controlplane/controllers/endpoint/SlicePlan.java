@@ -37,16 +37,16 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
      *
      * @param wanted the desired endpoints, grouped by address type and ports
      * @param found the existing slices
-     * @param like the metadata template, without a name
+     * @param template the metadata template, without a name
      * @param changed the last-change-trigger-time for written slices, or null
      * @param placeholder whether to keep an empty slice if there are no endpoints
      */
-    static SlicePlan of(Map<SliceShape, List<Endpoint>> wanted, List<EndpointSlice> found, ObjectMeta like,
+    static SlicePlan of(Map<SliceShape, List<Endpoint>> wanted, List<EndpointSlice> found, ObjectMeta template,
             @Nullable String changed, boolean placeholder) {
-        Draft draft = new Draft(like, changed);
+        Draft draft = new Draft(template, changed);
         Map<SliceShape, List<EndpointSlice>> byShape = new LinkedHashMap<>();
         for (EndpointSlice slice : found) {
-            if (isOurs(slice, like) && wanted.containsKey(SliceShape.of(slice))) {
+            if (isOurs(slice, template) && wanted.containsKey(SliceShape.of(slice))) {
                 byShape.computeIfAbsent(SliceShape.of(slice), _ -> new ArrayList<>()).add(slice);
             } else {
                 draft.deleted.add(slice);
@@ -60,9 +60,9 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
     }
 
     /** Whether a slice has the current owner and is not being deleted. */
-    private static boolean isOurs(EndpointSlice slice, ObjectMeta like) {
+    private static boolean isOurs(EndpointSlice slice, ObjectMeta template) {
         return slice.getMetadata().getDeletionTimestamp() == null
-                && like.getOwnerReferences().equals(slice.getMetadata().getOwnerReferences());
+                && template.getOwnerReferences().equals(slice.getMetadata().getOwnerReferences());
     }
 
     private static List<Endpoint> endpoints(EndpointSlice slice) {
@@ -79,7 +79,7 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
         private static final Comparator<Filling> FULLEST_FIRST = Comparator
                 .comparingInt((Filling filling) -> filling.endpoints().size()).reversed();
 
-        private final ObjectMeta like;
+        private final ObjectMeta template;
         private final @Nullable String changed;
         private final List<EndpointSlice> created = new ArrayList<>();
         private final List<EndpointSlice> updated = new ArrayList<>();
@@ -90,8 +90,8 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
         /** A slice and the endpoints that it will hold. */
         private record Filling(EndpointSlice slice, List<Endpoint> endpoints, boolean written) {}
 
-        Draft(ObjectMeta like, @Nullable String changed) {
-            this.like = like;
+        Draft(ObjectMeta template, @Nullable String changed) {
+            this.template = template;
             this.changed = changed;
         }
 
@@ -135,22 +135,22 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
         }
 
         private boolean isLabelled(EndpointSlice slice) {
-            return Objects.equals(like.getLabels(), slice.getMetadata().getLabels())
+            return Objects.equals(template.getLabels(), slice.getMetadata().getLabels())
                     && requireNonNullElse(slice.getMetadata().getAnnotations(), Map.<String, String>of()).entrySet()
                             .containsAll(
-                                    requireNonNullElse(like.getAnnotations(), Map.<String, String>of()).entrySet());
+                                    requireNonNullElse(template.getAnnotations(), Map.<String, String>of()).entrySet());
         }
 
         EndpointSlice slice(SliceShape shape, List<Endpoint> endpoints) {
             return new EndpointSliceBuilder()
-                    .withMetadata(new ObjectMetaBuilder(like).withAnnotations(annotations(like))
+                    .withMetadata(new ObjectMetaBuilder(template).withAnnotations(annotations(template))
                             .build())
                     .withAddressType(shape.addressType()).withEndpoints(List.copyOf(endpoints)).withPorts(shape.ports())
                     .build();
         }
 
         private EndpointSlice rewritten(EndpointSlice slice, List<EndpointPort> ports, List<Endpoint> endpoints) {
-            return new EndpointSliceBuilder(slice).editMetadata().withLabels(like.getLabels())
+            return new EndpointSliceBuilder(slice).editMetadata().withLabels(template.getLabels())
                     .withAnnotations(annotations(slice.getMetadata())).endMetadata().withEndpoints(endpoints)
                     .withPorts(ports).build();
         }
@@ -158,10 +158,10 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
         private Map<String, String> annotations(ObjectMeta given) {
             Map<String, String> annotations = new HashMap<>(
                     requireNonNullElse(given.getAnnotations(), Map.<String, String>of()));
-            annotations.putAll(requireNonNullElse(like.getAnnotations(), Map.<String, String>of()));
-            annotations.remove(ChangeTimes.ANNOTATION);
+            annotations.putAll(requireNonNullElse(template.getAnnotations(), Map.<String, String>of()));
+            annotations.remove(TriggerTimeTracker.ANNOTATION);
             if (changed != null) {
-                annotations.put(ChangeTimes.ANNOTATION, changed);
+                annotations.put(TriggerTimeTracker.ANNOTATION, changed);
             }
             return annotations;
         }
@@ -170,7 +170,7 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
         SlicePlan finish() {
             List<EndpointSlice> gone = new ArrayList<>();
             for (EndpointSlice slice : deleted) {
-                EndpointSlice next = created.isEmpty() || !isOurs(slice, like) ? null : created.getLast();
+                EndpointSlice next = created.isEmpty() || !isOurs(slice, template) ? null : created.getLast();
                 // A slice's addressType is immutable.
                 if (next == null || !next.getAddressType().equals(slice.getAddressType())) {
                     gone.add(slice);

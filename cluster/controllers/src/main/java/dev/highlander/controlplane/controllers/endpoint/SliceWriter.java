@@ -24,7 +24,7 @@ final class SliceWriter {
     static final String SERVICE = "kubernetes.io/service-name";
     /** The label that names a slice's controller. */
     static final String MANAGER = "endpointslice.kubernetes.io/managed-by";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final ClusterView view;
     private final String manager;
@@ -44,7 +44,7 @@ final class SliceWriter {
         this.component = component;
         this.slices = view.all(EndpointSlice.class);
         this.expectations = new Expectations<>(name -> slices.get(name.toString()), slices::revision, view.time(),
-                PATIENCE);
+                TIMEOUT);
     }
 
     /** Returns the slice's Service, or nothing if another controller manages the slice. */
@@ -72,7 +72,7 @@ final class SliceWriter {
      *
      * @param owner the object on which failures are recorded
      */
-    void carryOut(NamespacedName service, HasMetadata owner, SlicePlan plan) {
+    void apply(NamespacedName service, HasMetadata owner, SlicePlan plan) {
         var resource = view.client().discovery().v1().endpointSlices().inNamespace(service.namespace());
         try {
             for (EndpointSlice slice : plan.created()) {

@@ -49,10 +49,10 @@ public final class GarbageCollector implements ControlLoop {
 
     private final KubernetesClient client;
     private final Discovery discovery;
-    private final Collector collector;
+    private final GarbageClient collector;
     private final OwnerGraph graph = new OwnerGraph();
     private final Informers informers;
-    private final Controller<String> fates;
+    private final Controller<String> controller;
     private final Controller<String> resources;
     /** Used only by the {@link #resources} controller, whose single key is never processed concurrently. */
     private final Map<ApiResource, Informer<?>> watched = new HashMap<>();
@@ -68,8 +68,8 @@ public final class GarbageCollector implements ControlLoop {
         this.informers = Informers.withResync(time);
         this.client = client;
         this.discovery = new Discovery(client);
-        this.collector = new Collector(metadata);
-        this.fates = Controller.named("garbage-collector").reconciler(this::reconcile).workers(workers).backoff(BACKOFF)
+        this.collector = new GarbageClient(metadata);
+        this.controller = Controller.named("garbage-collector").reconciler(this::reconcile).workers(workers).backoff(BACKOFF)
                 .time(time)
                 .build();
         this.resources = Controller.named("garbage-collector-resources").reconciler(this::discover).backoff(BACKOFF)
@@ -80,7 +80,7 @@ public final class GarbageCollector implements ControlLoop {
     /** Starts to watch and to collect. */
     @Override
     public void start() {
-        fates.start();
+        controller.start();
         resources.start();
         resources.enqueue(DISCOVER);
     }
@@ -98,7 +98,7 @@ public final class GarbageCollector implements ControlLoop {
     @Override
     public void close() {
         resources.close();
-        fates.close();
+        controller.close();
         informers.close();
     }
 
@@ -137,7 +137,7 @@ public final class GarbageCollector implements ControlLoop {
     }
 
     private Outcome reconcile(String uid) {
-        Item item = graph.find(uid);
+        GraphNode item = graph.find(uid);
         if (item == null) {
             return Outcome.done();
         }
@@ -145,8 +145,8 @@ public final class GarbageCollector implements ControlLoop {
             return Outcome.again(NOT_SYNCED);
         }
         try {
-            carryOut(Fate.decide(item, graph.dependents(uid), one -> graph.waitsFor(one, uid),
-                    owner -> standing(item, owner)));
+            apply(GarbageAction.decide(item, graph.dependents(uid), one -> graph.waitsFor(one, uid),
+                    owner -> ownerState(item, owner)));
             return Outcome.done();
         } catch (KubernetesClientException e) {
             if (e.getCode() == 409) {
@@ -157,11 +157,11 @@ public final class GarbageCollector implements ControlLoop {
         }
     }
 
-    private Fate.Standing standing(Item item, Item.Owner reference) {
+    private GarbageAction.OwnerState ownerState(GraphNode item, GraphNode.Owner reference) {
         if (graph.isGone(reference.uid())) {
-            return Fate.Standing.ABSENT;
+            return GarbageAction.OwnerState.ABSENT;
         }
-        Item owner = graph.find(reference.uid());
+        GraphNode owner = graph.find(reference.uid());
         if (owner == null) {
             ApiResource resource = served.find(reference.apiVersion(), reference.kind()).orElse(null);
             if (resource == null) {
@@ -171,58 +171,58 @@ public final class GarbageCollector implements ControlLoop {
                         + item.name() + " has the unknown kind " + reference.apiVersion() + " " + reference.kind());
             }
             if (resource.namespaced() && item.name().namespace().isEmpty()) {
-                return Fate.Standing.IMPOSSIBLE;
+                return GarbageAction.OwnerState.INVALID;
             }
             String namespace = resource.namespaced() ? item.name().namespace() : "";
             owner = collector.read(resource, NamespacedName.of(namespace, reference.name()));
             if (owner == null || !owner.uid().equals(reference.uid())) {
                 graph.markGone(reference.uid());
-                return Fate.Standing.ABSENT;
+                return GarbageAction.OwnerState.ABSENT;
             }
         }
         if (!owner.name().namespace().isEmpty() && !owner.name().namespace().equals(item.name().namespace())) {
-            return Fate.Standing.IMPOSSIBLE;
+            return GarbageAction.OwnerState.INVALID;
         }
-        return owner.waitsForDependents() ? Fate.Standing.WAITING : Fate.Standing.SOLID;
+        return owner.waitsForDependents() ? GarbageAction.OwnerState.WAITING : GarbageAction.OwnerState.EXISTS;
     }
 
-    private void carryOut(Fate fate) {
-        switch (fate) {
-            case Fate.Keep _ -> {
+    private void apply(GarbageAction action) {
+        switch (action) {
+            case GarbageAction.Keep _ -> {
             }
-            case Fate.Reown(Item item, List<Item.Owner> owners) -> collector.setOwners(item, owners);
-            case Fate.Delete(Item item, String policy, List<Item> unblock) -> {
+            case GarbageAction.SetOwners(GraphNode item, List<GraphNode.Owner> owners) -> collector.setOwners(item, owners);
+            case GarbageAction.Delete(GraphNode item, String policy, List<GraphNode> unblock) -> {
                 unblock.forEach(dependent -> unblock(dependent, item.uid()));
                 collector.delete(item, policy);
                 log.debug("kind={} name={} uid={} deleted policy={}: its owners are gone", item.resource().kind(),
                         item.name(),
                         item.uid(), policy);
             }
-            case Fate.LetGo(Item item, List<Item> dependents) -> {
-                for (Item dependent : dependents) {
+            case GarbageAction.OrphanDependents(GraphNode item, List<GraphNode> dependents) -> {
+                for (GraphNode dependent : dependents) {
                     collector.setOwners(dependent,
                             dependent.owners().stream().filter(owner -> !owner.uid().equals(item.uid())).toList());
                 }
-                collector.dropFinalizer(item, Item.ORPHAN);
+                collector.dropFinalizer(item, GraphNode.ORPHAN);
             }
-            case Fate.Release(Item item) -> collector.dropFinalizer(item, Item.FOREGROUND);
-            case Fate.Await(_, List<Item> blocking) -> blocking.stream().filter(one -> !one.deleting())
-                    .forEach(one -> fates.enqueue(one.uid()));
+            case GarbageAction.Release(GraphNode item) -> collector.dropFinalizer(item, GraphNode.FOREGROUND);
+            case GarbageAction.Await(_, List<GraphNode> blocking) -> blocking.stream().filter(one -> !one.deleting())
+                    .forEach(one -> controller.enqueue(one.uid()));
         }
     }
 
-    private void unblock(Item dependent, String ownerUid) {
+    private void unblock(GraphNode dependent, String ownerUid) {
         collector.setOwners(dependent,
                 dependent.owners().stream()
                         .map(owner -> owner.uid().equals(ownerUid)
-                                ? new Item.Owner(owner.apiVersion(), owner.kind(), owner.name(), owner.uid(),
+                                ? new GraphNode.Owner(owner.apiVersion(), owner.kind(), owner.name(), owner.uid(),
                                         owner.controller(), false)
                                 : owner)
                         .toList());
     }
 
     private void enqueue(Collection<String> uids) {
-        uids.forEach(fates::enqueue);
+        uids.forEach(controller::enqueue);
     }
 
     /** Applies one resource's watch events to the owner graph. */
@@ -235,7 +235,7 @@ public final class GarbageCollector implements ControlLoop {
 
         @Override
         public void onAdd(GenericKubernetesResource added) {
-            enqueue(graph.put(Item.of(resource, added)));
+            enqueue(graph.put(GraphNode.of(resource, added)));
         }
 
         @Override
@@ -244,7 +244,7 @@ public final class GarbageCollector implements ControlLoop {
                 // The object was deleted and recreated between two lists.
                 enqueue(graph.remove(before.getMetadata().getUid()));
             }
-            enqueue(graph.put(Item.of(resource, after)));
+            enqueue(graph.put(GraphNode.of(resource, after)));
         }
 
         @Override

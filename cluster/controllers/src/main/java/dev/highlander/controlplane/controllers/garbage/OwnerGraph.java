@@ -20,20 +20,20 @@ final class OwnerGraph {
     private static final int REMEMBERED = 10_000;
 
     // The fields below are guarded by this.
-    private final Map<String, Item> items = new HashMap<>();
+    private final Map<String, GraphNode> items = new HashMap<>();
     private final Map<String, Set<String>> dependents = new HashMap<>();
     /** The objects in foreground deletion. */
     private final Set<String> waiting = new HashSet<>();
     private final Map<String, Boolean> gone = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Boolean> oldest) {
             return size() > REMEMBERED;
         }
     };
 
     /** Adds or updates an object. */
-    synchronized Set<String> put(Item item) {
-        Item before = items.put(item.uid(), item);
+    synchronized Set<String> put(GraphNode item) {
+        GraphNode before = items.put(item.uid(), item);
         if (item.waitsForDependents()) {
             waiting.add(item.uid());
         } else {
@@ -44,7 +44,7 @@ final class OwnerGraph {
         }
         Set<String> concerned = new HashSet<>();
         unlink(before);
-        for (Item.Owner owner : item.owners()) {
+        for (GraphNode.Owner owner : item.owners()) {
             dependents.computeIfAbsent(owner.uid(), _ -> new HashSet<>()).add(item.uid());
         }
         addWaitingOwners(before, concerned);
@@ -62,7 +62,7 @@ final class OwnerGraph {
 
     /** Removes a deleted object. */
     synchronized Set<String> remove(String uid) {
-        Item before = items.remove(uid);
+        GraphNode before = items.remove(uid);
         waiting.remove(uid);
         gone.put(uid, true);
         Set<String> concerned = new HashSet<>(dependents.getOrDefault(uid, Set.of()));
@@ -73,15 +73,15 @@ final class OwnerGraph {
 
     /** Drops the objects of a resource that is no longer watched, without marking them as deleted. */
     synchronized void forget(ApiResource resource) {
-        List<Item> forgotten = items.values().stream().filter(item -> item.resource().equals(resource)).toList();
-        for (Item item : forgotten) {
+        List<GraphNode> forgotten = items.values().stream().filter(item -> item.resource().equals(resource)).toList();
+        for (GraphNode item : forgotten) {
             items.remove(item.uid());
             waiting.remove(item.uid());
             unlink(item);
         }
     }
 
-    synchronized @Nullable Item find(String uid) {
+    synchronized @Nullable GraphNode find(String uid) {
         return items.get(uid);
     }
 
@@ -97,20 +97,20 @@ final class OwnerGraph {
         }
     }
 
-    synchronized List<Item> dependents(String uid) {
+    synchronized List<GraphNode> dependents(String uid) {
         return dependents.getOrDefault(uid, Set.of()).stream().map(items::get).filter(item -> item != null).toList();
     }
 
     /** Whether {@code item}'s foreground deletion is blocked, directly or transitively, by the object {@code uid}. */
-    synchronized boolean waitsFor(Item item, String uid) {
+    synchronized boolean waitsFor(GraphNode item, String uid) {
         Set<String> visited = new HashSet<>();
-        ArrayDeque<Item> open = new ArrayDeque<>(List.of(item));
+        ArrayDeque<GraphNode> open = new ArrayDeque<>(List.of(item));
         while (!open.isEmpty()) {
-            Item next = open.remove();
+            GraphNode next = open.remove();
             if (!next.waitsForDependents() || !visited.add(next.uid())) {
                 continue;
             }
-            for (Item dependent : dependents(next.uid())) {
+            for (GraphNode dependent : dependents(next.uid())) {
                 if (dependent.blocks(next.uid())) {
                     if (dependent.uid().equals(uid)) {
                         return true;
@@ -126,11 +126,11 @@ final class OwnerGraph {
         return items.size();
     }
 
-    private void unlink(@Nullable Item item) {
+    private void unlink(@Nullable GraphNode item) {
         if (item == null) {
             return;
         }
-        for (Item.Owner owner : item.owners()) {
+        for (GraphNode.Owner owner : item.owners()) {
             dependents.computeIfPresent(owner.uid(), (_, of) -> {
                 of.remove(item.uid());
                 return of.isEmpty() ? null : of;
@@ -138,12 +138,12 @@ final class OwnerGraph {
         }
     }
 
-    private void addWaitingOwners(@Nullable Item item, Set<String> concerned) {
+    private void addWaitingOwners(@Nullable GraphNode item, Set<String> concerned) {
         if (item == null) {
             return;
         }
-        for (Item.Owner reference : item.owners()) {
-            Item owner = items.get(reference.uid());
+        for (GraphNode.Owner reference : item.owners()) {
+            GraphNode owner = items.get(reference.uid());
             if (owner != null && (owner.waitsForDependents() || owner.orphansDependents())) {
                 concerned.add(owner.uid());
             }

@@ -61,7 +61,7 @@ public final class JobController implements ControlLoop {
         this.startedAt = view.clock().instant();
         this.jobs = view.all(Job.class);
         this.events = view.events("job-controller");
-        this.claims = new Claims(view.client(), List.of(JobMarks.TRACKING));
+        this.claims = new Claims(view.client(), List.of(JobPodMetadata.TRACKING));
         this.pods = new PodWriter(view, events);
         this.finalizer = new TrackingFinalizer(view.client());
         this.statuses = new Expectations<>(name -> jobs.get(name.toString()), jobs::revision, view.time(),
@@ -112,22 +112,22 @@ public final class JobController implements ControlLoop {
     private Outcome turn(NamespacedName name, Job job) throws InterruptedException {
         List<Pod> own = claims.claim(job, selector(job), view.candidates(Pod.class, job));
         JobMemory memory = memory(name, job);
-        JobPicture picture = new JobPicture(job, own, memory, view.clock().instant());
-        if (awaitsNodes(picture)) {
-            return Outcome.again(Duration.between(picture.now(), startedAt.plus(NODE_REPORTS)));
+        JobSnapshot snapshot = new JobSnapshot(job, own, memory, view.clock().instant());
+        if (awaitsNodes(snapshot)) {
+            return Outcome.again(Duration.between(snapshot.now(), startedAt.plus(NODE_REPORTS)));
         }
-        JobPlan plan = JobPlan.of(picture);
-        KubernetesClientException refusal = staff(picture, plan.staffing());
+        JobPlan plan = JobPlan.of(snapshot);
+        KubernetesClientException refusal = changePods(snapshot, plan.podChanges());
         if (refusal != null) {
-            plan = JobPlan.withoutStaffing(picture);
+            plan = JobPlan.withoutPodChanges(snapshot);
         }
         List<JobPod> released = plan.released();
         SlowStart.together(released.size(), number -> finalizer.remove(released.get(number).pod()));
         // Remember this before the status write, whose outcome may be unknown.
-        memory = memory.released(picture, plan);
+        memory = memory.released(snapshot, plan);
         remember(name, job, memory);
-        report(name, picture, plan.status());
-        remember(name, job, memory.reported(picture));
+        report(name, snapshot, plan.status());
+        remember(name, job, memory.reported(snapshot));
         if (refusal != null && !PodWriter.isLeaving(refusal)) {
             // Retried with backoff.
             throw refusal;
@@ -137,42 +137,42 @@ public final class JobController implements ControlLoop {
     }
 
     /** If a deadline passed while this controller was down, a pod that looks active may have ended in time. Deleting it now would lose its result and log. */
-    private boolean awaitsNodes(JobPicture picture) {
-        Duration left = JobEnding.timeLeft(picture);
-        return left != null && !left.isPositive() && !picture.active().isEmpty()
-                && picture.now().isBefore(startedAt.plus(NODE_REPORTS))
-                && picture.status().getStartTime() != null
-                && Instant.parse(picture.status().getStartTime()).plusSeconds(1).isBefore(startedAt);
+    private boolean awaitsNodes(JobSnapshot snapshot) {
+        Duration left = JobOutcome.timeLeft(snapshot);
+        return left != null && !left.isPositive() && !snapshot.active().isEmpty()
+                && snapshot.now().isBefore(startedAt.plus(NODE_REPORTS))
+                && snapshot.status().getStartTime() != null
+                && Instant.parse(snapshot.status().getStartTime()).plusSeconds(1).isBefore(startedAt);
     }
 
     /** Creates and deletes pods. Returns the API error, or null. */
-    private @Nullable KubernetesClientException staff(JobPicture picture, Staffing staffing)
+    private @Nullable KubernetesClientException changePods(JobSnapshot snapshot, PodChanges podChanges)
             throws InterruptedException {
-        Job job = picture.job();
+        Job job = snapshot.job();
         try {
-            pods.deleteAll(job, staffing.dismissed().stream().map(JobPod::pod).toList());
-            List<JobPod> surplus = staffing.surplus();
+            pods.deleteAll(job, podChanges.dismissed().stream().map(JobPod::pod).toList());
+            List<JobPod> surplus = podChanges.surplus();
             SlowStart.together(surplus.size(), number -> {
                 Pod pod = surplus.get(number).pod();
                 // Conflicts if the pod has just finished, because its result must then be counted.
                 finalizer.removeIfUnchanged(pod);
                 pods.delete(job, pod);
             });
-            List<Integer> created = staffing.created();
-            pods.createAll(job, created.size(), number -> JobPods.create(picture, created.get(number)));
+            List<Integer> created = podChanges.created();
+            pods.createAll(job, created.size(), number -> JobPods.create(snapshot, created.get(number)));
             return null;
         } catch (KubernetesClientException e) {
             return e;
         }
     }
 
-    private void report(NamespacedName name, JobPicture picture, JobStatus status) {
-        if (status.equals(picture.status())) {
+    private void report(NamespacedName name, JobSnapshot snapshot, JobStatus status) {
+        if (status.equals(snapshot.status())) {
             return;
         }
-        Job job = picture.job();
+        Job job = snapshot.job();
         statuses.written(name, view.client().resource(new JobBuilder(job).withStatus(status).build()).updateStatus());
-        JobNews.between(picture.status(), status, picture.terms())
+        JobEvent.between(snapshot.status(), status, snapshot.settings())
                 .forEach(news -> events.record(Events.reference(job), news.type(), news.reason(), news.message()));
     }
 

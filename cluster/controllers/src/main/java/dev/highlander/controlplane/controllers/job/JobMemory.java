@@ -20,17 +20,17 @@ record JobMemory(@Nullable FailureStreak streak, Set<String> released) {
     }
 
     /** Adds the pods that a plan released, and drops those that the cache already shows without the finalizer. */
-    JobMemory released(JobPicture picture, JobPlan plan) {
+    JobMemory released(JobSnapshot snapshot, JobPlan plan) {
         Set<String> uids = new HashSet<>(released);
         plan.released().forEach(pod -> uids.add(pod.uid()));
         Set<String> shown = new HashSet<>();
-        picture.pods().stream().filter(pod -> JobMarks.tracked(pod.pod())).forEach(pod -> shown.add(pod.uid()));
+        snapshot.pods().stream().filter(pod -> JobPodMetadata.tracked(pod.pod())).forEach(pod -> shown.add(pod.uid()));
         uids.retainAll(shown);
         return new JobMemory(streak, uids);
     }
 
     /** Returns a copy with the snapshot's failure streak. */
-    JobMemory reported(JobPicture picture) {
-        return new JobMemory(picture.streak(), released);
+    JobMemory reported(JobSnapshot snapshot) {
+        return new JobMemory(snapshot.streak(), released);
     }
 }

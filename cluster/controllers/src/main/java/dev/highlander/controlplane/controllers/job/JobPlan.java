@@ -3,11 +3,11 @@ package dev.highlander.controlplane.controllers.job;
 import static dev.highlander.controlplane.controllers.owned.Counts.unlessNone;
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.controlplane.controllers.owned.Counts;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.UncountedTerminatedPodsBuilder;
-import dev.highlander.controlplane.controllers.owned.Counts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,63 +22,63 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is safe to stop at any point, because the next snapshot shows what remains to be done.
  *
- * @param staffing the pods to create and delete
+ * @param podChanges the pods to create and delete
  * @param released the pods whose finalizer to remove, because their result is recorded or irrelevant
  * @param status the resulting status
  * @param again the requeue delay, or null
  */
-record JobPlan(Staffing staffing, List<JobPod> released, JobStatus status, @Nullable Duration again) {
+record JobPlan(PodChanges podChanges, List<JobPod> released, JobStatus status, @Nullable Duration again) {
     /** The limit on UIDs in uncountedTerminatedPods, which keeps the status at about 20 kB, as in Kubernetes. */
-    private static final int MOST_BOOKED = 500;
+    private static final int MAX_UNCOUNTED = 500;
 
-    static JobPlan of(JobPicture picture) {
-        JobEnding announced = JobEnding.announced(picture.status().getConditions());
-        JobEnding ending = announced != null ? announced : JobEnding.decide(picture);
+    static JobPlan of(JobSnapshot snapshot) {
+        JobOutcome announced = JobOutcome.announced(snapshot.status().getConditions());
+        JobOutcome ending = announced != null ? announced : JobOutcome.decide(snapshot);
         // Store the interim condition before deleting pods, so that the outcome cannot change afterwards.
-        Staffing staffing = ending != null && announced == null
-                ? Staffing.UNCHANGED
-                : Staffing.decide(picture, ending);
-        return of(picture, ending, staffing);
+        PodChanges podChanges = ending != null && announced == null
+                ? PodChanges.UNCHANGED
+                : PodChanges.decide(snapshot, ending);
+        return of(snapshot, ending, podChanges);
     }
 
     /** Plans only the pod accounting, for when creating or deleting pods has failed. */
-    static JobPlan withoutStaffing(JobPicture picture) {
-        JobEnding announced = JobEnding.announced(picture.status().getConditions());
-        return of(picture, announced != null ? announced : JobEnding.decide(picture), Staffing.UNCHANGED);
+    static JobPlan withoutPodChanges(JobSnapshot snapshot) {
+        JobOutcome announced = JobOutcome.announced(snapshot.status().getConditions());
+        return of(snapshot, announced != null ? announced : JobOutcome.decide(snapshot), PodChanges.UNCHANGED);
     }
 
-    private static JobPlan of(JobPicture picture, @Nullable JobEnding decided, Staffing staffing) {
-        Staffing.Headcount after = staffing.after(picture);
-        JobEnding ending = decided == null && enough(picture, after.active()) ? JobEnding.COMPLETIONS_REACHED : decided;
+    private static JobPlan of(JobSnapshot snapshot, @Nullable JobOutcome decided, PodChanges podChanges) {
+        PodChanges.PodCounts after = podChanges.after(snapshot);
+        JobOutcome ending = decided == null && enough(snapshot, after.active()) ? JobOutcome.COMPLETIONS_REACHED : decided;
         // Compare by UID: deep equality of pods would dominate the cost.
-        Set<String> gone = uids(staffing.surplus());
-        Set<String> dismissed = uids(staffing.dismissed());
+        Set<String> gone = uids(podChanges.surplus());
+        Set<String> dismissed = uids(podChanges.dismissed());
         List<JobPod> released = new ArrayList<>();
-        List<JobPod> toBook = new ArrayList<>();
-        for (JobPod pod : picture.pods()) {
+        List<JobPod> toRecord = new ArrayList<>();
+        for (JobPod pod : snapshot.pods()) {
             if (pod.tracked() && !gone.contains(pod.uid())
-                    && settled(picture, ending, dismissed, pod)) {
-                (says(ending, pod) && !picture.booked(pod) ? toBook : released).add(pod);
+                    && settled(snapshot, ending, dismissed, pod)) {
+                (mustRecord(ending, pod) && !snapshot.recorded(pod) ? toRecord : released).add(pod);
             }
         }
         gone.addAll(uids(released));
         boolean over = ending != null && after.active() == 0 && after.terminating() == 0
-                && picture.pods().stream().noneMatch(pod -> pod.tracked() && !gone.contains(pod.uid()));
-        JobStatus status = status(picture, after, ending, over, gone, toBook);
-        return new JobPlan(staffing, released, status, over ? null : again(picture, ending, staffing));
+                && snapshot.pods().stream().noneMatch(pod -> pod.tracked() && !gone.contains(pod.uid()));
+        JobStatus status = status(snapshot, after, ending, over, gone, toRecord);
+        return new JobPlan(podChanges, released, status, over ? null : again(snapshot, ending, podChanges));
     }
 
     /** Whether the Job has enough successes and no active pod. Without {@code completions}, one success is enough. */
-    private static boolean enough(JobPicture picture, int active) {
-        Integer completions = picture.terms().completions();
-        return active == 0 && (completions == null ? picture.succeeded() > 0 : picture.succeeded() >= completions);
+    private static boolean enough(JobSnapshot snapshot, int active) {
+        Integer completions = snapshot.settings().completions();
+        return active == 0 && (completions == null ? snapshot.succeeded() > 0 : snapshot.succeeded() >= completions);
     }
 
     /** Whether the job is done with a pod. */
-    private static boolean settled(JobPicture picture, @Nullable JobEnding ending, Set<String> dismissed,
+    private static boolean settled(JobSnapshot snapshot, @Nullable JobOutcome ending, Set<String> dismissed,
             JobPod pod) {
-        JobPod last = picture.awaitingSuccessor().get(pod.index());
-        return picture.deleting() || pod.succeeded()
+        JobPod last = snapshot.awaitingSuccessor().get(pod.index());
+        return snapshot.deleting() || pod.succeeded()
                 || (ending != null && (!pod.active() || dismissed.contains(pod.uid())))
                 || (pod.failed() && (last == null || !last.uid().equals(pod.uid())));
     }
@@ -87,10 +87,10 @@ record JobPlan(Staffing staffing, List<JobPod> released, JobStatus status, @Null
      * Whether a pod's result must be recorded. An unfinished pod counts as failed if the Job fails, and is ignored if
      * it succeeds.
      */
-    private static boolean says(@Nullable JobEnding ending, JobPod pod) {
+    private static boolean mustRecord(@Nullable JobOutcome ending, JobPod pod) {
         boolean ended = pod.stage() == JobPod.Stage.ENDED;
         boolean failed = (ending == null || ended) ? pod.failed() : !ending.success();
-        return pod.counts() && (pod.succeeded() || (failed && pod.judgement().counts()));
+        return pod.counts() && (pod.succeeded() || (failed && pod.policyMatch().counts()));
     }
 
     private static Set<String> uids(List<JobPod> pods) {
@@ -99,69 +99,69 @@ record JobPlan(Staffing staffing, List<JobPod> released, JobStatus status, @Null
         return uids;
     }
 
-    private static @Nullable Duration again(JobPicture picture, @Nullable JobEnding ending, Staffing staffing) {
-        Duration deadline = ending == null ? JobEnding.timeLeft(picture) : null;
-        Duration pause = staffing.pause();
+    private static @Nullable Duration again(JobSnapshot snapshot, @Nullable JobOutcome ending, PodChanges podChanges) {
+        Duration deadline = ending == null ? JobOutcome.timeLeft(snapshot) : null;
+        Duration pause = podChanges.pause();
         return deadline == null || (pause != null && pause.compareTo(deadline) < 0) ? pause : deadline;
     }
 
-    private static JobStatus status(JobPicture picture, Staffing.Headcount after, @Nullable JobEnding ending,
-            boolean over, Set<String> gone, List<JobPod> toBook) {
-        JobStatus before = picture.status();
+    private static JobStatus status(JobSnapshot snapshot, PodChanges.PodCounts after, @Nullable JobOutcome ending,
+            boolean over, Set<String> gone, List<JobPod> toRecord) {
+        JobStatus before = snapshot.status();
         Set<String> tracked = new HashSet<>();
-        picture.pods().stream().filter(pod -> pod.tracked() && !gone.contains(pod.uid())).map(JobPod::uid)
+        snapshot.pods().stream().filter(pod -> pod.tracked() && !gone.contains(pod.uid())).map(JobPod::uid)
                 .forEach(tracked::add);
-        Set<String> successes = new LinkedHashSet<>(picture.bookedSuccesses());
-        Set<String> failures = new LinkedHashSet<>(picture.bookedFailures());
+        Set<String> successes = new LinkedHashSet<>(snapshot.recordedSuccesses());
+        Set<String> failures = new LinkedHashSet<>(snapshot.recordedFailures());
         // Move recorded pods whose finalizer is gone into the counters, exactly once.
         successes.retainAll(tracked);
         failures.retainAll(tracked);
-        int succeeded = Counts.of(before.getSucceeded()) + picture.bookedSuccesses().size() - successes.size();
-        int failed = Counts.of(before.getFailed()) + picture.bookedFailures().size() - failures.size();
-        boolean indexed = picture.terms().indexed();
-        for (JobPod pod : toBook) {
-            if (successes.size() + failures.size() < MOST_BOOKED && !(indexed && pod.succeeded())) {
+        int succeeded = Counts.of(before.getSucceeded()) + snapshot.recordedSuccesses().size() - successes.size();
+        int failed = Counts.of(before.getFailed()) + snapshot.recordedFailures().size() - failures.size();
+        boolean indexed = snapshot.settings().indexed();
+        for (JobPod pod : toRecord) {
+            if (successes.size() + failures.size() < MAX_UNCOUNTED && !(indexed && pod.succeeded())) {
                 (pod.succeeded() ? successes : failures).add(pod.uid());
             }
         }
         JobStatusBuilder status = new JobStatusBuilder(before).withActive(unlessNone(after.active()))
                 .withReady(after.ready()).withTerminating(after.terminating())
                 .withFailed(unlessNone(failed))
-                .withSucceeded(unlessNone(indexed ? picture.succeededIndexes().size() : succeeded))
+                .withSucceeded(unlessNone(indexed ? snapshot.succeededIndexes().size() : succeeded))
                 .withUncountedTerminatedPods(new UncountedTerminatedPodsBuilder()
                         .withSucceeded(List.copyOf(successes)).withFailed(List.copyOf(failures)).build());
         if (indexed) {
-            String indexes = picture.succeededIndexes().toString();
+            String indexes = snapshot.succeededIndexes().toString();
             status.withCompletedIndexes(indexes.isEmpty() ? null : indexes).withFailedIndexes(
-                    picture.terms().backoffLimitPerIndex() == null ? null : picture.failedIndexes().toString());
+                    snapshot.settings().backoffLimitPerIndex() == null ? null : snapshot.failedIndexes().toString());
         }
-        conditions(picture, ending, over, status);
+        conditions(snapshot, ending, over, status);
         return status.build();
     }
 
-    private static void conditions(JobPicture picture, @Nullable JobEnding ending, boolean over,
+    private static void conditions(JobSnapshot snapshot, @Nullable JobOutcome ending, boolean over,
             JobStatusBuilder status) {
-        List<JobCondition> conditions = requireNonNullElse(picture.status().getConditions(), List.of());
-        String now = JobConditions.time(picture.now());
-        boolean suspended = picture.terms().suspended();
-        if (picture.status().getStartTime() == null && !suspended) {
+        List<JobCondition> conditions = requireNonNullElse(snapshot.status().getConditions(), List.of());
+        String now = JobConditions.time(snapshot.now());
+        boolean suspended = snapshot.settings().suspended();
+        if (snapshot.status().getStartTime() == null && !suspended) {
             status.withStartTime(now);
         }
         if (ending != null) {
-            conditions = JobConditions.with(conditions, ending.announcement(), true, ending.reason(), ending.message(),
-                    picture.now());
+            conditions = JobConditions.with(conditions, ending.interimCondition(), true, ending.reason(), ending.message(),
+                    snapshot.now());
             if (over) {
                 conditions = JobConditions.with(conditions, ending.conclusion(), true, ending.reason(),
-                        ending.message(), picture.now());
+                        ending.message(), snapshot.now());
                 status.withCompletionTime(ending.success() ? now : null);
             }
-        } else if (!picture.deleting()) {
+        } else if (!snapshot.deleting()) {
             if (suspended) {
                 conditions = JobConditions.with(conditions, "Suspended", true, "JobSuspended", "Job suspended",
-                        picture.now());
+                        snapshot.now());
             } else if (JobConditions.suspended(conditions)) {
                 conditions = JobConditions.with(conditions, "Suspended", false, "JobResumed", "Job resumed",
-                        picture.now());
+                        snapshot.now());
                 // Resuming restarts the active deadline.
                 status.withStartTime(now);
             }

@@ -7,16 +7,16 @@ import java.util.Set;
 /**
  * A pod's state for Job accounting.
  *
- * @param index the completion index, or {@link JobMarks#NONE}
+ * @param index the completion index, or {@link JobPodMetadata#NONE}
  * @param counts whether its result counts; false for an invalid index in an Indexed Job
  * @param tracked whether it still has the tracking finalizer
  * @param failed whether it counts as failed, which includes a pod that was recorded as failed and, depending on the
  *     replacement policy, a terminating one
  * @param ready whether it is active and ready
- * @param judgement the pod failure policy's result, if it has failed
+ * @param policyMatch the pod failure policy's result, if it has failed
  */
 record JobPod(Pod pod, int index, boolean counts, boolean tracked, Stage stage, boolean succeeded, boolean failed,
-        boolean ready, Judgement judgement) {
+        boolean ready, FailurePolicyMatch policyMatch) {
 
     enum Stage {
         /** Pending or running. */
@@ -30,18 +30,18 @@ record JobPod(Pod pod, int index, boolean counts, boolean tracked, Stage stage, 
     /**
      * Classifies a pod.
      *
-     * @param booked the UIDs that are recorded as failed
+     * @param recorded the UIDs that are recorded as failed
      * @param released the UIDs whose finalizer was removed, even if the cache still shows it
      */
-    static JobPod of(Pod pod, JobTerms terms, Judgement judgement, Set<String> booked, Set<String> released) {
-        int index = terms.indexed() ? JobMarks.number(pod, JobMarks.INDEX) : JobMarks.NONE;
+    static JobPod of(Pod pod, JobSettings settings, FailurePolicyMatch policyMatch, Set<String> recorded, Set<String> released) {
+        int index = settings.indexed() ? JobPodMetadata.number(pod, JobPodMetadata.INDEX) : JobPodMetadata.NONE;
         Stage stage = PodStates.ended(pod) ? Stage.ENDED : PodStates.active(pod) ? Stage.ACTIVE : Stage.TERMINATING;
-        boolean failed = booked.contains(pod.getMetadata().getUid()) || PodStates.isIn(pod, "Failed")
-                || (stage == Stage.TERMINATING && !terms.replacesEndedOnly());
-        return new JobPod(pod, index, !terms.indexed() || (index >= 0 && index < terms.indexes()),
-                JobMarks.tracked(pod) && !released.contains(pod.getMetadata().getUid()), stage,
+        boolean failed = recorded.contains(pod.getMetadata().getUid()) || PodStates.isIn(pod, "Failed")
+                || (stage == Stage.TERMINATING && !settings.replacesEndedOnly());
+        return new JobPod(pod, index, !settings.indexed() || (index >= 0 && index < settings.indexes()),
+                JobPodMetadata.tracked(pod) && !released.contains(pod.getMetadata().getUid()), stage,
                 PodStates.isIn(pod, "Succeeded") && !failed, failed,
-                stage == Stage.ACTIVE && PodStates.ready(pod), judgement);
+                stage == Stage.ACTIVE && PodStates.ready(pod), policyMatch);
     }
 
     boolean active() {
@@ -54,6 +54,6 @@ record JobPod(Pod pod, int index, boolean counts, boolean tracked, Stage stage, 
 
     /** The number of earlier failures of its index, including ignored ones. */
     int predecessors() {
-        return JobMarks.failuresBefore(pod) + JobMarks.ignoredBefore(pod);
+        return JobPodMetadata.failuresBefore(pod) + JobPodMetadata.ignoredBefore(pod);
     }
 }

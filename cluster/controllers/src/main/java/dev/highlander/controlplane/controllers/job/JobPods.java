@@ -25,30 +25,30 @@ final class JobPods {
 
     private JobPods() {}
 
-    /** Builds the pod for a completion index, which may be {@link JobMarks#NONE}. */
-    static Pod create(JobPicture picture, int index) {
-        Job job = picture.job();
+    /** Builds the pod for a completion index, which may be {@link JobPodMetadata#NONE}. */
+    static Pod create(JobSnapshot snapshot, int index) {
+        Job job = snapshot.job();
         Pod pod = PodWriter.from(job.getSpec().getTemplate(), job);
         Set<String> finalizers = new LinkedHashSet<>(
                 requireNonNullElse(pod.getMetadata().getFinalizers(), List.<String>of()));
-        finalizers.add(JobMarks.TRACKING);
+        finalizers.add(JobPodMetadata.TRACKING);
         PodBuilder builder = new PodBuilder(pod).editMetadata().withFinalizers(List.copyOf(finalizers)).endMetadata();
-        return index == JobMarks.NONE ? builder.build() : indexed(builder, picture, index);
+        return index == JobPodMetadata.NONE ? builder.build() : indexed(builder, snapshot, index);
     }
 
-    private static Pod indexed(PodBuilder builder, JobPicture picture, int index) {
+    private static Pod indexed(PodBuilder builder, JobSnapshot snapshot, int index) {
         Pod pod = builder.build();
-        String name = picture.job().getMetadata().getName();
+        String name = snapshot.job().getMetadata().getName();
         return builder.editMetadata()
                 .withGenerateName(prefix(name, index))
-                .addToLabels(JobMarks.INDEX, String.valueOf(index))
-                .addToAnnotations(JobMarks.INDEX, String.valueOf(index))
-                .addToAnnotations(failures(picture, picture.awaitingSuccessor().get(index)))
+                .addToLabels(JobPodMetadata.INDEX, String.valueOf(index))
+                .addToAnnotations(JobPodMetadata.INDEX, String.valueOf(index))
+                .addToAnnotations(failures(snapshot, snapshot.awaitingSuccessor().get(index)))
                 .endMetadata()
                 .editSpec()
                 .withHostname(name + "-" + index)
-                .withInitContainers(informed(pod.getSpec().getInitContainers()))
-                .withContainers(informed(pod.getSpec().getContainers()))
+                .withInitContainers(withIndexVariable(pod.getSpec().getInitContainers()))
+                .withContainers(withIndexVariable(pod.getSpec().getContainers()))
                 .endSpec()
                 .build();
     }
@@ -59,37 +59,37 @@ final class JobPods {
     }
 
     /** Returns the failure count annotations, continuing from the index's last failed pod. */
-    private static Map<String, String> failures(JobPicture picture, @Nullable JobPod before) {
-        if (picture.terms().backoffLimitPerIndex() == null) {
+    private static Map<String, String> failures(JobSnapshot snapshot, @Nullable JobPod before) {
+        if (snapshot.settings().backoffLimitPerIndex() == null) {
             return Map.of();
         }
         int counted = 0;
         int ignored = 0;
         if (before != null) {
-            boolean counts = before.judgement().counts();
-            counted = JobMarks.failuresBefore(before.pod()) + (counts ? 1 : 0);
-            ignored = JobMarks.ignoredBefore(before.pod()) + (counts ? 0 : 1);
+            boolean counts = before.policyMatch().counts();
+            counted = JobPodMetadata.failuresBefore(before.pod()) + (counts ? 1 : 0);
+            ignored = JobPodMetadata.ignoredBefore(before.pod()) + (counts ? 0 : 1);
         }
         Map<String, String> annotations = new HashMap<>();
-        annotations.put(JobMarks.FAILURES, String.valueOf(counted));
+        annotations.put(JobPodMetadata.FAILURES, String.valueOf(counted));
         if (ignored > 0) {
-            annotations.put(JobMarks.IGNORED_FAILURES, String.valueOf(ignored));
+            annotations.put(JobPodMetadata.IGNORED_FAILURES, String.valueOf(ignored));
         }
         return annotations;
     }
 
     /** Adds JOB_COMPLETION_INDEX to each container that does not define it. */
-    private static List<Container> informed(@Nullable List<Container> containers) {
-        return requireNonNullElse(containers, List.<Container>of()).stream().map(JobPods::informed).toList();
+    private static List<Container> withIndexVariable(@Nullable List<Container> containers) {
+        return requireNonNullElse(containers, List.<Container>of()).stream().map(JobPods::withIndexVariable).toList();
     }
 
-    private static Container informed(Container container) {
+    private static Container withIndexVariable(Container container) {
         boolean told = requireNonNullElse(container.getEnv(), List.<EnvVar>of()).stream()
                 .anyMatch(variable -> VARIABLE.equals(variable.getName()));
         return told
                 ? container
                 : new ContainerBuilder(container).addToEnv(new EnvVarBuilder().withName(VARIABLE).withNewValueFrom()
-                        .withNewFieldRef().withFieldPath("metadata.labels['" + JobMarks.INDEX + "']").endFieldRef()
+                        .withNewFieldRef().withFieldPath("metadata.labels['" + JobPodMetadata.INDEX + "']").endFieldRef()
                         .endValueFrom().build()).build();
     }
 }

@@ -54,7 +54,7 @@ public final class LeftPods implements ControlLoop {
     private List<NamespacedName> podsOf(Job job) {
         return settles(jobs.get(NamespacedName.of(job).toString()), job.getMetadata().getUid())
                 ? List.of()
-                : view.controlledBy(Pod.class, job).stream().filter(JobMarks::tracked).map(NamespacedName::of).toList();
+                : view.controlledBy(Pod.class, job).stream().filter(JobPodMetadata::tracked).map(NamespacedName::of).toList();
     }
 
     private Outcome reconcile(NamespacedName name) {
@@ -77,7 +77,7 @@ public final class LeftPods implements ControlLoop {
 
     /** Whether the pod has the finalizer but no known Job that will remove it. */
     private boolean left(Pod pod) {
-        if (!JobMarks.tracked(pod)) {
+        if (!JobPodMetadata.tracked(pod)) {
             return false;
         }
         OwnerReference owner = ClusterView.controllerOf(pod);

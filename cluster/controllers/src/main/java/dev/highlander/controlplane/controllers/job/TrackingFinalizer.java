@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Removes the finalizer {@link JobMarks#TRACKING} from pods. */
+/** Removes the finalizer {@link JobPodMetadata#TRACKING} from pods. */
 record TrackingFinalizer(KubernetesClient client) {
 
     /** Removes the finalizer, regardless of the resourceVersion. */
@@ -32,7 +32,7 @@ record TrackingFinalizer(KubernetesClient client) {
         ObjectMeta seen = pod.getMetadata();
         Map<String, Object> metadata = new HashMap<>(condition);
         metadata.put("uid", seen.getUid());
-        metadata.put("$deleteFromPrimitiveList/finalizers", List.of(JobMarks.TRACKING));
+        metadata.put("$deleteFromPrimitiveList/finalizers", List.of(JobPodMetadata.TRACKING));
         try {
             client.pods().inNamespace(seen.getNamespace()).withName(seen.getName()).patch(
                     PatchContext.of(PatchType.STRATEGIC_MERGE), Serialization.asJson(Map.of("metadata", metadata)));

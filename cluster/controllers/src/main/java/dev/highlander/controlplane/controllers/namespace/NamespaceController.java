@@ -94,7 +94,7 @@ public final class NamespaceController implements ControlLoop {
         if (namespace == null || !terminating(namespace) || !holdsFinalizer(namespace)) {
             return Outcome.done();
         }
-        Remains remains = empty(name);
+        RemainingContent remains = empty(name);
         report(namespace, remains);
         if (remains.none()) {
             finish(namespace);
@@ -111,11 +111,11 @@ public final class NamespaceController implements ControlLoop {
                 remains.finalizers().isEmpty() && !remains.objects().containsKey("pods.") ? SOON : pace(remains));
     }
 
-    private static Duration pace(Remains remains) {
+    private static Duration pace(RemainingContent remains) {
         return remains.finalizers().isEmpty() ? Duration.ofMillis(500) : LATER;
     }
 
-    private Remains empty(String namespace) {
+    private RemainingContent empty(String namespace) {
         Discovery.Found found = discovery.ask();
         Map<String, String> undeleted = new HashMap<>();
         Map<String, Integer> objects = new HashMap<>();
@@ -128,7 +128,7 @@ public final class NamespaceController implements ControlLoop {
                         .filter(stage).forEach(resource -> empty(namespace, resource, undeleted, objects, finalizers));
             }
         }
-        return new Remains(found.failures(), undeleted, objects, finalizers);
+        return new RemainingContent(found.failures(), undeleted, objects, finalizers);
     }
 
     private void empty(String namespace, ApiResource resource, Map<String, String> undeleted,
@@ -147,7 +147,7 @@ public final class NamespaceController implements ControlLoop {
         }
     }
 
-    private void report(Namespace namespace, Remains remains) {
+    private void report(Namespace namespace, RemainingContent remains) {
         String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
         List<NamespaceCondition> before = namespace.getStatus() == null
                 ? List.of()

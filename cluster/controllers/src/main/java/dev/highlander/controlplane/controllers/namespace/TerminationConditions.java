@@ -23,7 +23,7 @@ final class TerminationConditions {
      * @param before the current status, or null
      * @param now the timestamp for changed conditions
      */
-    static List<NamespaceCondition> of(Remains remains, @Nullable NamespaceStatus before, String now) {
+    static List<NamespaceCondition> of(RemainingContent remains, @Nullable NamespaceStatus before, String now) {
         List<NamespaceCondition> known = before == null
                 ? List.of()
                 : requireNonNullElse(before.getConditions(), List.<NamespaceCondition>of());
@@ -37,7 +37,7 @@ final class TerminationConditions {
         return conditions;
     }
 
-    private static List<Wanted> wanted(Remains remains) {
+    private static List<Wanted> wanted(RemainingContent remains) {
         return List.of(
                 either("NamespaceDeletionDiscoveryFailure", remains.undiscovered(), "DiscoveryFailed",
                         "Discovery failed for some groups, " + remains.undiscovered().size() + " failing: "

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.controlplane.controllers.loop.ClusterView;
 import dev.highlander.controlplane.controllers.loop.ControlLoop;
-import dev.highlander.controlplane.controllers.node.NodeTaints.Clearing;
+import dev.highlander.controlplane.controllers.node.NodeTaints.EvictionDecision;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Events;
@@ -54,8 +54,8 @@ public final class NodeController implements ControlLoop {
     private final TimeSource time;
     private final InstantSource clock;
     private final Events events;
-    private final ClearingPace pace = new ClearingPace();
-    private final ConcurrentHashMap<String, NodeVitals> vitals = new ConcurrentHashMap<>();
+    private final EvictionRateLimiter rateLimiter = new EvictionRateLimiter();
+    private final ConcurrentHashMap<String, NodeHeartbeat> heartbeats = new ConcurrentHashMap<>();
     private final Controller<String> controller;
 
     /**
@@ -98,7 +98,7 @@ public final class NodeController implements ControlLoop {
 
     private void podSeen(String nodeName) {
         Node node = nodes.get(nodeName);
-        if (node != null && !NodeVitals.isReady(node)) {
+        if (node != null && !NodeHeartbeat.isReady(node)) {
             controller.enqueue(nodeName);
         }
     }
@@ -106,29 +106,29 @@ public final class NodeController implements ControlLoop {
     private Outcome reconcile(String name) {
         Node node = nodes.get(name);
         if (node == null) {
-            vitals.remove(name);
+            heartbeats.remove(name);
             return Outcome.done();
         }
         long now = time.nanos();
         Lease lease = leases.get(LEASES + "/" + name);
-        NodeVitals seen = NodeVitals.observe(vitals.get(name), node, lease, now);
-        if (vitals.put(name, seen) == null) {
+        NodeHeartbeat seen = NodeHeartbeat.observe(heartbeats.get(name), node, lease, now);
+        if (heartbeats.put(name, seen) == null) {
             events.normal(node, "RegisteredNode",
                     "Node " + name + " event: Registered Node " + name + " in Controller");
         }
         Duration left = seen.left(node, now);
-        List<NodeCondition> conditions = NodeVitals.conditions(node);
-        boolean wasReady = NodeVitals.isReady(node);
+        List<NodeCondition> conditions = NodeHeartbeat.conditions(node);
+        boolean wasReady = NodeHeartbeat.isReady(node);
         if (!left.isPositive()) {
-            conditions = SilentConditions.of(node, today());
-            if (!conditions.equals(NodeVitals.conditions(node))) {
+            conditions = UnknownConditions.of(node, timestamp());
+            if (!conditions.equals(NodeHeartbeat.conditions(node))) {
                 writeConditions(node, conditions);
                 log.warn("node={} has been silent for {} s: its conditions are unknown", name,
                         seen.sign().age(now).toSeconds());
             }
         }
         boolean ready = wasReady && left.isPositive();
-        boolean again = bringTaintsInLine(node, conditions, ready, now);
+        boolean again = syncTaints(node, conditions, ready, now);
         if (!ready) {
             markPodsNotReady(node);
         }
@@ -151,28 +151,28 @@ public final class NodeController implements ControlLoop {
     }
 
     /** Syncs the taints. Returns whether the NoExecute taint was rate-limited and must be retried. */
-    private boolean bringTaintsInLine(Node node, List<NodeCondition> conditions, boolean ready, long now) {
+    private boolean syncTaints(Node node, List<NodeCondition> conditions, boolean ready, long now) {
         List<Taint> current = node.getSpec() == null
                 ? List.of()
                 : requireNonNullElse(node.getSpec().getTaints(), List.<Taint>of());
         boolean cordoned = node.getSpec() != null && Boolean.TRUE.equals(node.getSpec().getUnschedulable());
         boolean reported = conditions.stream().anyMatch(one -> "Ready".equals(one.getType()));
         boolean cleared = current.stream().anyMatch(NodeController::clears);
-        Clearing clearing = !ready && reported ? clearing(node, cleared, now) : Clearing.HOLD;
-        List<Taint> taints = NodeTaints.of(conditions, cordoned, current, clearing, today());
+        EvictionDecision clearing = !ready && reported ? clearing(node, cleared, now) : EvictionDecision.HOLD;
+        List<Taint> taints = NodeTaints.of(conditions, cordoned, current, clearing, timestamp());
         if (!taints.equals(current)) {
             writeTaints(node, taints);
         }
         return !ready && reported && taints.stream().noneMatch(NodeController::clears);
     }
 
-    private Clearing clearing(Node node, boolean begun, long now) {
-        Map<String, ClearingPace.Zone> zones = zones(node, false);
+    private EvictionDecision clearing(Node node, boolean begun, long now) {
+        Map<String, EvictionRateLimiter.Zone> zones = zones(node, false);
         if (!begun) {
-            return pace.ask(zone(node), zones, now);
+            return rateLimiter.ask(zone(node), zones, now);
         }
         // A node that is already tainted does not count against the rate limit again.
-        return zones.values().stream().allMatch(ClearingPace.Zone::dark) ? Clearing.STOP : Clearing.HOLD;
+        return zones.values().stream().allMatch(EvictionRateLimiter.Zone::fullyDisrupted) ? EvictionDecision.STOP : EvictionDecision.HOLD;
     }
 
     private void writeTaints(Node node, List<Taint> taints) {
@@ -199,12 +199,12 @@ public final class NodeController implements ControlLoop {
     }
 
     /** Returns each zone's health, using the given readiness for this node. */
-    private Map<String, ClearingPace.Zone> zones(Node node, boolean ready) {
-        Map<String, ClearingPace.Zone> zones = new HashMap<>();
+    private Map<String, EvictionRateLimiter.Zone> zones(Node node, boolean ready) {
+        Map<String, EvictionRateLimiter.Zone> zones = new HashMap<>();
         for (Node one : nodes.list()) {
             boolean same = one.getMetadata().getName().equals(node.getMetadata().getName());
-            boolean oneReady = same ? ready : NodeVitals.isReady(one);
-            zones.merge(zone(one), new ClearingPace.Zone(0, 0).plus(oneReady), (known, _) -> known.plus(oneReady));
+            boolean oneReady = same ? ready : NodeHeartbeat.isReady(one);
+            zones.merge(zone(one), new EvictionRateLimiter.Zone(0, 0).plus(oneReady), (known, _) -> known.plus(oneReady));
         }
         return zones;
     }
@@ -220,7 +220,7 @@ public final class NodeController implements ControlLoop {
             if (!isReady(pod)) {
                 continue;
             }
-            Map<String, Object> ready = Map.of("type", "Ready", "status", "False", "lastTransitionTime", today());
+            Map<String, Object> ready = Map.of("type", "Ready", "status", "False", "lastTransitionTime", timestamp());
             String patch = Serialization.asJson(Map.of("metadata", Map.of("uid", pod.getMetadata().getUid()), "status",
                     Map.of("conditions", List.of(ready))));
             try {
@@ -242,7 +242,7 @@ public final class NodeController implements ControlLoop {
                         .anyMatch(one -> "Ready".equals(one.getType()) && "True".equals(one.getStatus()));
     }
 
-    private String today() {
+    private String timestamp() {
         return clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 }

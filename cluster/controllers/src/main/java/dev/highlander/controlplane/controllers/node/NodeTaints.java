@@ -31,7 +31,7 @@ final class NodeTaints {
     private record Mark(String key, String effect) {}
 
     /** Whether an unhealthy node gets the NoExecute taint. */
-    enum Clearing {
+    enum EvictionDecision {
         /** Add the taint. */
         BEGIN,
         /** Keep an existing taint, but add none. */
@@ -47,7 +47,7 @@ final class NodeTaints {
      * @param current the current taints; those that this controller does not manage are kept
      * @param now the timeAdded of new taints
      */
-    static List<Taint> of(List<NodeCondition> conditions, boolean cordoned, List<Taint> current, Clearing clearing,
+    static List<Taint> of(List<NodeCondition> conditions, boolean cordoned, List<Taint> current, EvictionDecision clearing,
             String now) {
         Set<Mark> wanted = new LinkedHashSet<>();
         for (NodeCondition condition : conditions) {
@@ -64,7 +64,7 @@ final class NodeTaints {
         }
         boolean begun = current.stream().anyMatch(taint -> NO_EXECUTE.equals(taint.getEffect())
                 && (NOT_READY.equals(taint.getKey()) || UNREACHABLE.equals(taint.getKey())));
-        if (clearing == Clearing.BEGIN || (clearing == Clearing.HOLD && begun)) {
+        if (clearing == EvictionDecision.BEGIN || (clearing == EvictionDecision.HOLD && begun)) {
             wanted.addAll(clear);
         }
         List<Taint> taints = new ArrayList<>();

@@ -7,9 +7,9 @@ import dev.highlander.controlplane.controllers.loop.ControlLoop;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Events;
-import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
+import dev.highlander.reconcile.informer.Informer;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -46,10 +46,10 @@ public final class TaintEvictionController implements ControlLoop {
     private final InstantSource clock;
     private final Events events;
     /** When each pod's toleration timer started. */
-    private final ConcurrentHashMap<NamespacedName, Bearing> bearing = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<NamespacedName, TolerationTimer> tolerating = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
 
-    private record Bearing(String uid, long since) {}
+    private record TolerationTimer(String uid, long since) {}
 
     /**
      * Creates the controller without starting it.
@@ -83,7 +83,7 @@ public final class TaintEvictionController implements ControlLoop {
 
     /** Returns the node's pods if it has NoExecute taints, or if pending evictions may need to be cancelled. */
     private List<NamespacedName> podsToCheck(Node node) {
-        if (driving(node).isEmpty() && bearing.isEmpty()) {
+        if (noExecuteTaints(node).isEmpty() && tolerating.isEmpty()) {
             return List.of();
         }
         List<NamespacedName> names = new ArrayList<>();
@@ -97,7 +97,7 @@ public final class TaintEvictionController implements ControlLoop {
         Pod pod = pods.get(name.toString());
         String on = pod == null ? null : pod.getSpec().getNodeName();
         Node node = on == null ? null : nodes.get(on);
-        if (bearing.containsKey(name) || (node != null && !driving(node).isEmpty())) {
+        if (tolerating.containsKey(name) || (node != null && !noExecuteTaints(node).isEmpty())) {
             controller.enqueue(name);
         }
     }
@@ -107,27 +107,27 @@ public final class TaintEvictionController implements ControlLoop {
         String on = pod == null ? null : pod.getSpec().getNodeName();
         Node node = on == null ? null : nodes.get(on);
         if (pod == null || node == null || pod.getMetadata().getDeletionTimestamp() != null) {
-            bearing.remove(name);
+            tolerating.remove(name);
             return Outcome.done();
         }
-        List<Taint> driving = driving(node);
-        Optional<Duration> stay = Eviction.stay(pod, driving);
-        if (driving.isEmpty() || stay.isEmpty()) {
-            if (bearing.remove(name) != null) {
+        List<Taint> noExecuteTaints = noExecuteTaints(node);
+        Optional<Duration> stay = TolerationTime.stay(pod, noExecuteTaints);
+        if (noExecuteTaints.isEmpty() || stay.isEmpty()) {
+            if (tolerating.remove(name) != null) {
                 events.normal(pod, "TaintManagerEviction", "Cancelling deletion of Pod " + name);
             }
             return Outcome.done();
         }
         long now = time.nanos();
         String uid = pod.getMetadata().getUid();
-        Bearing since = bearing.merge(name, new Bearing(uid, now),
+        TolerationTimer since = tolerating.merge(name, new TolerationTimer(uid, now),
                 (known, fresh) -> known.uid.equals(uid) ? known : fresh);
         Duration left = stay.get().minusNanos(now - since.since);
         if (left.isPositive()) {
             return Outcome.again(left);
         }
         evict(pod, name);
-        bearing.remove(name);
+        tolerating.remove(name);
         return Outcome.done();
     }
 
@@ -155,7 +155,7 @@ public final class TaintEvictionController implements ControlLoop {
         }
     }
 
-    private static List<Taint> driving(Node node) {
+    private static List<Taint> noExecuteTaints(Node node) {
         return node.getSpec() == null
                 ? List.of()
                 : requireNonNullElse(node.getSpec().getTaints(), List.<Taint>of()).stream()

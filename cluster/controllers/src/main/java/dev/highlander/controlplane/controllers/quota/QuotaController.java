@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QuotaController implements ControlLoop {
     /** An admitted write has committed or failed well within this time. */
-    private static final Duration UNDER_WAY = Duration.ofSeconds(1);
+    private static final Duration ADMISSION_WINDOW = Duration.ofSeconds(1);
     /** The retry delay for a resource that is not served yet. */
     private static final Duration UNKNOWN = Duration.ofSeconds(30);
     /** The resync period. A terminating pod on an unreachable node stops counting without any event. */
@@ -101,7 +101,7 @@ public final class QuotaController implements ControlLoop {
         }
         ResourceQuotaStatus status = requireNonNullElse(quota.getStatus(), new ResourceQuotaStatus());
         Map<String, Quantity> before = requireNonNullElse(status.getUsed(), Map.of());
-        Duration left = UNDER_WAY.minus(sinceLastAddition(name, before));
+        Duration left = ADMISSION_WINDOW.minus(sinceLastAddition(name, before));
         Map<String, Quantity> hard = requireNonNullElse(quota.getSpec().getHard(), Map.of());
         Map<String, Quantity> used = used(quota, hard.keySet());
         pace.looked(name, view.inNamespace(Pod.class, name.namespace()).size());
@@ -116,7 +116,7 @@ public final class QuotaController implements ControlLoop {
         view.client().resourceQuotas().inNamespace(name.namespace()).resource(new ResourceQuotaBuilder(quota)
                 .withStatus(new ResourceQuotaStatusBuilder().withHard(hard).withUsed(used).build()).build())
                 .updateStatus();
-        seen.put(name, new Seen(used, view.time().nanos() - UNDER_WAY.toNanos()));
+        seen.put(name, new Seen(used, view.time().nanos() - ADMISSION_WINDOW.toNanos()));
         return Outcome.again(RECOUNT);
     }
 

@@ -32,16 +32,16 @@ final class DeletionOrder {
 
     private static final List<String> PHASES = List.of("Pending", "Unknown", "Running");
 
-    private static final Comparator<Standing> FIRST_TO_GO = Comparator.comparing(Standing::assigned)
-            .thenComparingInt(Standing::phase)
-            .thenComparing(Standing::ready)
-            .thenComparingInt(Standing::cost)
-            .thenComparing(Comparator.comparingInt(Standing::neighbours).reversed())
-            .thenComparingInt(Standing::readyFor)
-            .thenComparing(Comparator.comparingInt(Standing::restarts).reversed())
-            .thenComparing(Comparator.comparingInt(Standing::sidecarRestarts).reversed())
-            .thenComparingInt(Standing::age)
-            .thenComparing(Standing::uid);
+    private static final Comparator<SortKeys> FIRST_TO_GO = Comparator.comparing(SortKeys::assigned)
+            .thenComparingInt(SortKeys::phase)
+            .thenComparing(SortKeys::ready)
+            .thenComparingInt(SortKeys::cost)
+            .thenComparing(Comparator.comparingInt(SortKeys::neighbours).reversed())
+            .thenComparingInt(SortKeys::readyFor)
+            .thenComparing(Comparator.comparingInt(SortKeys::restarts).reversed())
+            .thenComparing(Comparator.comparingInt(SortKeys::sidecarRestarts).reversed())
+            .thenComparingInt(SortKeys::age)
+            .thenComparing(SortKeys::uid);
 
     private DeletionOrder() {}
 
@@ -52,7 +52,7 @@ final class DeletionOrder {
      * @param readyFor the log₂ of the time that it has been ready
      * @param age the log₂ of its age
      */
-    private record Standing(Pod pod, boolean assigned, int phase, boolean ready, int cost, int neighbours, int readyFor,
+    private record SortKeys(Pod pod, boolean assigned, int phase, boolean ready, int cost, int neighbours, int readyFor,
             int restarts, int sidecarRestarts, int age, String uid) {}
 
     /**
@@ -68,11 +68,11 @@ final class DeletionOrder {
         }
         Map<String, Integer> onNode = new HashMap<>();
         related.forEach(pod -> onNode.merge(node(pod), 1, Integer::sum));
-        return pods.stream().map(pod -> standing(pod, onNode.getOrDefault(node(pod), 0), now)).sorted(FIRST_TO_GO)
-                .limit(count).map(Standing::pod).toList();
+        return pods.stream().map(pod -> sortKeys(pod, onNode.getOrDefault(node(pod), 0), now)).sorted(FIRST_TO_GO)
+                .limit(count).map(SortKeys::pod).toList();
     }
 
-    private static Standing standing(Pod pod, int neighbours, Instant now) {
+    private static SortKeys sortKeys(Pod pod, int neighbours, Instant now) {
         PodCondition ready = PodStates.condition(pod, "Ready");
         boolean isReady = PodStates.ready(pod);
         Set<String> sidecars = new HashSet<>();
@@ -82,7 +82,7 @@ final class DeletionOrder {
             }
         }
         var status = pod.getStatus();
-        return new Standing(pod, !node(pod).isEmpty(), phase(pod), isReady, cost(pod), neighbours,
+        return new SortKeys(pod, !node(pod).isEmpty(), phase(pod), isReady, cost(pod), neighbours,
                 isReady && ready != null ? magnitude(ready.getLastTransitionTime(), now) : 0,
                 restarts(status == null ? null : status.getContainerStatuses(), null),
                 restarts(status == null ? null : status.getInitContainerStatuses(), sidecars),

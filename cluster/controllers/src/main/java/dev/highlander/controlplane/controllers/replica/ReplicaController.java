@@ -94,19 +94,19 @@ public final class ReplicaController<T extends HasMetadata> implements ControlLo
         if (!pods.upToDate(name) || !statuses.met(name)) {
             return AWAIT_EVENTS;
         }
-        WantedReplicas wanted = kind.read(owner);
+        DesiredReplicas wanted = kind.read(owner);
         // Pod changes are throttled, but a spec change is handled at once.
         Duration rest = wanted.generation() == wanted.status().observedGeneration() ? pace.rest(name) : null;
         return rest == null ? turn(name, owner, wanted) : Outcome.again(rest);
     }
 
-    private Outcome turn(NamespacedName name, T owner, WantedReplicas wanted) throws InterruptedException {
+    private Outcome turn(NamespacedName name, T owner, DesiredReplicas wanted) throws InterruptedException {
         List<Pod> own = claims.claim(owner, wanted.selector(), active(view.candidates(Pod.class, owner)));
         Instant now = view.clock().instant();
         Step step = ReplicaDecisions.step(wanted, own, () -> related(owner, own), now);
         KubernetesClientException refusal = null;
         if (!(step instanceof Step.Keep)) {
-            refusal = carryOut(wanted, step);
+            refusal = apply(wanted, step);
             if (refusal == null) {
                 return AWAIT_EVENTS;
             }
@@ -123,7 +123,7 @@ public final class ReplicaController<T extends HasMetadata> implements ControlLo
     }
 
     /** Applies a step. Returns the API error, or null. */
-    private @Nullable KubernetesClientException carryOut(WantedReplicas wanted, Step step) throws InterruptedException {
+    private @Nullable KubernetesClientException apply(DesiredReplicas wanted, Step step) throws InterruptedException {
         try {
             switch (step) {
                 case Step.Keep() -> {
@@ -140,7 +140,7 @@ public final class ReplicaController<T extends HasMetadata> implements ControlLo
         }
     }
 
-    private void report(NamespacedName name, T owner, WantedReplicas wanted, ReplicaStatus status) {
+    private void report(NamespacedName name, T owner, DesiredReplicas wanted, ReplicaStatus status) {
         if (status.equals(wanted.status())) {
             return;
         }

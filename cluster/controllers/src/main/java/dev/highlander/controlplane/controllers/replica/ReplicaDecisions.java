@@ -44,7 +44,7 @@ final class ReplicaDecisions {
      * @param pods the owner's active pods
      * @param related see {@link DeletionOrder#first}
      */
-    static Step step(WantedReplicas wanted, List<Pod> pods, Supplier<? extends Collection<Pod>> related, Instant now) {
+    static Step step(DesiredReplicas wanted, List<Pod> pods, Supplier<? extends Collection<Pod>> related, Instant now) {
         int missing = wanted.replicas() - pods.size();
         if (missing == 0 || wanted.leaving()) {
             return new Step.Keep();
@@ -61,7 +61,7 @@ final class ReplicaDecisions {
      *
      * @param refusal the API server's message if the step failed; otherwise null
      */
-    static ReplicaStatus status(WantedReplicas wanted, List<Pod> pods, @Nullable String refusal, Instant now) {
+    static ReplicaStatus status(DesiredReplicas wanted, List<Pod> pods, @Nullable String refusal, Instant now) {
         Map<String, String> labels = wanted.template().getMetadata() == null
                 ? Map.of()
                 : requireNonNullElse(wanted.template().getMetadata().getLabels(), Map.of());
@@ -86,7 +86,7 @@ final class ReplicaDecisions {
     }
 
     /** Returns the time until the next pod reaches minReadySeconds, if any. */
-    static Optional<Duration> nextAvailable(WantedReplicas wanted, List<Pod> pods, Instant now) {
+    static Optional<Duration> nextAvailable(DesiredReplicas wanted, List<Pod> pods, Instant now) {
         if (wanted.minReady().isZero()) {
             return Optional.empty();
         }
@@ -101,7 +101,7 @@ final class ReplicaDecisions {
     }
 
     /** Adds or removes the ReplicaFailure condition, and keeps all others. */
-    private static List<ReplicaSetCondition> conditions(WantedReplicas wanted, int pods, @Nullable String refusal,
+    private static List<ReplicaSetCondition> conditions(DesiredReplicas wanted, int pods, @Nullable String refusal,
             Instant now) {
         List<ReplicaSetCondition> before = wanted.status().conditions();
         boolean known = before.stream().anyMatch(one -> FAILURE.equals(one.getType()));

@@ -17,7 +17,7 @@ interface ReplicaKind<T extends HasMetadata> {
     LabelQuery selector(T owner);
 
     /** Extracts the spec and status in a common form. */
-    WantedReplicas read(T owner);
+    DesiredReplicas read(T owner);
 
     /** Returns a copy with the given status. */
     T with(T owner, ReplicaStatus status);

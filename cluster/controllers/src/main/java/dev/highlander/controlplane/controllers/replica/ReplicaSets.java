@@ -27,10 +27,10 @@ final class ReplicaSets implements ReplicaKind<ReplicaSet> {
     }
 
     @Override
-    public WantedReplicas read(ReplicaSet owner) {
+    public DesiredReplicas read(ReplicaSet owner) {
         var spec = owner.getSpec();
         ReplicaSetStatus status = requireNonNullElse(owner.getStatus(), new ReplicaSetStatus());
-        return new WantedReplicas(owner, requireNonNullElse(spec.getReplicas(), 1),
+        return new DesiredReplicas(owner, requireNonNullElse(spec.getReplicas(), 1),
                 Duration.ofSeconds(Counts.of(spec.getMinReadySeconds())), selector(owner), spec.getTemplate(),
                 new ReplicaStatus(Counts.of(status.getReplicas()), Counts.of(status.getFullyLabeledReplicas()),
                         Counts.of(status.getReadyReplicas()), Counts.of(status.getAvailableReplicas()),

@@ -36,10 +36,10 @@ final class ReplicationControllers implements ReplicaKind<ReplicationController>
     }
 
     @Override
-    public WantedReplicas read(ReplicationController owner) {
+    public DesiredReplicas read(ReplicationController owner) {
         var spec = owner.getSpec();
         ReplicationControllerStatus status = requireNonNullElse(owner.getStatus(), new ReplicationControllerStatus());
-        return new WantedReplicas(owner, requireNonNullElse(spec.getReplicas(), 1),
+        return new DesiredReplicas(owner, requireNonNullElse(spec.getReplicas(), 1),
                 Duration.ofSeconds(Counts.of(spec.getMinReadySeconds())), selector(owner), spec.getTemplate(),
                 new ReplicaStatus(Counts.of(status.getReplicas()), Counts.of(status.getFullyLabeledReplicas()),
                         Counts.of(status.getReadyReplicas()), Counts.of(status.getAvailableReplicas()),

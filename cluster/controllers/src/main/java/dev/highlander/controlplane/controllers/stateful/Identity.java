@@ -50,13 +50,13 @@ final class Identity {
     }
 
     /** Returns the pod-name and pod-index labels. */
-    static Map<String, String> placeLabels(StatefulSet set, int ordinal) {
+    static Map<String, String> identityLabels(StatefulSet set, int ordinal) {
         return Map.of(POD_NAME, podName(set, ordinal), POD_INDEX, Integer.toString(ordinal));
     }
 
     /** Whether a pod has its identity labels. */
     static boolean isLabelled(StatefulSet set, int ordinal, Pod pod) {
-        return labels(pod).entrySet().containsAll(placeLabels(set, ordinal).entrySet());
+        return labels(pod).entrySet().containsAll(identityLabels(set, ordinal).entrySet());
     }
 
     /**
@@ -70,7 +70,7 @@ final class Identity {
         Pod plain = PodWriter.from(template, set);
         return new PodBuilder(plain).editMetadata()
                 .withName(name)
-                .addToLabels(placeLabels(set, ordinal))
+                .addToLabels(identityLabels(set, ordinal))
                 .addToLabels(REVISION, revision)
                 .endMetadata()
                 .editOrNewSpec()

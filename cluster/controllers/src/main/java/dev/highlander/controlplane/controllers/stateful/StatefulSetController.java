@@ -157,7 +157,7 @@ public final class StatefulSetController implements ControlLoop {
         KubernetesClientException refusal = null;
         List<Step> steps = SetPlan.of(seen);
         if (!steps.isEmpty()) {
-            refusal = carryOut(seen, steps, history);
+            refusal = apply(seen, steps, history);
             if (refusal == null) {
                 return AWAIT_EVENTS;
             }
@@ -171,20 +171,20 @@ public final class StatefulSetController implements ControlLoop {
     }
 
     /** Applies the steps. Returns the API error, or null. */
-    private @Nullable KubernetesClientException carryOut(SetView seen, List<Step> steps, History history)
+    private @Nullable KubernetesClientException apply(SetView seen, List<Step> steps, History history)
             throws InterruptedException {
         Map<Integer, List<Step>> byNumber = new LinkedHashMap<>();
         steps.forEach(step -> byNumber.computeIfAbsent(step.ordinal(), _ -> new ArrayList<>()).add(step));
         List<List<Step>> all = List.copyOf(byNumber.values());
         try {
-            SlowStart.run(all.size(), number -> all.get(number).forEach(step -> carryOut(seen, step, history)));
+            SlowStart.run(all.size(), number -> all.get(number).forEach(step -> apply(seen, step, history)));
             return null;
         } catch (KubernetesClientException e) {
             return PodWriter.isLeaving(e) ? null : e;
         }
     }
 
-    private void carryOut(SetView seen, Step step, History history) {
+    private void apply(SetView seen, Step step, History history) {
         StatefulSet set = seen.set();
         switch (step) {
             case Step.MakeClaim(int ordinal, PersistentVolumeClaim claim) -> create(set, ordinal, claim);
@@ -196,7 +196,7 @@ public final class StatefulSetController implements ControlLoop {
                 pods.create(set, Identity.pod(set, template.pods(), revision, ordinal));
             }
             case Step.LabelPod(int ordinal, Pod pod) ->
-                SetWrites.label(view.client(), pod, Identity.placeLabels(set, ordinal));
+                SetWrites.label(view.client(), pod, Identity.identityLabels(set, ordinal));
             case Step.DeletePod(_, Pod pod) -> pods.deleteIfUnchanged(set, pod);
         }
     }

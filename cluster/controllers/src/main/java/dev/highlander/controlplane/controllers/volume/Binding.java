@@ -16,7 +16,7 @@ enum Binding {
     /** Set the volume's phase to Bound. */
     MARK,
     /** Set the claim's volumeName. */
-    FASTEN,
+    SET_VOLUME_NAME,
     /** Set the claim's phase, capacity and access modes. */
     SETTLE,
     /** Nothing is left to write. */
@@ -32,8 +32,8 @@ enum Binding {
             return MARK;
         }
         if (!volume.getMetadata().getName().equals(claim.getSpec().getVolumeName())
-                || Marks.of(claim, Marks.BOUND) == null) {
-            return FASTEN;
+                || VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null) {
+            return SET_VOLUME_NAME;
         }
         var status = claim.getStatus();
         boolean settled = status != null && "Bound".equals(status.getPhase())

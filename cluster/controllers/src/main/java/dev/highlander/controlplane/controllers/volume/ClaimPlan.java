@@ -52,7 +52,7 @@ final class ClaimPlan {
     static Step of(View view) {
         PersistentVolumeClaim claim = view.claim();
         String asked = requireNonNullElse(claim.getSpec().getVolumeName(), "");
-        if (Marks.of(claim, Marks.BOUND) != null) {
+        if (VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) != null) {
             return bound(view, asked);
         }
         if (claim.getMetadata().getDeletionTimestamp() != null) {
@@ -96,10 +96,10 @@ final class ClaimPlan {
     }
 
     private static Step anyVolume(View view) {
-        String name = Marks.className(view.claim());
+        String name = VolumeAnnotations.className(view.claim());
         if (name == null) {
             Optional<StorageClass> usual = view.classes().stream()
-                    .filter(one -> "true".equals(Marks.of(one, Marks.DEFAULT_CLASS))).findFirst();
+                    .filter(one -> "true".equals(VolumeAnnotations.of(one, VolumeAnnotations.DEFAULT_CLASS))).findFirst();
             if (usual.isPresent()) {
                 return new Step.Classify(usual.get().getMetadata().getName());
             }
@@ -107,7 +107,7 @@ final class ClaimPlan {
         Optional<StorageClass> storageClass = view.classes().stream()
                 .filter(one -> one.getMetadata().getName().equals(name)).findFirst();
         // With WaitForFirstConsumer and no selected node, only a pre-bound volume qualifies.
-        boolean early = storageClass.filter(Marks::waits).isPresent() && view.place() == null;
+        boolean early = storageClass.filter(VolumeAnnotations::waits).isPresent() && view.place() == null;
         Optional<PersistentVolume> found = VolumeMatch.best(view.claim(), view.volumes().get(),
                 volume -> !early && isReachable(volume, view.place()));
         if (found.isPresent()) {

@@ -43,7 +43,7 @@ final class LocalDirectories {
     /** Returns the default storage class. */
     static StorageClass storageClass() {
         return new StorageClassBuilder().withNewMetadata().withName(CLASS)
-                .withAnnotations(Map.of(Marks.DEFAULT_CLASS, "true")).endMetadata()
+                .withAnnotations(Map.of(VolumeAnnotations.DEFAULT_CLASS, "true")).endMetadata()
                 .withProvisioner(LocalVolumes.PROVISIONER)
                 .withReclaimPolicy("Delete")
                 .withVolumeBindingMode("WaitForFirstConsumer")
@@ -80,12 +80,12 @@ final class LocalDirectories {
         String host = requireNonNullElse(node.getMetadata().getLabels(), Map.<String, String>of())
                 .getOrDefault(HOST_NAME, node.getMetadata().getName());
         return new PersistentVolumeBuilder().withNewMetadata().withName(name)
-                .withAnnotations(Map.of(Marks.MADE_BY, LocalVolumes.PROVISIONER)).endMetadata()
+                .withAnnotations(Map.of(VolumeAnnotations.PROVISIONED_BY, LocalVolumes.PROVISIONER)).endMetadata()
                 .withNewSpec()
                 .withCapacity(Map.of("storage", claim.getSpec().getResources().getRequests().get("storage")))
                 .withAccessModes(claim.getSpec().getAccessModes())
                 .withVolumeMode("Filesystem")
-                .withStorageClassName(Marks.className(claim))
+                .withStorageClassName(VolumeAnnotations.className(claim))
                 .withPersistentVolumeReclaimPolicy(reclaimPolicy)
                 .withNewClaimRef().withApiVersion("v1").withKind("PersistentVolumeClaim")
                 .withNamespace(claim.getMetadata().getNamespace()).withName(claim.getMetadata().getName())

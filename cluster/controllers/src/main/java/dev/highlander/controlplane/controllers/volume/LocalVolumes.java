@@ -138,18 +138,18 @@ public final class LocalVolumes implements AutoCloseable {
     }
 
     private boolean isAsked(PersistentVolumeClaim claim) {
-        return PROVISIONER.equals(Marks.of(claim, Marks.MAKER)) && nodes.test(node(claim))
-                && Marks.of(claim, Marks.BOUND) == null && claim.getMetadata().getDeletionTimestamp() == null
+        return PROVISIONER.equals(VolumeAnnotations.of(claim, VolumeAnnotations.STORAGE_PROVISIONER)) && nodes.test(node(claim))
+                && VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null && claim.getMetadata().getDeletionTimestamp() == null
                 && requireNonNullElse(claim.getSpec().getVolumeName(), "").isEmpty();
     }
 
     private static String node(PersistentVolumeClaim claim) {
-        return requireNonNullElse(Marks.of(claim, Marks.NODE), "");
+        return requireNonNullElse(VolumeAnnotations.of(claim, VolumeAnnotations.NODE), "");
     }
 
     private void make(PersistentVolumeClaim claim) throws IOException {
         String node = node(claim);
-        String wanted = requireNonNullElse(Marks.className(claim), "");
+        String wanted = requireNonNullElse(VolumeAnnotations.className(claim), "");
         StorageClass storageClass = wanted.isEmpty()
                 ? null
                 : client.storage().v1().storageClasses().withName(wanted).get();
@@ -160,7 +160,7 @@ public final class LocalVolumes implements AutoCloseable {
         if (storageClass == null || here == null || objection.isPresent()) {
             events.warning(claim, "ProvisioningFailed", "failed to provision volume with StorageClass \"" + wanted
                     + "\": " + objection.orElse(""));
-            writes.unplace(claim); // so that the scheduler does not wait for it
+            writes.clearSelectedNode(claim); // so that the scheduler does not wait for it
             return;
         }
         PersistentVolume volume = directories.make(claim, here,
@@ -171,7 +171,7 @@ public final class LocalVolumes implements AutoCloseable {
     }
 
     private static boolean isOver(PersistentVolume volume) {
-        return PROVISIONER.equals(Marks.of(volume, Marks.MADE_BY)) && Binding.phase(volume).equals("Released")
+        return PROVISIONER.equals(VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY)) && Binding.phase(volume).equals("Released")
                 && "Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy());
     }
 

@@ -77,13 +77,13 @@ public final class ProtectionController implements ControlLoop {
         if (name.namespace().isEmpty()) {
             PersistentVolume volume = volumes.get(name.name());
             if (volume != null && isHeld(volume, OF_VOLUMES) && !Binding.phase(volume).equals("Bound")) {
-                letGo(volume, OF_VOLUMES);
+                removeFinalizer(volume, OF_VOLUMES);
             }
             return Outcome.done();
         }
         PersistentVolumeClaim claim = claims.get(name.toString());
         if (claim != null && isHeld(claim, OF_CLAIMS) && !isUsed(name, claim)) {
-            letGo(claim, OF_CLAIMS);
+            removeFinalizer(claim, OF_CLAIMS);
         }
         return Outcome.done();
     }
@@ -114,7 +114,7 @@ public final class ProtectionController implements ControlLoop {
                 && requireNonNullElse(object.getMetadata().getFinalizers(), List.<String>of()).contains(finalizer);
     }
 
-    private void letGo(HasMetadata object, String finalizer) {
+    private void removeFinalizer(HasMetadata object, String finalizer) {
         try {
             client.resource(object).patch(PatchContext.of(PatchType.STRATEGIC_MERGE),
                     Serialization.asJson(Map.of("metadata", Map.of("uid", object.getMetadata().getUid(),

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class VolumeController implements ControlLoop {
     private static final int WORKERS = 4;
     private static final String COMPONENT = "persistentvolume-controller";
-    private static final String NOBODY = "kubernetes.io/no-provisioner";
+    private static final String NO_PROVISIONER = "kubernetes.io/no-provisioner";
     /** Waits for the watch events of our own writes. The requeue is only a fallback in case they are lost. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
 
@@ -110,12 +110,12 @@ public final class VolumeController implements ControlLoop {
         }
         return ClusterView.claimsOf(pod).stream().filter(name -> {
             PersistentVolumeClaim claim = claims.get(name.toString());
-            return claim != null && Marks.of(claim, Marks.BOUND) == null;
+            return claim != null && VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null;
         }).<Key>map(Key.Claim::new).toList();
     }
 
     private List<Key> waiting() {
-        return claims.list().stream().filter(claim -> Marks.of(claim, Marks.BOUND) == null)
+        return claims.list().stream().filter(claim -> VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null)
                 .<Key>map(claim -> new Key.Claim(NamespacedName.of(claim))).toList();
     }
 
@@ -142,9 +142,9 @@ public final class VolumeController implements ControlLoop {
 
     private void claim(Key key, PersistentVolumeClaim claim) {
         Node place = place(claim);
-        if (place == null && Marks.of(claim, Marks.BOUND) == null && isGone(Marks.of(claim, Marks.NODE))) {
+        if (place == null && VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null && isGone(VolumeAnnotations.of(claim, VolumeAnnotations.NODE))) {
             // The scheduler need not wait for a volume on a node that is gone.
-            claimsSeen.written(key, writes.unplace(claim));
+            claimsSeen.written(key, writes.clearSelectedNode(claim));
             return;
         }
         switch (ClaimPlan.of(new ClaimPlan.View(claim, volumes::get, () -> candidates(claim), classes.list(), place))) {
@@ -182,7 +182,7 @@ public final class VolumeController implements ControlLoop {
             switch (step) {
                 case RESERVE -> volume = writes.reserve(volume, claim);
                 case MARK -> volume = writes.phase(volume, "Bound", "");
-                case FASTEN -> claim = writes.fasten(claim, volume);
+                case SET_VOLUME_NAME -> claim = writes.setVolumeName(claim, volume);
                 case SETTLE -> claim = writes.settle(claim, volume);
                 case DONE -> {
                 }
@@ -199,19 +199,19 @@ public final class VolumeController implements ControlLoop {
     /** Requests a volume from the class's provisioner, on the selected node if there is one. */
     private void ask(Key key, PersistentVolumeClaim claim, StorageClass storageClass, @Nullable Node place) {
         String provisioner = storageClass.getProvisioner();
-        if (provisioner.equals(NOBODY)) {
+        if (provisioner.equals(NO_PROVISIONER)) {
             events.normal(claim, "FailedBinding",
                     "no persistent volumes available for this claim and its storage class makes none");
             return;
         }
-        if (provisioner.equals(LocalVolumes.PROVISIONER) && !Marks.waits(storageClass)) {
+        if (provisioner.equals(LocalVolumes.PROVISIONER) && !VolumeAnnotations.waits(storageClass)) {
             events.warning(claim, "ProvisioningFailed", "a directory is on one node, so the storage class \""
                     + storageClass.getMetadata().getName() + "\" needs volumeBindingMode: WaitForFirstConsumer");
             return;
         }
         // Annotate only once: a failing provisioner clears the node, and only the scheduler may select another.
-        if (!provisioner.equals(Marks.of(claim, Marks.MAKER))) {
-            String node = place != null && Marks.waits(storageClass) ? place.getMetadata().getName() : null;
+        if (!provisioner.equals(VolumeAnnotations.of(claim, VolumeAnnotations.STORAGE_PROVISIONER))) {
+            String node = place != null && VolumeAnnotations.waits(storageClass) ? place.getMetadata().getName() : null;
             claimsSeen.written(key, writes.ask(claim, provisioner, node));
         }
         events.normal(claim, "ExternalProvisioning", "Waiting for a volume to be created either by the external "
@@ -265,7 +265,7 @@ public final class VolumeController implements ControlLoop {
      * Provisioners delete their own volumes. A statically provisioned volume cannot be deleted, so it becomes Failed.
      */
     private void delete(Key key, PersistentVolume volume) {
-        if (Marks.of(volume, Marks.MADE_BY) == null && !Binding.phase(volume).equals("Failed")) {
+        if (VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY) == null && !Binding.phase(volume).equals("Failed")) {
             String message = "no deletable volume plugin matched";
             events.warning(volume, "VolumeFailedDelete", message);
             volumesSeen.written(key, writes.phase(volume, "Failed", message));
@@ -283,7 +283,7 @@ public final class VolumeController implements ControlLoop {
 
     /** Returns the node that the scheduler selected for a claim, or else that of a pod that uses it. */
     private @Nullable Node place(PersistentVolumeClaim claim) {
-        String chosen = Marks.of(claim, Marks.NODE);
+        String chosen = VolumeAnnotations.of(claim, VolumeAnnotations.NODE);
         if (chosen != null) {
             return nodes.get(chosen);
         }

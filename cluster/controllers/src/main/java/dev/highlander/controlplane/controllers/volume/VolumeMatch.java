@@ -52,10 +52,10 @@ final class VolumeMatch {
         LabelQuery selector = claim.getSpec().getSelector() == null
                 ? LabelQuery.EVERYTHING
                 : LabelQuery.of(claim.getSpec().getSelector());
-        String storageClass = requireNonNullElse(Marks.className(claim), "");
+        String storageClass = requireNonNullElse(VolumeAnnotations.className(claim), "");
         return volumes.stream()
                 .filter(volume -> volume.getSpec().getClaimRef() == null && isUsable(volume, claim)
-                        && Marks.className(volume).equals(storageClass)
+                        && VolumeAnnotations.className(volume).equals(storageClass)
                         && selector.matches(requireNonNullElse(volume.getMetadata().getLabels(), Map.of()))
                         && free.test(volume))
                 .min(Comparator.comparingInt((PersistentVolume volume) -> volume.getSpec().getAccessModes().size())
@@ -68,7 +68,7 @@ final class VolumeMatch {
         if (size(volume).compareTo(wanted(claim)) < 0) {
             return Optional.of("requested PV is too small");
         }
-        if (!Marks.className(volume).equals(requireNonNullElse(Marks.className(claim), ""))) {
+        if (!VolumeAnnotations.className(volume).equals(requireNonNullElse(VolumeAnnotations.className(claim), ""))) {
             return Optional.of("storageClassName does not match");
         }
         if (!mode(volume.getSpec().getVolumeMode()).equals(mode(claim.getSpec().getVolumeMode()))) {

@@ -29,7 +29,7 @@ final class VolumeWrites {
     /** Sets a volume's claimRef. */
     PersistentVolume reserve(PersistentVolume volume, PersistentVolumeClaim claim) {
         boolean chosen = volume.getSpec().getClaimRef() == null;
-        return patch(volume, chosen ? Map.of(Marks.CHOSEN, "yes") : Map.of(),
+        return patch(volume, chosen ? Map.of(VolumeAnnotations.BOUND_BY_CONTROLLER, "yes") : Map.of(),
                 Map.of("claimRef", Map.of("apiVersion", "v1", "kind", "PersistentVolumeClaim", "namespace",
                         claim.getMetadata().getNamespace(), "name", claim.getMetadata().getName(), "uid",
                         claim.getMetadata().getUid())));
@@ -37,7 +37,7 @@ final class VolumeWrites {
 
     /** Clears a volume's claimRef, or only its UID if a user pre-bound it. */
     PersistentVolume release(PersistentVolume volume) {
-        boolean chosen = Marks.of(volume, Marks.CHOSEN) != null;
+        boolean chosen = VolumeAnnotations.of(volume, VolumeAnnotations.BOUND_BY_CONTROLLER) != null;
         Map<String, Object> reference = new HashMap<>();
         if (chosen) {
             reference.put("claimRef", null);
@@ -49,16 +49,16 @@ final class VolumeWrites {
             reference.put("claimRef", rest);
         }
         Map<String, Object> annotations = new HashMap<>();
-        annotations.put(Marks.CHOSEN, null);
+        annotations.put(VolumeAnnotations.BOUND_BY_CONTROLLER, null);
         return patch(volume, annotations, reference);
     }
 
     /** Sets a claim's volumeName and marks the binding as complete. */
-    PersistentVolumeClaim fasten(PersistentVolumeClaim claim, PersistentVolume volume) {
+    PersistentVolumeClaim setVolumeName(PersistentVolumeClaim claim, PersistentVolume volume) {
         String name = volume.getMetadata().getName();
         Map<String, String> annotations = name.equals(claim.getSpec().getVolumeName())
-                ? Map.of(Marks.BOUND, "yes")
-                : Map.of(Marks.BOUND, "yes", Marks.CHOSEN, "yes");
+                ? Map.of(VolumeAnnotations.BOUND, "yes")
+                : Map.of(VolumeAnnotations.BOUND, "yes", VolumeAnnotations.BOUND_BY_CONTROLLER, "yes");
         return patch(claim, annotations, Map.of("volumeName", name));
     }
 
@@ -70,17 +70,17 @@ final class VolumeWrites {
     /** Annotates a claim with its provisioner and, if given, its node. */
     PersistentVolumeClaim ask(PersistentVolumeClaim claim, String provisioner, @Nullable String node) {
         Map<String, String> annotations = new HashMap<>(
-                Map.of(Marks.MAKER, provisioner, Marks.ELDER_MAKER, provisioner));
+                Map.of(VolumeAnnotations.STORAGE_PROVISIONER, provisioner, VolumeAnnotations.BETA_STORAGE_PROVISIONER, provisioner));
         if (node != null) {
-            annotations.put(Marks.NODE, node);
+            annotations.put(VolumeAnnotations.NODE, node);
         }
         return patch(claim, annotations, Map.of());
     }
 
     /** Removes a claim's selected-node annotation. */
-    PersistentVolumeClaim unplace(PersistentVolumeClaim claim) {
+    PersistentVolumeClaim clearSelectedNode(PersistentVolumeClaim claim) {
         Map<String, Object> annotations = new HashMap<>();
-        annotations.put(Marks.NODE, null);
+        annotations.put(VolumeAnnotations.NODE, null);
         return patch(claim, annotations, Map.of());
     }
 

@@ -2,7 +2,7 @@ package dev.highlander.controlplane.controllers.cronjob;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.controlplane.controllers.cronjob.CronNews.Reason;
+import dev.highlander.controlplane.controllers.cronjob.CronEvent.Reason;
 import dev.highlander.reconcile.Events;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -64,7 +64,7 @@ class CronPlanTest {
 
         CronPlan forbidden = plan(with(cronJob, "Forbid"), next, running);
         assertThat(forbidden.due()).isNull();
-        assertThat(forbidden.news()).extracting(CronNews::reason).containsExactly(Reason.JOB_ALREADY_ACTIVE);
+        assertThat(forbidden.news()).extracting(CronEvent::reason).containsExactly(Reason.JOB_ALREADY_ACTIVE);
         assertThat(forbidden.next()).isEqualTo(next.plusSeconds(60));
 
         CronPlan replaced = plan(with(cronJob, "Replace"), next, running);
@@ -80,7 +80,7 @@ class CronPlanTest {
                 .addToActive(Events.reference(over)).endStatus().build(), "Forbid");
         CronPlan plan = plan(cronJob, NOON.plusSeconds(200), over);
         assertThat(plan.due()).isEqualTo(NOON.plusSeconds(180));
-        assertThat(plan.news()).extracting(CronNews::message)
+        assertThat(plan.news()).extracting(CronEvent::message)
                 .containsExactly("Saw completed job: " + over.getMetadata().getName() + ", condition: Complete");
         assertThat(plan.status().getLastSuccessfulTime()).isEqualTo("2026-01-01T12:00:30Z");
     }
@@ -89,7 +89,7 @@ class CronPlanTest {
     void whoMissedMuchMakesOneJobAndSaysSo() {
         CronPlan plan = plan(cronJob().build(), NOON.plus(Duration.ofHours(2)));
         assertThat(plan.due()).isEqualTo(NOON.plus(Duration.ofHours(2)));
-        assertThat(plan.news()).extracting(CronNews::reason).containsExactly(Reason.TOO_MANY_MISSED_TIMES);
+        assertThat(plan.news()).extracting(CronEvent::reason).containsExactly(Reason.TOO_MANY_MISSED_TIMES);
         CronJob hasty = cronJob().editSpec().withStartingDeadlineSeconds(200L).endSpec().build();
         assertThat(plan(hasty, NOON.plus(Duration.ofHours(2))).news()).isEmpty();
     }
@@ -102,7 +102,7 @@ class CronPlanTest {
         CronPlan late = plan(cronJob, NOON.plusSeconds(20));
         assertThat(late.due()).isNull();
         assertThat(late.next()).isEqualTo(NOON.plusSeconds(3600));
-        assertThat(late.news()).extracting(CronNews::message)
+        assertThat(late.news()).extracting(CronEvent::message)
                 .containsExactly("Missed scheduled time to start a job: Thu, 01 Jan 2026 12:00:00 +0000");
     }
 
@@ -139,7 +139,7 @@ class CronPlanTest {
         Job manual = new JobBuilder(job(NOON, null)).editMetadata().withName("by-hand").endMetadata().build();
         CronPlan plan = plan(with(cronJob().build(), "Forbid"), NOON.plusSeconds(1), manual);
         assertThat(plan.due()).isEqualTo(NOON);
-        assertThat(plan.news()).extracting(CronNews::reason).containsExactly(Reason.UNEXPECTED_JOB);
+        assertThat(plan.news()).extracting(CronEvent::reason).containsExactly(Reason.UNEXPECTED_JOB);
         assertThat(plan.status().getActive()).isEmpty();
     }
 
@@ -149,7 +149,7 @@ class CronPlanTest {
                 .addToActive(Events.reference(job(NOON, null))).endStatus().build();
         CronPlan plan = plan(cronJob, NOON.plusSeconds(1));
         assertThat(plan.status().getActive()).isEmpty();
-        assertThat(plan.news()).extracting(CronNews::reason).containsExactly(Reason.MISSING_JOB);
+        assertThat(plan.news()).extracting(CronEvent::reason).containsExactly(Reason.MISSING_JOB);
     }
 
     /** In New York the clocks go from 2:00 to 3:00 on 8 March 2026, and from 2:00 back to 1:00 on 1 November. */

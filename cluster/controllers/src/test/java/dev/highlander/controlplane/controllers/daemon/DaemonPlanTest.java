@@ -113,11 +113,11 @@ class DaemonPlanTest {
     @Test
     void ofSeveralPodsOnANodeTheEldestStays() {
         run();
-        String eldest = on("a");
+        String oldest = on("a");
         world.create("a");
         assertThat(world.turn()).containsExactly("SURPLUS a");
         world.settle();
-        assertThat(on("a")).isEqualTo(eldest);
+        assertThat(on("a")).isEqualTo(oldest);
     }
 
     @Test

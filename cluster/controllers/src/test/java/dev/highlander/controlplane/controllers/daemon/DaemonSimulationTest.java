@@ -71,7 +71,7 @@ class DaemonSimulationTest {
             }
         }
         DaemonView now = world.look();
-        taken.removeIf(one -> now.verdicts().get(one) != Fit.Verdict.RUN || works(now, one));
+        taken.removeIf(one -> now.verdicts().get(one) != NodeEligibility.Verdict.RUN || works(now, one));
     }
 
     private static boolean works(DaemonView view, String node) {
@@ -81,7 +81,7 @@ class DaemonSimulationTest {
     private void remove(DaemonPlan.Removal removal, int maxUnavailable) {
         String node = DaemonPods.node(removal.pod());
         DaemonView before = world.look();
-        boolean worked = works(before, node) && before.verdicts().get(node) == Fit.Verdict.RUN;
+        boolean worked = works(before, node) && before.verdicts().get(node) == NodeEligibility.Verdict.RUN;
         world.delete(removal.pod().getMetadata().getName());
         if (removal.why() == DaemonPlan.Why.OUTDATED && worked && !works(world.look(), node)) {
             taken.add(node);
@@ -108,7 +108,7 @@ class DaemonSimulationTest {
         DaemonView end = world.look();
         end.verdicts().forEach((node, verdict) -> {
             assertThat(end.on(node)).hasSizeLessThanOrEqualTo(1);
-            if (verdict == Fit.Verdict.RUN) {
+            if (verdict == NodeEligibility.Verdict.RUN) {
                 assertThat(end.on(node)).singleElement().satisfies(pod -> assertThat(end.isCurrent(pod)).isTrue());
             }
         });

@@ -111,7 +111,7 @@ class RolloutSimulationTest {
 
         private void check() {
             int replicas = deployment.getSpec().getReplicas();
-            Lineage lineage = Lineage.of(deployment, sets.values());
+            DeploymentReplicaSets lineage = DeploymentReplicaSets.of(deployment, sets.values());
             ReplicaSet current = Objects.requireNonNull(lineage.current(), "there is no current one in " + this);
             assertThat(Sizes.available(current)).as("available pods of %s", this).isEqualTo(replicas);
             assertThat(lineage.old()).allSatisfy(set -> assertThat(pods(set.getMetadata().getName())).isEmpty())
@@ -199,14 +199,14 @@ class RolloutSimulationTest {
                     awaited.clear();
                     return;
                 }
-                if (!carryOut(write)) {
+                if (!apply(write)) {
                     return;
                 }
             }
         }
 
         /** Returns false on a conflict. */
-        private boolean carryOut(Write write) {
+        private boolean apply(Write write) {
             switch (write) {
                 case Write.Create(ReplicaSet set) -> {
                     String name = set.getMetadata().getName();

@@ -110,10 +110,10 @@ class StepsTest {
     }
 
     private static Map<String, Integer> step(Limits limits, ReplicaSet current, ReplicaSet... old) {
-        return RollingUpdate.sizes(limits, new Lineage(current, List.of(old)), current);
+        return RollingUpdate.sizes(limits, new DeploymentReplicaSets(current, List.of(old)), current);
     }
 
     private static Map<String, Integer> scaled(Limits limits, ReplicaSet current, ReplicaSet... old) {
-        return Scaling.sizes(limits, new Lineage(current, List.of(old)), 0, _ -> true);
+        return Scaling.sizes(limits, new DeploymentReplicaSets(current, List.of(old)), 0, _ -> true);
     }
 }

@@ -21,28 +21,28 @@ class BudgetStatusTest {
 
     @Test
     void partsAreRoundedInFavourOfTheApplicationOrOfTheBudgetAsKubernetesDoes() {
-        assertThat(Need.of(new PodDisruptionBudgetSpecBuilder().withMinAvailable(new IntOrString("50%")).build(), 0, 7))
-                .isEqualTo(new Need(7, 4));
+        assertThat(RequiredPods.of(new PodDisruptionBudgetSpecBuilder().withMinAvailable(new IntOrString("50%")).build(), 0, 7))
+                .isEqualTo(new RequiredPods(7, 4));
         assertThat(
-                Need.of(new PodDisruptionBudgetSpecBuilder().withMaxUnavailable(new IntOrString("50%")).build(), 0, 7))
-                .isEqualTo(new Need(7, 3));
-        assertThat(Need.of(new PodDisruptionBudgetSpecBuilder().withMaxUnavailable(new IntOrString(9)).build(), 0, 7))
-                .isEqualTo(new Need(7, 0));
-        assertThat(Need.of(new PodDisruptionBudgetSpecBuilder().withMinAvailable(new IntOrString(2)).build(), 3, 0))
-                .isEqualTo(new Need(3, 2));
+                RequiredPods.of(new PodDisruptionBudgetSpecBuilder().withMaxUnavailable(new IntOrString("50%")).build(), 0, 7))
+                .isEqualTo(new RequiredPods(7, 3));
+        assertThat(RequiredPods.of(new PodDisruptionBudgetSpecBuilder().withMaxUnavailable(new IntOrString(9)).build(), 0, 7))
+                .isEqualTo(new RequiredPods(7, 0));
+        assertThat(RequiredPods.of(new PodDisruptionBudgetSpecBuilder().withMinAvailable(new IntOrString(2)).build(), 3, 0))
+                .isEqualTo(new RequiredPods(3, 2));
     }
 
     @Test
     void anEvictedPodDoesNotCountUntilItsTimeIsOver() {
         PodDisruptionBudget budget = budget(Map.of("a", NOW.minusSeconds(60).toString()));
         List<Pod> pods = List.of(pod("a"), pod("b"), pod("c"));
-        BudgetStatus soon = BudgetStatus.of(budget, pods, new Need(3, 1), NOW);
+        BudgetStatus soon = BudgetStatus.of(budget, pods, new RequiredPods(3, 1), NOW);
         assertThat(soon.status().getCurrentHealthy()).isEqualTo(2);
         assertThat(soon.status().getDisruptionsAllowed()).isEqualTo(1);
         assertThat(soon.status().getDisruptedPods()).containsOnlyKeys("a");
         assertThat(soon.next()).isEqualTo(NOW.plusSeconds(60));
 
-        BudgetStatus late = BudgetStatus.of(budget, pods, new Need(3, 1), NOW.plus(Duration.ofSeconds(60)));
+        BudgetStatus late = BudgetStatus.of(budget, pods, new RequiredPods(3, 1), NOW.plus(Duration.ofSeconds(60)));
         assertThat(late.status().getCurrentHealthy()).isEqualTo(3);
         assertThat(late.status().getDisruptedPods()).isEmpty();
         assertThat(late.overstaying()).extracting(pod -> pod.getMetadata().getName()).containsExactly("a");
@@ -52,10 +52,10 @@ class BudgetStatusTest {
     @Test
     void theConditionKeepsItsTimeAsLongAsItsAnswer() {
         PodDisruptionBudget budget = budget(Map.of());
-        budget.setStatus(BudgetStatus.of(budget, List.of(pod("a"), pod("b")), new Need(2, 1), NOW).status());
-        BudgetStatus same = BudgetStatus.of(budget, List.of(pod("a"), pod("b")), new Need(2, 1), NOW.plusSeconds(9));
+        budget.setStatus(BudgetStatus.of(budget, List.of(pod("a"), pod("b")), new RequiredPods(2, 1), NOW).status());
+        BudgetStatus same = BudgetStatus.of(budget, List.of(pod("a"), pod("b")), new RequiredPods(2, 1), NOW.plusSeconds(9));
         assertThat(same.status()).isEqualTo(budget.getStatus());
-        BudgetStatus other = BudgetStatus.of(budget, List.of(pod("a")), new Need(2, 1), NOW.plusSeconds(9));
+        BudgetStatus other = BudgetStatus.of(budget, List.of(pod("a")), new RequiredPods(2, 1), NOW.plusSeconds(9));
         assertThat(other.status().getConditions()).extracting(Condition::getReason, Condition::getLastTransitionTime)
                 .containsExactly(tuple("InsufficientPods", "2026-01-01T12:00:09Z"));
     }

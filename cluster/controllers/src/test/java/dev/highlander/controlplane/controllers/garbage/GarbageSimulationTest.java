@@ -3,7 +3,7 @@ package dev.highlander.controlplane.controllers.garbage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.controllers.discovery.ApiResource;
-import dev.highlander.controlplane.controllers.garbage.Fate.Standing;
+import dev.highlander.controlplane.controllers.garbage.GarbageAction.OwnerState;
 import dev.highlander.reconcile.NamespacedName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ class GarbageSimulationTest {
     /** A fake API server and a collector. */
     private static final class Simulation {
         private final Random random;
-        private final Map<String, Item> store = new HashMap<>();
+        private final Map<String, GraphNode> store = new HashMap<>();
         private final List<String> everMade = new ArrayList<>();
         /** The only objects that may disappear: those deleted explicitly or left without owners. */
         private final Set<String> mayGo = new HashSet<>();
@@ -86,7 +86,7 @@ class GarbageSimulationTest {
         }
 
         void check() {
-            for (Item item : store.values()) {
+            for (GraphNode item : store.values()) {
                 assertThat(item.deleting()).as("%s is stuck in its deletion: %s", item.uid(), item).isFalse();
                 assertThat(item.owners()).as("%s lives though all its owners are gone", item.uid())
                         .satisfiesAnyOf(owners -> assertThat(owners).isEmpty(),
@@ -108,15 +108,15 @@ class GarbageSimulationTest {
                 }
             }
             everMade.add(uid);
-            put(new Item(uid, MAPS, NamespacedName.of("ns", uid), "",
+            put(new GraphNode(uid, MAPS, NamespacedName.of("ns", uid), "",
                     owners.stream().map(owner -> owner(owner, random.nextBoolean()))
                             .toList(),
                     List.of(), false));
             if (random.nextInt(8) == 0 && !owners.isEmpty()) {
                 // A cycle: the first owner is also owned by its dependent.
-                Item first = store.get(owners.iterator().next());
+                GraphNode first = store.get(owners.iterator().next());
                 if (first != null && !first.deleting()) {
-                    List<Item.Owner> more = new ArrayList<>(first.owners());
+                    List<GraphNode.Owner> more = new ArrayList<>(first.owners());
                     more.add(owner(uid, true));
                     put(with(first, more, first.finalizers(), false));
                 }
@@ -131,15 +131,15 @@ class GarbageSimulationTest {
 
         /** Deletes as the API server does. */
         private void delete(String uid, String policy) {
-            Item item = store.get(uid);
+            GraphNode item = store.get(uid);
             if (item == null || item.deleting()) {
                 return;
             }
             List<String> finalizers = new ArrayList<>(item.finalizers());
             if (policy.equals("Foreground")) {
-                finalizers.add(Item.FOREGROUND);
+                finalizers.add(GraphNode.FOREGROUND);
             } else if (policy.equals("Orphan")) {
-                finalizers.add(Item.ORPHAN);
+                finalizers.add(GraphNode.ORPHAN);
             }
             if (finalizers.isEmpty()) {
                 remove(uid);
@@ -148,8 +148,8 @@ class GarbageSimulationTest {
             }
         }
 
-        private void put(Item item) {
-            Item stored = new Item(item.uid(), item.resource(), item.name(), "" + ++version, item.owners(),
+        private void put(GraphNode item) {
+            GraphNode stored = new GraphNode(item.uid(), item.resource(), item.name(), "" + ++version, item.owners(),
                     item.finalizers(),
                     item.deleting());
             if (stored.deleting() && stored.finalizers().isEmpty()) {
@@ -173,7 +173,7 @@ class GarbageSimulationTest {
             events.clear();
             queue.clear();
             writesUntilCrash = Integer.MAX_VALUE;
-            for (Item item : store.values()) {
+            for (GraphNode item : store.values()) {
                 queue.addAll(graph.put(item));
             }
         }
@@ -185,13 +185,13 @@ class GarbageSimulationTest {
             queue.clear();
             try {
                 for (String uid : keys) {
-                    Item item = graph.find(uid);
+                    GraphNode item = graph.find(uid);
                     // Like the collector, postpone decisions that need all dependents until the graph is current.
                     if (item != null && (item.orphansDependents() || item.waitsForDependents()) && !events.isEmpty()) {
                         queue.add(uid);
                     } else if (item != null) {
-                        carryOut(Fate.decide(item, graph.dependents(uid), one -> graph.waitsFor(one, uid),
-                                this::standing));
+                        apply(GarbageAction.decide(item, graph.dependents(uid), one -> graph.waitsFor(one, uid),
+                                this::ownerState));
                     }
                 }
             } catch (Crash _) {
@@ -199,24 +199,24 @@ class GarbageSimulationTest {
             }
         }
 
-        private Standing standing(Item.Owner reference) {
+        private OwnerState ownerState(GraphNode.Owner reference) {
             if (graph.isGone(reference.uid())) {
-                return Standing.ABSENT;
+                return OwnerState.ABSENT;
             }
-            Item owner = graph.find(reference.uid());
+            GraphNode owner = graph.find(reference.uid());
             owner = owner == null ? store.get(reference.uid()) : owner;
-            return owner == null ? Standing.ABSENT : owner.waitsForDependents() ? Standing.WAITING : Standing.SOLID;
+            return owner == null ? OwnerState.ABSENT : owner.waitsForDependents() ? OwnerState.WAITING : OwnerState.EXISTS;
         }
 
-        private void carryOut(Fate fate) {
-            switch (fate) {
-                case Fate.Keep _ -> {
+        private void apply(GarbageAction action) {
+            switch (action) {
+                case GarbageAction.Keep _ -> {
                 }
-                case Fate.Reown(Item item, List<Item.Owner> owners) ->
+                case GarbageAction.SetOwners(GraphNode item, List<GraphNode.Owner> owners) ->
                     write(item, stored -> put(with(stored, owners, stored.finalizers(),
                             stored.deleting())));
-                case Fate.Delete(Item item, String policy, List<Item> unblock) -> {
-                    for (Item one : unblock) {
+                case GarbageAction.Delete(GraphNode item, String policy, List<GraphNode> unblock) -> {
+                    for (GraphNode one : unblock) {
                         write(one, stored -> put(with(stored, stored.owners().stream()
                                 .map(owner -> owner.uid().equals(item.uid()) ? owner(owner.uid(), false) : owner)
                                 .toList(),
@@ -230,31 +230,31 @@ class GarbageSimulationTest {
                         delete(item.uid(), policy);
                     });
                 }
-                case Fate.LetGo(Item item, Collection<Item> dependents) -> {
+                case GarbageAction.OrphanDependents(GraphNode item, Collection<GraphNode> dependents) -> {
                     boolean all = true;
-                    for (Item one : dependents) {
+                    for (GraphNode one : dependents) {
                         all &= write(one, stored -> put(with(stored,
                                 stored.owners().stream().filter(owner -> !owner.uid().equals(item.uid())).toList(),
                                 stored.finalizers(),
                                 stored.deleting())));
                     }
                     if (all) {
-                        write(item, stored -> put(with(stored, stored.owners(), without(stored, Item.ORPHAN), true)));
+                        write(item, stored -> put(with(stored, stored.owners(), without(stored, GraphNode.ORPHAN), true)));
                     }
                 }
-                case Fate.Release(Item item) -> write(item,
-                        stored -> put(with(stored, stored.owners(), without(stored, Item.FOREGROUND), true)));
-                case Fate.Await(_, List<Item> blocking) -> blocking.stream().filter(one -> !one.deleting())
+                case GarbageAction.Release(GraphNode item) -> write(item,
+                        stored -> put(with(stored, stored.owners(), without(stored, GraphNode.FOREGROUND), true)));
+                case GarbageAction.Await(_, List<GraphNode> blocking) -> blocking.stream().filter(one -> !one.deleting())
                         .forEach(one -> queue.add(one.uid()));
             }
         }
 
         /** A write conditional on the version that the decision used; conflicts are retried. */
-        private boolean write(Item decidedOn, Consumer<Item> change) {
+        private boolean write(GraphNode decidedOn, Consumer<GraphNode> change) {
             if (writesUntilCrash-- <= 0) {
                 throw new Crash();
             }
-            Item stored = store.get(decidedOn.uid());
+            GraphNode stored = store.get(decidedOn.uid());
             if (stored == null) {
                 return true;
             }
@@ -266,16 +266,16 @@ class GarbageSimulationTest {
             return true;
         }
 
-        private static List<String> without(Item item, String finalizer) {
+        private static List<String> without(GraphNode item, String finalizer) {
             return item.finalizers().stream().filter(one -> !one.equals(finalizer)).toList();
         }
 
-        private static Item with(Item item, List<Item.Owner> owners, List<String> finalizers, boolean deleting) {
-            return new Item(item.uid(), item.resource(), item.name(), item.version(), owners, finalizers, deleting);
+        private static GraphNode with(GraphNode item, List<GraphNode.Owner> owners, List<String> finalizers, boolean deleting) {
+            return new GraphNode(item.uid(), item.resource(), item.name(), item.version(), owners, finalizers, deleting);
         }
 
-        private static Item.Owner owner(String uid, boolean blocks) {
-            return new Item.Owner("v1", "ConfigMap", uid, uid, false, blocks);
+        private static GraphNode.Owner owner(String uid, boolean blocks) {
+            return new GraphNode.Owner("v1", "ConfigMap", uid, uid, false, blocks);
         }
     }
 

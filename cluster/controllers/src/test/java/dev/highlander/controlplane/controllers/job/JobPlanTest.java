@@ -24,7 +24,7 @@ class JobPlanTest {
     @Test
     void aNewJobGetsItsPodsAndItsFirstStatus() {
         JobPlan plan = plan(job(5, 2).build());
-        assertThat(plan.staffing().created()).containsExactly(-1, -1);
+        assertThat(plan.podChanges().created()).containsExactly(-1, -1);
         assertThat(plan.status().getActive()).isEqualTo(2);
         assertThat(plan.status().getStartTime()).isEqualTo("2026-01-01T12:00:00Z");
         assertThat(plan.status().getConditions()).isEmpty();
@@ -50,8 +50,8 @@ class JobPlanTest {
         assertThat(second.status().getCompletionTime()).isNotNull();
         // If the second reconcile crashes before writing the status, the pod still shows the progress.
         assertThat(plan(job, untracked(pod)).status()).isEqualTo(second.status());
-        assertThat(JobNews.between(first.status(), second.status(), JobTerms.of(job)))
-                .containsExactly(new JobNews(Events.Type.NORMAL, "Completed", "Job completed"));
+        assertThat(JobEvent.between(first.status(), second.status(), JobSettings.of(job)))
+                .containsExactly(new JobEvent(Events.Type.NORMAL, "Completed", "Job completed"));
     }
 
     @Test
@@ -59,15 +59,15 @@ class JobPlanTest {
         Job job = job(2, 1).build();
         Pod pod = pod("a", "Succeeded").build();
         job = with(job, plan(job, pod).status());
-        JobPicture picture = new JobPicture(job, List.of(pod), JobMemory.NONE, NOW);
-        JobPlan plan = JobPlan.of(picture);
-        JobMemory memory = JobMemory.NONE.released(picture, plan);
+        JobSnapshot snapshot = new JobSnapshot(job, List.of(pod), JobMemory.NONE, NOW);
+        JobPlan plan = JobPlan.of(snapshot);
+        JobMemory memory = JobMemory.NONE.released(snapshot, plan);
         job = with(job, plan.status());
 
-        JobPicture lagging = new JobPicture(job, List.of(pod), memory, NOW);
+        JobSnapshot lagging = new JobSnapshot(job, List.of(pod), memory, NOW);
         assertThat(JobPlan.of(lagging).status().getSucceeded()).isEqualTo(1);
         assertThat(JobPlan.of(lagging).status().getUncountedTerminatedPods().getSucceeded()).isEmpty();
-        JobPicture current = new JobPicture(job, List.of(untracked(pod)), memory, NOW);
+        JobSnapshot current = new JobSnapshot(job, List.of(untracked(pod)), memory, NOW);
         assertThat(memory.released(current, JobPlan.of(current)).released()).isEmpty();
     }
 
@@ -76,21 +76,21 @@ class JobPlanTest {
         Job job = job(1, 1).build();
         Pod first = ended("a", "Failed", NOW.minusSeconds(4)).build();
         JobPlan plan = plan(job, first);
-        assertThat(plan.staffing().created()).isEmpty();
+        assertThat(plan.podChanges().created()).isEmpty();
         assertThat(plan.again()).isEqualTo(Duration.ofSeconds(6));
         Pod second = ended("b", "Failed", NOW.minusSeconds(1)).build();
         assertThat(plan(job, first, second).again()).isEqualTo(Duration.ofSeconds(19));
 
         Pod success = ended("c", "Succeeded", NOW.minusSeconds(2)).build();
         assertThat(plan(job(3, 1).build(), first, second, success).again()).isEqualTo(Duration.ofSeconds(9));
-        assertThat(plan(job(3, 1).build(), first, success).staffing().created()).hasSize(1);
+        assertThat(plan(job(3, 1).build(), first, success).podChanges().created()).hasSize(1);
     }
 
     @Test
     void aPauseOutlastsThePodsThatCausedIt() {
         JobMemory memory = new JobMemory(new FailureStreak(1, NOW.minusSeconds(3)), Set.of());
-        JobPlan plan = JobPlan.of(new JobPicture(job(1, 1).build(), List.of(), memory, NOW));
-        assertThat(plan.staffing().created()).isEmpty();
+        JobPlan plan = JobPlan.of(new JobSnapshot(job(1, 1).build(), List.of(), memory, NOW));
+        assertThat(plan.podChanges().created()).isEmpty();
         assertThat(plan.again()).isEqualTo(Duration.ofSeconds(7));
     }
 
@@ -107,11 +107,11 @@ class JobPlanTest {
         Pod running = pod("b", "Running").build();
         JobPlan announced = plan(job, failed, running);
         assertThat(types(announced.status())).containsExactly("FailureTarget");
-        assertThat(announced.staffing()).isEqualTo(Staffing.UNCHANGED);
+        assertThat(announced.podChanges()).isEqualTo(PodChanges.UNCHANGED);
 
         job = with(job, announced.status());
         JobPlan dismissed = plan(job, failed, running);
-        assertThat(dismissed.staffing().dismissed()).extracting(JobPod::uid).containsExactly("b");
+        assertThat(dismissed.podChanges().dismissed()).extracting(JobPod::uid).containsExactly("b");
         assertThat(dismissed.released()).extracting(JobPod::uid).containsExactly("a");
         assertThat(dismissed.status().getFailed()).isEqualTo(1);
         assertThat(dismissed.status().getUncountedTerminatedPods().getFailed()).containsExactly("b");
@@ -122,8 +122,8 @@ class JobPlanTest {
         assertThat(over.status().getConditions()).extracting(JobCondition::getType, JobCondition::getReason)
                 .containsExactly(tuple("FailureTarget", "BackoffLimitExceeded"),
                         tuple("Failed", "BackoffLimitExceeded"));
-        assertThat(JobNews.between(dismissed.status(), over.status(), JobTerms.of(job))).containsExactly(
-                new JobNews(Events.Type.WARNING, "BackoffLimitExceeded",
+        assertThat(JobEvent.between(dismissed.status(), over.status(), JobSettings.of(job))).containsExactly(
+                new JobEvent(Events.Type.WARNING, "BackoffLimitExceeded",
                         "Job has reached the specified backoff limit"));
     }
 
@@ -143,7 +143,7 @@ class JobPlanTest {
         Job job = job(1, 1).editSpec().withActiveDeadlineSeconds(60L).withSuspend(true).endSpec().withNewStatus()
                 .withStartTime("2026-01-01T11:00:00Z").endStatus().build();
         JobPlan suspended = plan(job, pod("a", "Running").build());
-        assertThat(suspended.staffing().surplus()).hasSize(1);
+        assertThat(suspended.podChanges().surplus()).hasSize(1);
         assertThat(suspended.status().getFailed()).isNull();
         assertThat(suspended.status().getConditions()).extracting(JobCondition::getReason)
                 .containsExactly("JobSuspended");
@@ -151,21 +151,21 @@ class JobPlanTest {
 
         job = new JobBuilder(with(job, suspended.status())).editSpec().withSuspend(false).endSpec().build();
         JobPlan resumed = plan(job);
-        assertThat(resumed.staffing().created()).hasSize(1);
+        assertThat(resumed.podChanges().created()).hasSize(1);
         assertThat(resumed.status().getStartTime()).isEqualTo("2026-01-01T12:00:00Z");
         assertThat(resumed.status().getConditions()).extracting(JobCondition::getStatus, JobCondition::getReason)
                 .containsExactly(tuple("False", "JobResumed"));
         assertThat(resumed.again()).isEqualTo(Duration.ofSeconds(60));
-        assertThat(JobNews.between(suspended.status(), resumed.status(), JobTerms.of(job))).extracting(JobNews::reason)
+        assertThat(JobEvent.between(suspended.status(), resumed.status(), JobSettings.of(job))).extracting(JobEvent::reason)
                 .containsExactly("Resumed");
     }
 
     @Test
     void aJobWithoutACountTakesNoNewPodAfterTheFirstSuccess() {
         Job job = job(0, 3).editSpec().withCompletions(null).endSpec().build();
-        assertThat(plan(job).staffing().created()).hasSize(3);
+        assertThat(plan(job).podChanges().created()).hasSize(3);
         JobPlan plan = plan(job, pod("a", "Succeeded").build(), pod("b", "Running").build());
-        assertThat(plan.staffing()).isEqualTo(Staffing.UNCHANGED);
+        assertThat(plan.podChanges()).isEqualTo(PodChanges.UNCHANGED);
         assertThat(plan.status().getConditions()).isEmpty();
         assertThat(types(plan(job, pod("a", "Succeeded").build(), pod("b", "Failed").build()).status()))
                 .containsExactly("SuccessCriteriaMet");
@@ -176,10 +176,10 @@ class JobPlanTest {
         Pod leaving = pod("a", "Running").editMetadata().withDeletionTimestamp("2026-01-01T11:59:00Z").endMetadata()
                 .build();
         Job impatient = job(1, 1).editSpec().withPodReplacementPolicy("TerminatingOrFailed").endSpec().build();
-        assertThat(plan(impatient, leaving).staffing().created()).hasSize(1);
+        assertThat(plan(impatient, leaving).podChanges().created()).hasSize(1);
         assertThat(plan(impatient, leaving).status().getUncountedTerminatedPods().getFailed()).containsExactly("a");
         Job patient = job(1, 1).editSpec().withPodReplacementPolicy("Failed").endSpec().build();
-        assertThat(plan(patient, leaving).staffing().created()).isEmpty();
+        assertThat(plan(patient, leaving).podChanges().created()).isEmpty();
         assertThat(plan(patient, leaving).status().getTerminating()).isEqualTo(1);
     }
 
@@ -203,7 +203,7 @@ class JobPlanTest {
 
         Pod disrupted = new PodBuilder(exited("a", 1, 1)).editStatus().addNewCondition().withType("DisruptionTarget")
                 .withStatus("True").endCondition().endStatus().build();
-        Pod successor = pod("b", "Running").editMetadata().addToAnnotations(JobMarks.INDEX, "1").endMetadata().build();
+        Pod successor = pod("b", "Running").editMetadata().addToAnnotations(JobPodMetadata.INDEX, "1").endMetadata().build();
         JobPlan plan = plan(job, disrupted, successor);
         assertThat(plan.released()).extracting(JobPod::uid).containsExactly("a");
         assertThat(plan.status().getUncountedTerminatedPods().getFailed()).isEmpty();
@@ -215,16 +215,16 @@ class JobPlanTest {
                 .withBackoffLimitPerIndex(1).endSpec().build();
         Pod failed = exited("a", 1, 1);
         JobPlan waiting = plan(job, failed);
-        assertThat(waiting.staffing().created()).containsExactly(0);
+        assertThat(waiting.podChanges().created()).containsExactly(0);
         assertThat(waiting.again()).isEqualTo(Duration.ofSeconds(10));
         assertThat(waiting.released()).isEmpty();
         assertThat(waiting.status().getUncountedTerminatedPods().getFailed()).isEmpty();
 
-        JobPicture later = new JobPicture(job, List.of(failed), JobMemory.NONE, NOW.plusSeconds(11));
-        assertThat(JobPlan.of(later).staffing().created()).containsExactly(0, 1);
+        JobSnapshot later = new JobSnapshot(job, List.of(failed), JobMemory.NONE, NOW.plusSeconds(11));
+        assertThat(JobPlan.of(later).podChanges().created()).containsExactly(0, 1);
         Pod successor = new PodBuilder(JobPods.create(later, 1)).editMetadata().withUid("b").withName("b")
                 .endMetadata().withNewStatus().withPhase("Failed").endStatus().build();
-        assertThat(JobMarks.failuresBefore(successor)).isEqualTo(1);
+        assertThat(JobPodMetadata.failuresBefore(successor)).isEqualTo(1);
         JobPlan given = plan(job, failed, successor);
         assertThat(given.status().getFailedIndexes()).isEqualTo("1");
         assertThat(given.status().getUncountedTerminatedPods().getFailed()).containsExactlyInAnyOrder("a", "b");
@@ -247,7 +247,7 @@ class JobPlanTest {
         assertThat(met.status().getConditions()).extracting(JobCondition::getReason, JobCondition::getMessage)
                 .containsExactly(tuple("SuccessPolicy", "Matched rules at index 0"));
         JobPlan dismissal = plan(with(job, met.status()), other, leader, third, running);
-        assertThat(dismissal.staffing().dismissed()).hasSize(1);
+        assertThat(dismissal.podChanges().dismissed()).hasSize(1);
         assertThat(dismissal.released()).hasSize(4);
         assertThat(dismissal.status().getFailed()).isNull();
         assertThat(dismissal.status().getCompletedIndexes()).isEqualTo("0,1,3");
@@ -258,7 +258,7 @@ class JobPlanTest {
         Job job = job(2, 2).editSpec().withCompletionMode("Indexed").endSpec().withNewStatus()
                 .withCompletedIndexes("1-3").withSucceeded(3).endStatus().build();
         JobPlan plan = plan(job, indexed(pod("a", "Running"), 0), indexed(pod("b", "Running"), 4));
-        assertThat(plan.staffing().surplus()).extracting(JobPod::uid).containsExactly("b");
+        assertThat(plan.podChanges().surplus()).extracting(JobPod::uid).containsExactly("b");
         assertThat(plan.status().getCompletedIndexes()).isEqualTo("1");
         assertThat(plan.status().getSucceeded()).isEqualTo(1);
     }
@@ -267,8 +267,8 @@ class JobPlanTest {
     void ofTwoPodsOfOneIndexTheOneThatIsFurtherStays() {
         Job job = job(2, 2).editSpec().withCompletionMode("Indexed").endSpec().build();
         JobPlan plan = plan(job, indexed(pod("a", "Pending"), 0), indexed(pod("b", "Running"), 0));
-        assertThat(plan.staffing().surplus()).extracting(JobPod::uid).containsExactly("a");
-        assertThat(plan.staffing().created()).isEmpty();
+        assertThat(plan.podChanges().surplus()).extracting(JobPod::uid).containsExactly("a");
+        assertThat(plan.podChanges().created()).isEmpty();
     }
 
     @Test
@@ -276,7 +276,7 @@ class JobPlanTest {
         Job job = job(3, 3).editSpec().withCompletionMode("Indexed").editTemplate().editSpec().addNewContainer()
                 .withName("other").addNewEnv().withName("JOB_COMPLETION_INDEX").withValue("mine").endEnv()
                 .endContainer().endSpec().endTemplate().endSpec().build();
-        Pod pod = JobPods.create(new JobPicture(job, List.of(), JobMemory.NONE, NOW), 2);
+        Pod pod = JobPods.create(new JobSnapshot(job, List.of(), JobMemory.NONE, NOW), 2);
         assertThat(pod.getMetadata().getGenerateName()).isEqualTo("j-2-");
         assertThat(pod.getMetadata().getFinalizers()).containsExactly("batch.kubernetes.io/job-tracking");
         assertThat(pod.getMetadata().getLabels()).containsEntry("batch.kubernetes.io/job-completion-index", "2");
@@ -290,7 +290,7 @@ class JobPlanTest {
     @Test
     void aPodThatLostItsFinalizerButWasNotDeletedIsDeletedAfterAll() {
         Pod half = untracked(pod("a", "Running").build());
-        assertThat(plan(job(2, 2).build(), half, pod("b", "Running").build()).staffing().surplus())
+        assertThat(plan(job(2, 2).build(), half, pod("b", "Running").build()).podChanges().surplus())
                 .extracting(JobPod::uid).containsExactly("a");
     }
 
@@ -310,7 +310,7 @@ class JobPlanTest {
     }
 
     private static JobPlan plan(Job job, Pod... pods) {
-        return JobPlan.of(new JobPicture(job, List.of(pods), JobMemory.NONE, NOW));
+        return JobPlan.of(new JobSnapshot(job, List.of(pods), JobMemory.NONE, NOW));
     }
 
     private static JobBuilder job(int completions, int parallelism) {
@@ -326,7 +326,7 @@ class JobPlanTest {
 
     private static PodBuilder pod(String name, String phase) {
         return new PodBuilder().withNewMetadata().withName(name).withNamespace("ns").withUid(name)
-                .withFinalizers(JobMarks.TRACKING).withCreationTimestamp("2026-01-01T11:00:00Z").endMetadata()
+                .withFinalizers(JobPodMetadata.TRACKING).withCreationTimestamp("2026-01-01T11:00:00Z").endMetadata()
                 .withNewSpec().withNodeName("n").endSpec().withNewStatus().withPhase(phase).endStatus();
     }
 
@@ -337,7 +337,7 @@ class JobPlanTest {
     }
 
     private static Pod indexed(PodBuilder pod, int index) {
-        return pod.editMetadata().addToAnnotations(JobMarks.INDEX, String.valueOf(index)).endMetadata().build();
+        return pod.editMetadata().addToAnnotations(JobPodMetadata.INDEX, String.valueOf(index)).endMetadata().build();
     }
 
     private static Pod exited(String name, int index, int code) {

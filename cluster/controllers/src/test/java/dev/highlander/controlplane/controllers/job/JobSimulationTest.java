@@ -128,7 +128,7 @@ class JobSimulationTest {
             assertThat(Counts.of(status.getActive()) + Counts.of(status.getTerminating())).isZero();
             for (TreeMap<Long, @Nullable Pod> versions : pods.values()) {
                 Pod last = last(versions);
-                assertThat(JobMarks.tracked(last)).as("still tracked: %s", last).isFalse();
+                assertThat(JobPodMetadata.tracked(last)).as("still tracked: %s", last).isFalse();
                 if (!everBooked.contains(uid(last)) && !excused.contains(uid(last))) {
                     boolean counted = IndexSet.parse(status.getCompletedIndexes(), 99).contains(index(last));
                     boolean ignored = PodStates.condition(last, "DisruptionTarget") != null
@@ -156,7 +156,7 @@ class JobSimulationTest {
         }
 
         private static int index(Pod pod) {
-            return JobMarks.number(pod, JobMarks.INDEX);
+            return JobPodMetadata.number(pod, JobPodMetadata.INDEX);
         }
 
         /** The last state that a pod was seen in. */
@@ -245,11 +245,11 @@ class JobSimulationTest {
             }
             long seenAt = jobs.floorKey(jobsSeen);
             try {
-                JobPicture picture = new JobPicture(seen, present(podsSeen), memory, now);
-                JobPlan plan = JobPlan.of(picture);
-                assertThat(idle(picture, plan)).as("nothing is done, and nothing will ever be: %s", plan).isFalse();
-                if (!staff(picture, plan.staffing())) {
-                    plan = JobPlan.withoutStaffing(picture);
+                JobSnapshot snapshot = new JobSnapshot(seen, present(podsSeen), memory, now);
+                JobPlan plan = JobPlan.of(snapshot);
+                assertThat(idle(snapshot, plan)).as("nothing is done, and nothing will ever be: %s", plan).isFalse();
+                if (!staff(snapshot, plan.podChanges())) {
+                    plan = JobPlan.withoutPodChanges(snapshot);
                 }
                 for (JobPod pod : plan.released()) {
                     write();
@@ -258,9 +258,9 @@ class JobSimulationTest {
                     }
                     untrack(pod.uid());
                 }
-                memory = memory.released(picture, plan);
-                if (!plan.status().equals(picture.status()) && report(seenAt, picture.status(), plan.status())) {
-                    memory = memory.reported(picture);
+                memory = memory.released(snapshot, plan);
+                if (!plan.status().equals(snapshot.status()) && report(seenAt, snapshot.status(), plan.status())) {
+                    memory = memory.reported(snapshot);
                 }
             } catch (Crash _) {
                 crash();
@@ -268,10 +268,10 @@ class JobSimulationTest {
         }
 
         /** Whether a job that should run has no pods whose events could wake it, and no time at which it wakes. */
-        private static boolean idle(JobPicture picture, JobPlan plan) {
-            return plan.staffing().created().isEmpty() && plan.released().isEmpty()
-                    && plan.status().equals(picture.status()) && plan.again() == null
-                    && picture.active().isEmpty() && picture.terminating() == 0 && !picture.terms().suspended();
+        private static boolean idle(JobSnapshot snapshot, JobPlan plan) {
+            return plan.podChanges().created().isEmpty() && plan.released().isEmpty()
+                    && plan.status().equals(snapshot.status()) && plan.again() == null
+                    && snapshot.active().isEmpty() && snapshot.terminating() == 0 && !snapshot.settings().suspended();
         }
 
         private void write() {
@@ -281,13 +281,13 @@ class JobSimulationTest {
         }
 
         /** Returns whether all writes succeeded. A pod that has changed since it was read is not deleted as surplus. */
-        private boolean staff(JobPicture picture, Staffing staffing) {
-            for (JobPod pod : staffing.dismissed()) {
+        private boolean staff(JobSnapshot snapshot, PodChanges podChanges) {
+            for (JobPod pod : podChanges.dismissed()) {
                 write();
                 delete(pod.uid());
                 podsSeen = revision;
             }
-            for (JobPod pod : staffing.surplus()) {
+            for (JobPod pod : podChanges.surplus()) {
                 write();
                 Pod newest = requireNonNull(pods.get(pod.uid())).lastEntry().getValue();
                 if (newest != null && !newest.getMetadata().getResourceVersion()
@@ -300,21 +300,21 @@ class JobSimulationTest {
                 delete(pod.uid());
                 podsSeen = revision;
             }
-            for (int index : staffing.created()) {
+            for (int index : podChanges.created()) {
                 write();
-                create(picture, index);
+                create(snapshot, index);
                 podsSeen = revision;
             }
             return true;
         }
 
-        private void create(JobPicture picture, int index) {
+        private void create(JobSnapshot snapshot, int index) {
             String uid = "p" + pods.size();
-            Pod pod = new PodBuilder(JobPods.create(picture, index)).editMetadata().withName(uid).withUid(uid)
+            Pod pod = new PodBuilder(JobPods.create(snapshot, index)).editMetadata().withName(uid).withUid(uid)
                     .withCreationTimestamp(JobConditions.time(now)).endMetadata().build();
             List<Pod> active = present(revision).stream().filter(PodStates::active).toList();
             assertThat(active.size()).as("active pods before one more").isLessThan(job().getSpec().getParallelism());
-            if (index != JobMarks.NONE) {
+            if (index != JobPodMetadata.NONE) {
                 assertThat(active).as("pods of index %s", index).noneMatch(other -> index(other) == index);
                 String completed = job().getStatus() == null ? null : job().getStatus().getCompletedIndexes();
                 assertThat(IndexSet.parse(completed, 99).contains(index)).as("index %s is done", index).isFalse();
@@ -327,7 +327,7 @@ class JobSimulationTest {
         private void untrack(String uid) {
             TreeMap<Long, @Nullable Pod> versions = requireNonNull(pods.get(uid));
             Pod newest = versions.lastEntry().getValue();
-            if (newest != null && JobMarks.tracked(newest)) {
+            if (newest != null && JobPodMetadata.tracked(newest)) {
                 store(new PodBuilder(newest).editMetadata().withFinalizers(List.of()).endMetadata().build());
             }
         }
@@ -338,11 +338,11 @@ class JobSimulationTest {
             if (jobs.lastKey() != seenAt) {
                 return false;
             }
-            Set<String> booked = booked(after);
-            booked.removeAll(booked(before));
-            booked.forEach(uid -> assertThat(everBooked.add(uid)).as("%s is counted again", uid).isTrue());
-            Set<String> counted = booked(before);
-            counted.removeAll(booked(after));
+            Set<String> recorded = recorded(after);
+            recorded.removeAll(recorded(before));
+            recorded.forEach(uid -> assertThat(everBooked.add(uid)).as("%s is counted again", uid).isTrue());
+            Set<String> counted = recorded(before);
+            counted.removeAll(recorded(after));
             boolean indexed = after.getCompletedIndexes() != null
                     || "Indexed".equals(job().getSpec().getCompletionMode());
             int sum = Counts.of(after.getFailed()) - Counts.of(before.getFailed())
@@ -353,7 +353,7 @@ class JobSimulationTest {
             return true;
         }
 
-        private static Set<String> booked(JobStatus status) {
+        private static Set<String> recorded(JobStatus status) {
             Set<String> uids = new HashSet<>();
             var uncounted = status.getUncountedTerminatedPods();
             if (uncounted != null) {

@@ -54,7 +54,7 @@ class TerminationConditionsTest {
 
     @Test
     void failuresAreNamed() {
-        Remains remains = new Remains(Map.of("metrics.k8s.io/v1beta1", "503"), Map.of("secrets.", "forbidden"),
+        RemainingContent remains = new RemainingContent(Map.of("metrics.k8s.io/v1beta1", "503"), Map.of("secrets.", "forbidden"),
                 Map.of(), Map.of());
         List<NamespaceCondition> conditions = TerminationConditions.of(remains, null, NOW);
 
@@ -65,8 +65,8 @@ class TerminationConditionsTest {
                 .isEqualTo("Failed to delete all resource types, 1 remaining: secrets.: forbidden");
     }
 
-    private static Remains remains(Map<String, Integer> objects, Map<String, Integer> finalizers) {
-        return new Remains(Map.of(), Map.of(), objects, finalizers);
+    private static RemainingContent remains(Map<String, Integer> objects, Map<String, Integer> finalizers) {
+        return new RemainingContent(Map.of(), Map.of(), objects, finalizers);
     }
 
     private static String message(List<NamespaceCondition> conditions, String type) {

@@ -55,7 +55,7 @@ class ReplicaDecisionsTest {
     @Test
     void aPodBecomesAvailableAfterItHasBeenReadyForLongEnough() {
         List<Pod> pods = List.of(ready("a", 4), ready("b", 7), ready("c", 10));
-        WantedReplicas wanted = wanted(3, 10);
+        DesiredReplicas wanted = wanted(3, 10);
 
         ReplicaStatus status = ReplicaDecisions.status(wanted, pods, null, NOW);
         assertThat(status.ready()).isEqualTo(3);
@@ -74,16 +74,16 @@ class ReplicaDecisionsTest {
         });
 
         ReplicaSets kind = new ReplicaSets();
-        WantedReplicas later = kind.read(kind.with(set(1, 0), failed));
+        DesiredReplicas later = kind.read(kind.with(set(1, 0), failed));
         assertThat(ReplicaDecisions.status(later, List.of(), "still", NOW.plusSeconds(9))).isEqualTo(failed);
         assertThat(ReplicaDecisions.status(later, List.of(ready("a", 1)), null, NOW).conditions()).isEmpty();
     }
 
-    private static Step step(WantedReplicas wanted, List<Pod> pods) {
+    private static Step step(DesiredReplicas wanted, List<Pod> pods) {
         return ReplicaDecisions.step(wanted, pods, () -> pods, NOW);
     }
 
-    private static WantedReplicas wanted(int replicas, int minReady) {
+    private static DesiredReplicas wanted(int replicas, int minReady) {
         return new ReplicaSets().read(set(replicas, minReady));
     }
 

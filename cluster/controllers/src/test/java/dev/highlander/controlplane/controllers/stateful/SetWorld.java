@@ -109,7 +109,7 @@ final class SetWorld {
                         .build());
             }
             case Step.LabelPod(int ordinal, _) -> change(ordinal, pod -> pod.editMetadata()
-                    .addToLabels(Identity.placeLabels(set, ordinal)).endMetadata());
+                    .addToLabels(Identity.identityLabels(set, ordinal)).endMetadata());
             case Step.DeletePod(int ordinal, Pod pod) -> {
                 if (pods.get(ordinal) != null
                         && pods.get(ordinal).getMetadata().getUid().equals(pod.getMetadata().getUid())) {

@@ -98,7 +98,7 @@ class BindingSimulationTest {
             boolean written = switch (Binding.next(volume, claim)) {
                 case RESERVE -> {
                     PersistentVolume next = new PersistentVolumeBuilder(volume).editMetadata()
-                            .addToAnnotations(Marks.CHOSEN, "yes").endMetadata().editSpec().withNewClaimRef()
+                            .addToAnnotations(VolumeAnnotations.BOUND_BY_CONTROLLER, "yes").endMetadata().editSpec().withNewClaimRef()
                             .withNamespace("n").withName(claim.getMetadata().getName())
                             .withUid(claim.getMetadata().getUid()).endClaimRef().endSpec().build();
                     boolean done = volumes.write(volume, next);
@@ -111,9 +111,9 @@ class BindingSimulationTest {
                     volume = next;
                     yield done;
                 }
-                case FASTEN -> {
+                case SET_VOLUME_NAME -> {
                     PersistentVolumeClaim next = new PersistentVolumeClaimBuilder(claim).editMetadata()
-                            .addToAnnotations(Marks.BOUND, "yes").endMetadata().editSpec()
+                            .addToAnnotations(VolumeAnnotations.BOUND, "yes").endMetadata().editSpec()
                             .withVolumeName(volume.getMetadata().getName()).endSpec().build();
                     boolean done = claims.write(claim, next);
                     claim = next;

@@ -44,7 +44,7 @@ public record PodCourse(Span starts, Span readies, Optional<Span> runs, int exit
      *
      * @throws IllegalArgumentException if an annotation is invalid; the message names it
      */
-    PodCourse asToldBy(Pod pod) {
+    PodCourse withOverridesOf(Pod pod) {
         Map<String, String> labels = pod.getMetadata().getLabels() == null ? Map.of() : pod.getMetadata().getLabels();
         PodCourse course = switch (labels.getOrDefault(OUTCOME, "")) {
             case "succeed" -> new PodCourse(starts, readies, Optional.of(Span.NONE), 0, 0, stops);

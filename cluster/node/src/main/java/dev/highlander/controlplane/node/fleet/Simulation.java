@@ -102,7 +102,7 @@ public record Simulation(List<NodeGroup> nodes, List<PodRule> pods, Optional<Spa
                 .map(PodRule::course).orElseGet(() -> jobs.isPresent() && isJob(pod)
                         ? new PodCourse(Span.NONE, Span.NONE, jobs, 0, 0, Span.NONE)
                         : PodCourse.STEADY)
-                .asToldBy(pod);
+                .withOverridesOf(pod);
     }
 
     private static boolean isJob(Pod pod) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #close()}, which any thread may call. Reading is for one thread.
  */
 public final class LogStream extends InputStream {
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int BLOCK = 64 * 1024;
     private static final byte[] NEWLINE = {'\n'};
 
@@ -132,7 +132,7 @@ public final class LogStream extends InputStream {
 
     private long await(long seen) throws IOException {
         try {
-            return source.await(seen, PATIENCE);
+            return source.await(seen, POLL_INTERVAL);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             release();

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node.network;
 
-import dev.highlander.controlplane.node.network.Front.Backend;
+import dev.highlander.controlplane.node.network.Frontend.Backend;
 import dev.highlander.ownership.time.TimeSource;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -21,9 +21,9 @@ final class Backends {
     private Duration affinity = Duration.ZERO;
     private int next;
     /** The affinity table, in LRU order. */
-    private final Map<InetAddress, Led> clients = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<InetAddress, Affinity> clients = new LinkedHashMap<>(16, 0.75f, true);
 
-    private record Led(Backend to, long at) {}
+    private record Affinity(Backend to, long at) {}
 
     Backends(TimeSource time) {
         this.time = time;
@@ -43,7 +43,7 @@ final class Backends {
         }
         List<Backend> order = new ArrayList<>(all);
         Collections.rotate(order, -Math.floorMod(next++, all.size()));
-        Led before = clients.get(client);
+        Affinity before = clients.get(client);
         if (before != null && time.since(before.at()).compareTo(affinity) < 0) {
             order.remove(before.to());
             order.addFirst(before.to());
@@ -56,7 +56,7 @@ final class Backends {
         if (affinity.isZero()) {
             return;
         }
-        clients.put(client, new Led(backend, time.nanos()));
+        clients.put(client, new Affinity(backend, time.nanos()));
         if (clients.size() > MOST_CLIENTS) {
             clients.remove(clients.keySet().iterator().next());
         }

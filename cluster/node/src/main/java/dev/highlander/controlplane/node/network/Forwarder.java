@@ -10,7 +10,7 @@ interface Forwarder extends AutoCloseable {
      * @throws java.net.BindException if the address is not this machine's, or its port is taken
      * @throws IOException if it cannot be opened for another reason
      */
-    static Forwarder open(Front.Listen listen, Backends backends) throws IOException {
+    static Forwarder open(Frontend.Listen listen, Backends backends) throws IOException {
         return switch (listen.protocol()) {
             case TCP -> TcpForwarder.open(listen, backends);
             case UDP -> UdpForwarder.open(listen, backends);

@@ -34,7 +34,7 @@ public final class HostPorts implements AutoCloseable {
 
     private record Listener(Forwarder forwarder, Backends backends) {}
 
-    private record Reservation(String pod, List<Port> ports, Map<Front.Listen, Listener> listeners) {}
+    private record Reservation(String pod, List<Port> ports, Map<Frontend.Listen, Listener> listeners) {}
 
     /** A port without a {@code hostIP} is opened at these addresses, so that a node on loopback exposes nothing to its network. */
     public HostPorts(List<String> nodeAddresses, TimeSource time) {
@@ -82,9 +82,9 @@ public final class HostPorts implements AutoCloseable {
                 continue;
             }
             for (String at : port.address.equals(ANY) ? nodeAddresses : List.of(port.address)) {
-                Front.Listen listen = new Front.Listen(Front.Protocol.valueOf(port.protocol), at, port.host);
+                Frontend.Listen listen = new Frontend.Listen(Frontend.Protocol.valueOf(port.protocol), at, port.host);
                 try {
-                    listener(reservation, listen).backends.set(List.of(new Front.Backend(address, port.container)),
+                    listener(reservation, listen).backends.set(List.of(new Frontend.Backend(address, port.container)),
                             Duration.ZERO);
                 } catch (IOException e) {
                     failures.add("cannot listen at host port " + listen + ": " + e.getMessage());
@@ -107,7 +107,7 @@ public final class HostPorts implements AutoCloseable {
         List.copyOf(reservations.keySet()).forEach(this::release);
     }
 
-    private Listener listener(Reservation reservation, Front.Listen listen) throws IOException {
+    private Listener listener(Reservation reservation, Frontend.Listen listen) throws IOException {
         Listener listener = reservation.listeners.get(listen);
         if (listener == null) {
             Backends backends = new Backends(time);

@@ -30,7 +30,7 @@ final class LoopbackAddresses implements AutoCloseable {
     /** Where {@code ip} may be. */
     static final List<Path> PLACES = List.of(Path.of("/usr/sbin/ip"), Path.of("/sbin/ip"),
             Path.of("/usr/bin/ip"), Path.of("/bin/ip"));
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String LISTENING = "0A";
     private static final String MAPPED = "0000000000000000FFFF0000";
 
@@ -165,6 +165,6 @@ final class LoopbackAddresses implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(ip);
         builder.command().addAll(List.of(arguments));
         builder.redirectErrorStream(true);
-        return ProgramResult.of(builder, PATIENCE).output();
+        return ProgramResult.of(builder, TIMEOUT).output();
     }
 }

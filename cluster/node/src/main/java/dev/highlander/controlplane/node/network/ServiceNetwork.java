@@ -45,7 +45,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServiceNetwork.class);
     private static final Path ETC = Path.of("/etc");
     /** How long a pod that starts with the cluster waits for the service network. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration AGAIN = Duration.ofSeconds(5);
 
     private final KubernetesClient client;
@@ -53,9 +53,9 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     private final List<Path> programs;
     private final Informers informers = new Informers();
     private final ServiceView view;
-    private final ServiceFronts fronts;
+    private final ServiceProxy fronts;
     private final ReachabilityCondition condition;
-    private final NameFiles files = new NameFiles(ETC);
+    private final DnsFiles files = new DnsFiles(ETC);
     private final CountDownLatch decided = new CountDownLatch(1);
     private final Thread worker;
     private volatile @Nullable LoopbackAddresses addresses;
@@ -69,7 +69,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         this.range = range;
         this.programs = programs;
         this.view = new ServiceView(client, informers);
-        this.fronts = new ServiceFronts(client, view, node, clock, time);
+        this.fronts = new ServiceProxy(client, view, node, clock, time);
         this.condition = new ReachabilityCondition(client, node, clock, time);
         this.worker = Thread.ofVirtual().name("service-network").unstarted(this::run);
     }
@@ -122,7 +122,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     public void close() {
         worker.interrupt();
         try {
-            worker.join(PATIENCE);
+            worker.join(TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -138,7 +138,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     }
 
     private void awaitDecision() throws InterruptedException {
-        if (!decided.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!decided.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             log.debug("a container does not wait for the services any longer");
         }
     }
@@ -169,7 +169,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
                 open = LoopbackAddresses.open(programs, range);
                 addresses = open;
             }
-            NameService service = NameService.find(client, open, range);
+            KubeDnsService service = KubeDnsService.find(client, open, range);
             return serve(open, service);
         } catch (NotAllowedException e) {
             tell(false, "NotAllowed", "services are unreachable at their cluster IPs and names: " + e.getMessage()
@@ -185,7 +185,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         }
     }
 
-    private boolean serve(LoopbackAddresses open, NameService service) throws IOException {
+    private boolean serve(LoopbackAddresses open, KubeDnsService service) throws IOException {
         CompletableFuture<Resolution> resolution = new CompletableFuture<>();
         try {
             names = NameServer.open(InetAddress.getByName(service.address()), NameServer.PORT, resolution);
@@ -203,7 +203,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     }
 
     /** Handles a DNS port that another process has bound. */
-    private boolean leave(LoopbackAddresses open, NameService service, String why) {
+    private boolean leave(LoopbackAddresses open, KubeDnsService service, String why) {
         if (service.answersFor(view.identity())) {
             nameServer = service.address();
             tell(true, "Served", "another node of the cluster on this machine serves its services");
@@ -234,7 +234,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
 
     private static List<String> machinesServers() {
         try {
-            return ResolverFile.read(Files.readString(ETC.resolve("resolv.conf"), StandardCharsets.UTF_8)).servers();
+            return ResolvConf.read(Files.readString(ETC.resolve("resolv.conf"), StandardCharsets.UTF_8)).servers();
         } catch (IOException e) {
             log.debug("the machine has no resolv.conf: {}", e.toString());
             return List.of();

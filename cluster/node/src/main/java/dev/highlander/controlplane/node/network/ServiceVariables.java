@@ -31,7 +31,7 @@ final class ServiceVariables {
         Map<String, Service> told = new TreeMap<>();
         for (Service service : services) {
             String name = service.getMetadata().getName();
-            if (!Front.hasAddress(service)) {
+            if (!Frontend.hasAddress(service)) {
                 continue;
             }
             if (links && service.getMetadata().getNamespace().equals(namespace)) {

@@ -2,9 +2,9 @@ package dev.highlander.controlplane.node.network;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.controlplane.node.network.Front.Backend;
-import dev.highlander.controlplane.node.network.Front.Listen;
-import dev.highlander.controlplane.node.network.Front.Protocol;
+import dev.highlander.controlplane.node.network.Frontend.Backend;
+import dev.highlander.controlplane.node.network.Frontend.Listen;
+import dev.highlander.controlplane.node.network.Frontend.Protocol;
 import dev.highlander.controlplane.node.network.dns.ClusterZone;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.informer.Informer;
@@ -33,7 +33,7 @@ final class ServiceView implements ClusterZone.Directory {
 
     ServiceView(KubernetesClient client, Informers informers) {
         this.services = informers.watch(client, Service.class).index(BY_ADDRESS,
-                service -> Front.hasAddress(service) ? List.of(service.getSpec().getClusterIP()) : List.of()).start();
+                service -> Frontend.hasAddress(service) ? List.of(service.getSpec().getClusterIP()) : List.of()).start();
         this.slices = informers.watch(client, EndpointSlice.class).index(BY_SERVICE,
                 slice -> ownerOf(slice).stream().map(NamespacedName::toString).toList()).start();
         this.namespaces = informers.watch(client, Namespace.class).start();
@@ -83,7 +83,7 @@ final class ServiceView implements ClusterZone.Directory {
     /** Returns the address of the {@code kubernetes} Service, if it exists. */
     Optional<Listen> apiServer() {
         Service service = service(API);
-        return service == null || !Front.hasAddress(service) || service.getSpec().getPorts().isEmpty()
+        return service == null || !Frontend.hasAddress(service) || service.getSpec().getPorts().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Listen(Protocol.TCP, service.getSpec().getClusterIP(),
                         service.getSpec().getPorts().getFirst().getPort()));
@@ -94,7 +94,7 @@ final class ServiceView implements ClusterZone.Directory {
         Service service = service(API);
         return service == null
                 ? Optional.empty()
-                : Front.of(service, slices(service), "").stream().flatMap(front -> front.backends().stream())
+                : Frontend.of(service, slices(service), "").stream().flatMap(front -> front.backends().stream())
                         .findFirst();
     }
 

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node.network;
 
-import dev.highlander.controlplane.node.network.Front.Backend;
+import dev.highlander.controlplane.node.network.Frontend.Backend;
 import dev.highlander.controlplane.node.network.dns.Listening;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -34,7 +34,7 @@ final class TcpForwarder implements Forwarder {
         this.backends = backends;
     }
 
-    static TcpForwarder open(Front.Listen listen, Backends backends) throws IOException {
+    static TcpForwarder open(Frontend.Listen listen, Backends backends) throws IOException {
         ServerSocketChannel server = ServerSocketChannel.open();
         try {
             server.setOption(StandardSocketOptions.SO_REUSEADDR, true);

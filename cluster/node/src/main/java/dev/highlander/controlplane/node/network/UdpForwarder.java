@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node.network;
 
-import dev.highlander.controlplane.node.network.Front.Backend;
+import dev.highlander.controlplane.node.network.Frontend.Backend;
 import dev.highlander.controlplane.node.network.dns.Listening;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class UdpForwarder implements Forwarder {
     private static final Logger log = LoggerFactory.getLogger(UdpForwarder.class);
     private static final int LARGEST = 65_535;
-    private static final Duration SILENCE = Duration.ofMinutes(1);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
     /** The session limit. The least recently active client is evicted. */
     private static final int MOST_CLIENTS = 1000;
 
@@ -39,7 +39,7 @@ final class UdpForwarder implements Forwarder {
         this.backends = backends;
     }
 
-    static UdpForwarder open(Front.Listen listen, Backends backends) throws IOException {
+    static UdpForwarder open(Frontend.Listen listen, Backends backends) throws IOException {
         UdpForwarder forwarder = new UdpForwarder(
                 new DatagramSocket(new InetSocketAddress(listen.address(), listen.port())), backends);
         forwarder.listening.start("service " + listen, forwarder::receive);
@@ -85,7 +85,7 @@ final class UdpForwarder implements Forwarder {
             }
             DatagramSocket pod = new DatagramSocket();
             pod.connect(new InetSocketAddress(order.getFirst().address(), order.getFirst().port()));
-            pod.setSoTimeout((int) SILENCE.toMillis());
+            pod.setSoTimeout((int) IDLE_TIMEOUT.toMillis());
             backends.led(((InetSocketAddress) client).getAddress(), order.getFirst());
             clients.put(client, pod);
             if (clients.size() > MOST_CLIENTS) {

@@ -64,7 +64,7 @@ final class Lifecycle {
                 mains.forEach(main -> keepRunning(main, restartPolicy, false));
             }
             ephemerals.stream().filter(ephemeral -> current(ephemeral) == null)
-                    .forEach(ephemeral -> startUnlessHindered(ephemeral, 0, 0, false));
+                    .forEach(ephemeral -> startUnlessBlocked(ephemeral, 0, 0, false));
         }
         deadline().filter(end -> !ending()).ifPresent(this::wakeAt);
     }
@@ -195,7 +195,7 @@ final class Lifecycle {
 
     private void keepRunning(Container container, String policy, boolean init) {
         switch (current(container)) {
-            case null -> startUnlessHindered(container, 0, 0, init);
+            case null -> startUnlessBlocked(container, 0, 0, init);
             case ContainerState.Creating _ -> {
                 // The runtime reports when it has started.
             }
@@ -232,10 +232,10 @@ final class Lifecycle {
             wakeAt(ready);
             return;
         }
-        startUnlessHindered(container, exited.attempt().number() + 1, streak, init);
+        startUnlessBlocked(container, exited.attempt().number() + 1, streak, init);
     }
 
-    private void startUnlessHindered(Container container, int number, int streak, boolean init) {
+    private void startUnlessBlocked(Container container, int number, int streak, boolean init) {
         if (view.preparation().isPresent()) {
             wakeAt(view.preparation().get().until());
             return;

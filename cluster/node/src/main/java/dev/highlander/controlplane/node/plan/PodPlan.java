@@ -19,7 +19,7 @@ public record PodPlan(List<Action> actions, PodStatus status, Optional<Duration>
         PodView view = observed.failedIfInterrupted();
         Lifecycle lifecycle = new Lifecycle(view);
         lifecycle.decide();
-        PodStatus status = new StatusOf(view, lifecycle).status();
+        PodStatus status = new PodStatuses(view, lifecycle).status();
         boolean finished = view.pod().getMetadata().getDeletionTimestamp() != null && !lifecycle.lives();
         return new PodPlan(List.copyOf(lifecycle.actions()), status, lifecycle.again(), finished);
     }

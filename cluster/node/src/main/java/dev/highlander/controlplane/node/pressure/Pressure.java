@@ -23,7 +23,7 @@ public record Pressure(Map<Signal, Long> lacking, Map<Signal, Reserve> left, Map
     /** The state before the first measurement. */
     public static final Pressure NONE = new Pressure(Map.of(), Map.of(), Map.of());
     /** A kubelet's {@code evictionPressureTransitionPeriod}. */
-    private static final Duration LASTING = Duration.ofMinutes(5);
+    private static final Duration TRANSITION_PERIOD = Duration.ofMinutes(5);
 
     public Pressure {
         lacking = Map.copyOf(lacking);
@@ -36,7 +36,7 @@ public record Pressure(Map<Signal, Long> lacking, Map<Signal, Reserve> left, Map
         Map<Signal, Long> missing = new EnumMap<>(Signal.class);
         Map<Signal, Instant> last = new EnumMap<>(Signal.class);
         seen.forEach((signal, time) -> {
-            if (Duration.between(time, at).compareTo(LASTING) < 0) {
+            if (Duration.between(time, at).compareTo(TRANSITION_PERIOD) < 0) {
                 last.put(signal, time);
             }
         });

@@ -61,7 +61,7 @@ public final class ContainerProbes implements AutoCloseable {
         put(ProbeState.Kind.LIVENESS, container.getLivenessProbe(), false);
         put(ProbeState.Kind.READINESS, container.getReadinessProbe(), wasReady);
         if (wasReady && probes.containsKey(ProbeState.Kind.STARTUP)) {
-            states.put(ProbeState.Kind.STARTUP, ProbeState.believed(true));
+            states.put(ProbeState.Kind.STARTUP, ProbeState.restored(true));
         }
     }
 
@@ -97,12 +97,12 @@ public final class ContainerProbes implements AutoCloseable {
         asking.forEach(Thread::interrupt);
     }
 
-    private void put(ProbeState.Kind kind, @Nullable Probe probe, boolean believed) {
+    private void put(ProbeState.Kind kind, @Nullable Probe probe, boolean restored) {
         if (probe == null) {
             return;
         }
         probes.put(kind, probe);
-        states.put(kind, believed ? ProbeState.believed(true) : ProbeState.initial(kind));
+        states.put(kind, restored ? ProbeState.restored(true) : ProbeState.initial(kind));
 
     }
 
@@ -142,15 +142,15 @@ public final class ContainerProbes implements AutoCloseable {
     private void turn(ProbeState.Kind kind) {
         Probe probe = Objects.requireNonNull(probes.get(kind));
         try {
-            Answer answer = answer(probe);
-            apply(kind, probe, answer);
+            ProbeResult result = result(probe);
+            apply(kind, probe, result);
             schedule(kind, seconds(probe.getPeriodSeconds(), 10));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private Answer answer(Probe probe) throws InterruptedException {
+    private ProbeResult result(Probe probe) throws InterruptedException {
         Duration timeout = seconds(probe.getTimeoutSeconds(), 1);
         if (probe.getExec() != null) {
             return prober.exec(attempt, probe.getExec(), timeout);
@@ -162,28 +162,28 @@ public final class ContainerProbes implements AutoCloseable {
             return prober.tcp(attempt, container, probe.getTcpSocket(), timeout);
         }
         return probe.getGrpc() == null
-                ? Answer.bad("the probe has no handler; expected exec, httpGet, tcpSocket or grpc")
+                ? ProbeResult.bad("the probe has no handler; expected exec, httpGet, tcpSocket or grpc")
                 : prober.grpc(attempt, probe.getGrpc(), timeout);
     }
 
-    private void apply(ProbeState.Kind kind, Probe probe, Answer answer) {
+    private void apply(ProbeState.Kind kind, Probe probe, ProbeResult result) {
         boolean news;
-        String failure = kind.title() + " probe failed: " + answer.output();
+        String failure = kind.title() + " probe failed: " + result.output();
         synchronized (this) {
             if (closed) {
                 return;
             }
             Health before = health();
             states.computeIfPresent(kind,
-                    (_, state) -> state.after(answer.success(), number(probe.getSuccessThreshold(), 1),
+                    (_, state) -> state.after(result.success(), number(probe.getSuccessThreshold(), 1),
                             number(probe.getFailureThreshold(), 3)));
             news = !before.equals(health());
-            if (!answer.success() && kind != ProbeState.Kind.READINESS
+            if (!result.success() && kind != ProbeState.Kind.READINESS
                     && verdict(kind.title(), states.get(kind)).isPresent()) {
                 fatalFailure = Optional.of(failure);
             }
         }
-        if (!answer.success()) {
+        if (!result.success()) {
             events.accept("Unhealthy", failure);
         }
         if (news) {

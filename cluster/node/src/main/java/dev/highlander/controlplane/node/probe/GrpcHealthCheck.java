@@ -38,7 +38,7 @@ final class GrpcHealthCheck {
     private GrpcHealthCheck() {}
 
     /** Succeeds if the server reports the service, or itself for an empty name, as {@code SERVING} within the timeout. */
-    static Answer call(String host, int port, String service, Duration timeout) {
+    static ProbeResult call(String host, int port, String service, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         String address = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
         try (Socket socket = new Socket()) {
@@ -46,10 +46,10 @@ final class GrpcHealthCheck {
             socket.getOutputStream().write(request(address, service));
             return interpret(response(socket, deadline), service);
         } catch (SocketTimeoutException _) {
-            return Answer.bad("timeout: health rpc to " + address + " did not complete within " + timeout.toSeconds()
+            return ProbeResult.bad("timeout: health rpc to " + address + " did not complete within " + timeout.toSeconds()
                     + "s");
         } catch (IOException e) {
-            return Answer.bad("health rpc to " + address + " failed: "
+            return ProbeResult.bad("health rpc to " + address + " failed: "
                     + (e.getMessage() == null ? "the connection was closed" : e.getMessage()));
         }
     }
@@ -113,16 +113,16 @@ final class GrpcHealthCheck {
         throw new IOException("the response is longer than " + MAX_FRAME + " bytes");
     }
 
-    private static Answer interpret(byte[] body, String service) {
+    private static ProbeResult interpret(byte[] body, String service) {
         if (body.length < PREFIX) {
-            return Answer.bad("health rpc failed: the server does not implement grpc.health.v1.Health"
+            return ProbeResult.bad("health rpc failed: the server does not implement grpc.health.v1.Health"
                     + (service.isEmpty() ? "" : " or does not know the service \"" + service + "\""));
         }
         int number = body.length >= PREFIX + 2 && body[PREFIX] == STATUS_TAG ? body[PREFIX + 1] & 0xff : 0;
         String status = number < STATUSES.size() ? STATUSES.get(number) : Integer.toString(number);
         return status.equals("SERVING")
-                ? Answer.good("")
-                : Answer.bad("service unhealthy (responded with \"" + status + "\")");
+                ? ProbeResult.good("")
+                : ProbeResult.bad("service unhealthy (responded with \"" + status + "\")");
     }
 
     private static void write(OutputStream out, int type, int flags, int stream, byte[] payload) throws IOException {

@@ -22,20 +22,20 @@ public final class Hooks {
      */
     public Optional<String> run(Attempt attempt, Container container, LifecycleHandler hook, Duration bound)
             throws InterruptedException {
-        Answer answer;
+        ProbeResult result;
         if (hook.getExec() != null) {
-            answer = prober.exec(attempt, hook.getExec(), bound);
+            result = prober.exec(attempt, hook.getExec(), bound);
         } else if (hook.getHttpGet() != null) {
-            answer = prober.http(attempt, container, hook.getHttpGet(),
+            result = prober.http(attempt, container, hook.getHttpGet(),
                     bound.isPositive() ? bound : Duration.ofMillis(1));
         } else if (hook.getSleep() != null) {
             Long seconds = hook.getSleep().getSeconds();
             Duration wanted = Duration.ofSeconds(seconds == null ? 0 : seconds);
             Thread.sleep(wanted.compareTo(bound) < 0 ? wanted : bound); // the hook's sleep action
-            answer = Answer.good("");
+            result = ProbeResult.good("");
         } else {
-            answer = Answer.bad("the hook has none of exec, httpGet and sleep");
+            result = ProbeResult.bad("the hook has none of exec, httpGet and sleep");
         }
-        return answer.success() ? Optional.empty() : Optional.of(answer.output());
+        return result.success() ? Optional.empty() : Optional.of(result.output());
     }
 }

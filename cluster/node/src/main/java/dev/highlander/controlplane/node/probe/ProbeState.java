@@ -43,7 +43,7 @@ record ProbeState(Verdict verdict, boolean last, int run) {
     }
 
     /** Restores a verdict after an agent restart. It holds until the probe's threshold overturns it. */
-    static ProbeState believed(boolean good) {
+    static ProbeState restored(boolean good) {
         return new ProbeState(good ? Verdict.SUCCESS : Verdict.FAILURE, good, 0);
     }
 

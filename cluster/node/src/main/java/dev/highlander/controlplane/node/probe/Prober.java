@@ -59,7 +59,7 @@ public final class Prober implements AutoCloseable {
         this.address = address;
         this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
-                .sslContext(trustingAnybody())
+                .sslContext(trustAllContext())
                 .executor(Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("node-probe-http-", 0).factory()))
                 .build();
     }
@@ -70,10 +70,10 @@ public final class Prober implements AutoCloseable {
     }
 
     /** Runs an exec probe, which succeeds on exit code 0 within the timeout. */
-    Answer exec(Attempt attempt, ExecAction action, Duration timeout) throws InterruptedException {
+    ProbeResult exec(Attempt attempt, ExecAction action, Duration timeout) throws InterruptedException {
         List<String> command = action.getCommand() == null ? List.of() : action.getCommand();
         if (command.isEmpty()) {
-            return Answer.bad("no command was given");
+            return ProbeResult.bad("no command was given");
         }
         try (Execution execution = runtime.exec(attempt, command)) {
             execution.input().close();
@@ -83,30 +83,30 @@ public final class Prober implements AutoCloseable {
                     task -> Thread.ofVirtual().name("node-exec-error").start(task));
             OptionalInt code = execution.await(timeout);
             if (code.isEmpty()) {
-                return Answer.bad("command " + command + " timed out after " + timeout.toSeconds() + "s");
+                return ProbeResult.bad("command " + command + " timed out after " + timeout.toSeconds() + "s");
             }
             // A background child of the command may hold its output open for ever.
             String said = output.completeOnTimeout("", 1, TimeUnit.SECONDS).join()
                     + error.completeOnTimeout("", 1, TimeUnit.SECONDS).join();
-            return new Answer(code.getAsInt() == 0, said);
+            return new ProbeResult(code.getAsInt() == 0, said);
         } catch (IOException | StartRefused e) {
-            return Answer.bad(String.valueOf(e.getMessage()));
+            return ProbeResult.bad(String.valueOf(e.getMessage()));
         }
     }
 
     /** Runs a TCP probe, which succeeds if it can connect. */
-    Answer tcp(Attempt attempt, Container container, TCPSocketAction action, Duration timeout) {
+    ProbeResult tcp(Attempt attempt, Container container, TCPSocketAction action, Duration timeout) {
         String host = host(attempt, action.getHost());
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port(container, action.getPort())), (int) timeout.toMillis());
-            return Answer.good("");
+            return ProbeResult.good("");
         } catch (IOException | IllegalArgumentException e) {
-            return Answer.bad("dial tcp " + host + ": " + e.getMessage());
+            return ProbeResult.bad("dial tcp " + host + ": " + e.getMessage());
         }
     }
 
     /** Runs an HTTP probe, which succeeds on status 200 to 399. As in Kubernetes, certificates are not verified. */
-    Answer http(Attempt attempt, Container container, HTTPGetAction action, Duration timeout)
+    ProbeResult http(Attempt attempt, Container container, HTTPGetAction action, Duration timeout)
             throws InterruptedException {
         try {
             HttpRequest request = request(attempt, container, action, timeout);
@@ -115,17 +115,17 @@ public final class Prober implements AutoCloseable {
                 int status = response.statusCode();
                 String said = new String(body.readNBytes(LONGEST_BODY), StandardCharsets.UTF_8);
                 return status >= 200 && status < 400
-                        ? Answer.good(said)
-                        : Answer.bad("HTTP probe failed with statuscode: " + status);
+                        ? ProbeResult.good(said)
+                        : ProbeResult.bad("HTTP probe failed with statuscode: " + status);
             }
         } catch (IOException | IllegalArgumentException | URISyntaxException e) {
-            return Answer.bad(
+            return ProbeResult.bad(
                     "Get \"" + action.getPath() + "\": " + (e.getMessage() == null ? e.toString() : e.getMessage()));
         }
     }
 
     /** Calls the gRPC health service; success is {@code SERVING}. */
-    Answer grpc(Attempt attempt, GRPCAction action, Duration timeout) {
+    ProbeResult grpc(Attempt attempt, GRPCAction action, Duration timeout) {
         return GrpcHealthCheck.call(host(attempt, null), action.getPort(),
                 action.getService() == null ? "" : action.getService(), timeout);
     }
@@ -181,10 +181,10 @@ public final class Prober implements AutoCloseable {
         }
     }
 
-    private static SSLContext trustingAnybody() {
+    private static SSLContext trustAllContext() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new X509ExtendedTrustManager[]{new Gullible()}, new SecureRandom());
+            context.init(null, new X509ExtendedTrustManager[]{new TrustAllManager()}, new SecureRandom());
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK has no TLS", e);
@@ -195,7 +195,7 @@ public final class Prober implements AutoCloseable {
      * Trusts every server, because a probe checks health and not identity. As an extended trust manager, it also skips
      * hostname verification.
      */
-    private static final class Gullible extends X509ExtendedTrustManager {
+    private static final class TrustAllManager extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
 

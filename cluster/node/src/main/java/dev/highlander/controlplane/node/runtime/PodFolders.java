@@ -21,7 +21,7 @@ import java.util.Optional;
 /** A runtime's pod directories, each with the pod's record in {@code pod.json} and its volumes. */
 public final class PodFolders {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String DOOMED = ".doomed-";
+    private static final String DELETING_PREFIX = ".doomed-";
 
     private final Path pods;
 
@@ -98,7 +98,7 @@ public final class PodFolders {
      */
     public void delete(PodUid uid) throws IOException {
         MemoryDirectory.delete(volumes(uid));
-        Path doomed = pods.resolve(DOOMED + uid.value());
+        Path doomed = pods.resolve(DELETING_PREFIX + uid.value());
         FileTree.delete(doomed);
         if (Files.exists(pod(uid))) {
             Files.move(pod(uid), doomed, StandardCopyOption.ATOMIC_MOVE);
@@ -109,7 +109,7 @@ public final class PodFolders {
     /** Completes deletions that an earlier process began. */
     public void deleteDoomed() throws IOException {
         for (String name : names(pods)) {
-            if (name.startsWith(DOOMED)) {
+            if (name.startsWith(DELETING_PREFIX)) {
                 FileTree.delete(pods.resolve(name));
             }
         }

@@ -56,11 +56,11 @@ class PodCourseTest {
     @Test
     void whatAnAnnotationMayBeIsSaid() {
         assertThatThrownBy(() -> PodCourse.STEADY
-                .asToldBy(pod(Map.of(), Map.of("simulation.highlander.plexobject.io/exit-code", "256"))))
+                .withOverridesOf(pod(Map.of(), Map.of("simulation.highlander.plexobject.io/exit-code", "256"))))
                 .hasMessage("annotation simulation.highlander.plexobject.io/exit-code:"
                         + " '256': expected a whole number from 0 to 255");
         assertThatThrownBy(() -> PodCourse.STEADY
-                .asToldBy(pod(Map.of(), Map.of("simulation.highlander.plexobject.io/run", "5s"))))
+                .withOverridesOf(pod(Map.of(), Map.of("simulation.highlander.plexobject.io/run", "5s"))))
                 .hasMessageContaining("unknown; expected one of starts, ready, runs, exit-code, fails, stops");
     }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.controlplane.node.network.Front.Backend;
-import dev.highlander.controlplane.node.network.Front.Listen;
-import dev.highlander.controlplane.node.network.Front.Protocol;
+import dev.highlander.controlplane.node.network.Frontend.Backend;
+import dev.highlander.controlplane.node.network.Frontend.Listen;
+import dev.highlander.controlplane.node.network.Frontend.Protocol;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testsupport.Ports;
 import java.io.IOException;

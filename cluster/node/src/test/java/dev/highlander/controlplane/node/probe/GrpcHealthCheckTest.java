@@ -54,11 +54,11 @@ class GrpcHealthCheckTest {
 
     @Test
     void onlyServingIsHealthy() {
-        assertThat(call("")).isEqualTo(Answer.good(""));
-        assertThat(call(LONG_NAME)).isEqualTo(Answer.good(""));
-        assertThat(call("down")).isEqualTo(Answer.bad("service unhealthy (responded with \"NOT_SERVING\")"));
-        assertThat(call("starting")).isEqualTo(Answer.bad("service unhealthy (responded with \"UNKNOWN\")"));
-        assertThat(call("other")).isEqualTo(Answer.bad("health rpc failed: the server does not implement "
+        assertThat(call("")).isEqualTo(ProbeResult.good(""));
+        assertThat(call(LONG_NAME)).isEqualTo(ProbeResult.good(""));
+        assertThat(call("down")).isEqualTo(ProbeResult.bad("service unhealthy (responded with \"NOT_SERVING\")"));
+        assertThat(call("starting")).isEqualTo(ProbeResult.bad("service unhealthy (responded with \"UNKNOWN\")"));
+        assertThat(call("other")).isEqualTo(ProbeResult.bad("health rpc failed: the server does not implement "
                 + "grpc.health.v1.Health or does not know the service \"other\""));
     }
 
@@ -66,12 +66,12 @@ class GrpcHealthCheckTest {
     void aServerThatNeverRespondsTimesOut() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(GrpcHealthCheck.call("127.0.0.1", silent.getLocalPort(), "", Duration.ofSeconds(1))).isEqualTo(
-                    Answer.bad("timeout: health rpc to 127.0.0.1:" + silent.getLocalPort()
+                    ProbeResult.bad("timeout: health rpc to 127.0.0.1:" + silent.getLocalPort()
                             + " did not complete within 1s"));
         }
     }
 
-    private Answer call(String service) {
+    private ProbeResult call(String service) {
         return GrpcHealthCheck.call("127.0.0.1", server.getPort(), service, TIMEOUT);
     }
 }

@@ -252,12 +252,12 @@ public final class Cluster {
 
     /** Adds or confirms a bound pod, replacing any assumed placement. */
     public void put(PodFacts pod) {
-        stand(pod, false);
+        place(pod, false);
     }
 
     /** Places a pod on a node before its binding is confirmed. */
     public void assume(PodFacts pod, String node) {
-        stand(pod.on(node), true);
+        place(pod.on(node), true);
     }
 
     /** Removes a pod. Returns its placement, or null if it had none. */
@@ -279,7 +279,7 @@ public final class Cluster {
         PodDemands demands = pod.demands();
         demands.near().forEach(term -> near.remove(term, node));
         demands.apart().forEach(term -> apart.remove(term, node));
-        demands.wishes().forEach(wish -> wishes.remove(wish, node));
+        demands.wishes().forEach(preference -> wishes.remove(preference, node));
         demands.claims().forEach(
                 use -> claimUsers.computeIfPresent(use.key(), (_, count) -> count == 1 ? null : count - 1));
         forgetIfEmpty(node);
@@ -290,16 +290,16 @@ public final class Cluster {
     public void replace(PodFacts pod) {
         Standing standing = pods.get(pod.uid());
         if (standing != null) {
-            stand(pod, standing.assumed);
+            place(pod, standing.assumed);
         }
     }
 
     /** Restores a pod that was removed for a what-if check. */
     public void putBack(Standing standing) {
-        stand(standing.pod, standing.assumed);
+        place(standing.pod, standing.assumed);
     }
 
-    private void stand(PodFacts pod, boolean assumed) {
+    private void place(PodFacts pod, boolean assumed) {
         if (!pod.placed()) {
             throw new IllegalArgumentException("pod " + pod.name() + " holds no room: it has no node or has ended");
         }
@@ -313,7 +313,7 @@ public final class Cluster {
         PodDemands demands = pod.demands();
         demands.near().forEach(term -> near.add(term, node));
         demands.apart().forEach(term -> apart.add(term, node));
-        demands.wishes().forEach(wish -> wishes.add(wish, node));
+        demands.wishes().forEach(preference -> wishes.add(preference, node));
         demands.claims().forEach(use -> claimUsers.merge(use.key(), 1, Integer::sum));
     }
 

@@ -94,9 +94,9 @@ public final class Siblings {
             return null;
         }
         Group found = new Group();
-        groups.forEach((group, stand) -> {
+        groups.forEach((group, perNode) -> {
             if (!group.terminating() && group.labels().entrySet().containsAll(selector.entrySet())) {
-                stand.forEach(found::add);
+                perNode.forEach(found::add);
             }
         });
         return found.nodes.isEmpty() ? null : found;

@@ -16,12 +16,12 @@ import java.util.Set;
  * @param nodes the allowed topologies; empty allows all nodes
  */
 public record StorageClassFacts(String name, boolean waits, boolean provisions, List<NodeQuery> nodes) {
-    private static final String MADE_BY_HAND = "kubernetes.io/no-provisioner";
+    private static final String NO_PROVISIONER = "kubernetes.io/no-provisioner";
 
     public static StorageClassFacts of(StorageClass storageClass) {
         return new StorageClassFacts(storageClass.getMetadata().getName(),
                 "WaitForFirstConsumer".equals(storageClass.getVolumeBindingMode()),
-                !MADE_BY_HAND.equals(storageClass.getProvisioner()),
+                !NO_PROVISIONER.equals(storageClass.getProvisioner()),
                 requireNonNullElse(storageClass.getAllowedTopologies(), List.<TopologySelectorTerm>of()).stream()
                         .map(StorageClassFacts::query).toList());
     }

@@ -21,8 +21,8 @@ final class NodeAffinityScore implements Score {
         }
         long[] marks = new long[nodes.size()];
         for (int i = 0; i < marks.length; i++) {
-            for (NodePreference wish : pod.demands().preferredNodes()) {
-                marks[i] += wish.query().matches(nodes.get(i).facts()) ? wish.weight() : 0;
+            for (NodePreference preference : pod.demands().preferredNodes()) {
+                marks[i] += preference.query().matches(nodes.get(i).facts()) ? preference.weight() : 0;
             }
         }
         return Score.stretch(marks);

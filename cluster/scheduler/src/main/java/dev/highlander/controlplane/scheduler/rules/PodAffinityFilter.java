@@ -23,14 +23,14 @@ final class PodAffinityFilter implements Filter {
 
     @Override
     public @Nullable Test prepare(PodFacts pod, Cluster cluster) {
-        Places unwanted = unwanted(pod, cluster);
+        Domains unwanted = unwanted(pod, cluster);
         if (pod.demands().near().isEmpty() && pod.demands().apart().isEmpty() && unwanted.isEmpty()) {
             return null;
         }
         // As in Kubernetes, an existing pod counts for affinity only if it matches all terms.
-        Places near = meant(cluster, pod.demands().near(), true);
-        Places apart = meant(cluster, pod.demands().apart(), false);
-        boolean firstOfItsKind = near.isEmpty() && meansItself(pod, cluster);
+        Domains near = matchingDomains(cluster, pod.demands().near(), true);
+        Domains apart = matchingDomains(cluster, pod.demands().apart(), false);
+        boolean firstOfItsKind = near.isEmpty() && matchesItself(pod, cluster);
         return node -> {
             for (AffinityTerm term : pod.demands().near()) {
                 boolean here = firstOfItsKind
@@ -54,11 +54,11 @@ final class PodAffinityFilter implements Filter {
 
     @Override
     public boolean heeds(PodFacts pod, PodFacts other, Cluster cluster) {
-        return anyMeans(pod.demands().near(), other, cluster) || anyMeans(pod.demands().apart(), other, cluster)
-                || anyMeans(other.demands().apart(), pod, cluster);
+        return anyMatches(pod.demands().near(), other, cluster) || anyMatches(pod.demands().apart(), other, cluster)
+                || anyMatches(other.demands().apart(), pod, cluster);
     }
 
-    private static boolean anyMeans(List<AffinityTerm> terms, PodFacts pod, Cluster cluster) {
+    private static boolean anyMatches(List<AffinityTerm> terms, PodFacts pod, Cluster cluster) {
         if (terms.isEmpty()) {
             return false;
         }
@@ -68,28 +68,28 @@ final class PodAffinityFilter implements Filter {
     }
 
     /** Returns the domains of existing pods whose anti-affinity matches this pod. */
-    private static Places unwanted(PodFacts pod, Cluster cluster) {
-        Places unwanted = new Places();
+    private static Domains unwanted(PodFacts pod, Cluster cluster) {
+        Domains unwanted = new Domains();
         String namespace = pod.name().namespace();
         Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
-        cluster.apartTerms().forEach(namespace, (term, stand) -> {
+        cluster.apartTerms().forEach(namespace, (term, perNode) -> {
             if (term.matches(namespace, namespaceLabels, pod.labels())) {
-                unwanted.add(term.topologyKey(), stand.keySet());
+                unwanted.add(term.topologyKey(), perNode.keySet());
             }
         });
         return unwanted;
     }
 
     /** Returns the domains of existing pods that match all terms or, if not {@code all}, any term. */
-    private static Places meant(Cluster cluster, List<AffinityTerm> terms, boolean all) {
-        Places places = new Places();
+    private static Domains matchingDomains(Cluster cluster, List<AffinityTerm> terms, boolean all) {
+        Domains places = new Domains();
         for (AffinityTerm term : terms) {
             List<AffinityTerm> required = all ? terms : List.of(term);
             for (String namespace : cluster.namespacesOf(term)) {
                 Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
-                cluster.groups(namespace).forEach((group, stand) -> {
+                cluster.groups(namespace).forEach((group, perNode) -> {
                     if (required.stream().allMatch(one -> one.matches(namespace, namespaceLabels, group.labels()))) {
-                        places.add(term.topologyKey(), stand.keySet());
+                        places.add(term.topologyKey(), perNode.keySet());
                     }
                 });
             }
@@ -101,14 +101,14 @@ final class PodAffinityFilter implements Filter {
      * Whether the pod matches its own affinity terms. Without this exception, the first pod of such a group could never
      * be scheduled.
      */
-    private static boolean meansItself(PodFacts pod, Cluster cluster) {
+    private static boolean matchesItself(PodFacts pod, Cluster cluster) {
         String namespace = pod.name().namespace();
         Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
         return pod.demands().near().stream().allMatch(term -> term.matches(namespace, namespaceLabels, pod.labels()));
     }
 
     /** A set of topology domains, by topology key. */
-    private static final class Places {
+    private static final class Domains {
         private final Map<String, Set<String>> values = new HashMap<>();
 
         void add(String key, Set<NodeState> nodes) {

@@ -24,7 +24,7 @@ final class PodAffinityScore implements Score {
     public long @Nullable [] marks(PodFacts pod, Cluster cluster, List<NodeState> nodes) {
         // The sum of weights, by topology key and domain.
         Map<String, Map<String, Long>> sums = new HashMap<>();
-        addOwnWishes(pod, cluster, sums);
+        addOwnPreferences(pod, cluster, sums);
         addOthers(pod, cluster, sums);
         if (sums.isEmpty()) {
             return null;
@@ -50,12 +50,12 @@ final class PodAffinityScore implements Score {
         return marks;
     }
 
-    private static void addOwnWishes(PodFacts pod, Cluster cluster, Map<String, Map<String, Long>> sums) {
-        for (AffinityPreference wish : pod.demands().wishes()) {
-            for (String namespace : cluster.namespacesOf(wish.term())) {
-                cluster.groups(namespace).forEach((group, stand) -> {
-                    if (wish.term().pods().matches(group.labels())) {
-                        add(sums, wish.term(), wish.weight(), stand);
+    private static void addOwnPreferences(PodFacts pod, Cluster cluster, Map<String, Map<String, Long>> sums) {
+        for (AffinityPreference preference : pod.demands().wishes()) {
+            for (String namespace : cluster.namespacesOf(preference.term())) {
+                cluster.groups(namespace).forEach((group, perNode) -> {
+                    if (preference.term().pods().matches(group.labels())) {
+                        add(sums, preference.term(), preference.weight(), perNode);
                     }
                 });
             }
@@ -68,21 +68,21 @@ final class PodAffinityScore implements Score {
         }
         String namespace = pod.name().namespace();
         Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
-        cluster.preferredTerms().forEach(namespace, (wish, stand) -> {
-            if (wish.term().matches(namespace, namespaceLabels, pod.labels())) {
-                add(sums, wish.term(), wish.weight(), stand);
+        cluster.preferredTerms().forEach(namespace, (preference, perNode) -> {
+            if (preference.term().matches(namespace, namespaceLabels, pod.labels())) {
+                add(sums, preference.term(), preference.weight(), perNode);
             }
         });
-        cluster.nearTerms().forEach(namespace, (term, stand) -> {
+        cluster.nearTerms().forEach(namespace, (term, perNode) -> {
             if (term.matches(namespace, namespaceLabels, pod.labels())) {
-                add(sums, term, 1, stand);
+                add(sums, term, 1, perNode);
             }
         });
     }
 
     private static void add(Map<String, Map<String, Long>> sums, AffinityTerm term, long weight,
-            Map<NodeState, Integer> stand) {
-        stand.forEach((node, count) -> {
+            Map<NodeState, Integer> perNode) {
+        perNode.forEach((node, count) -> {
             String value = node.place(term.topologyKey());
             if (value != null) {
                 sums.computeIfAbsent(term.topologyKey(), _ -> new HashMap<>()).merge(value, weight * count, Long::sum);

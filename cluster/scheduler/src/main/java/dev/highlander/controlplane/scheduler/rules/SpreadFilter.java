@@ -15,7 +15,7 @@ final class SpreadFilter implements Filter {
     private static final Refusal NO_LABEL = Refusal
             .lasting("node(s) didn't match pod topology spread constraints (missing required label)");
 
-    private record Checked(SpreadConstraint constraint, SpreadPlaces places, int emptiest, int self) {}
+    private record Checked(SpreadConstraint constraint, SpreadCounts places, int emptiest, int self) {}
 
     @Override
     public @Nullable Test prepare(PodFacts pod, Cluster cluster) {
@@ -53,7 +53,7 @@ final class SpreadFilter implements Filter {
     private static Checked check(SpreadConstraint constraint, List<SpreadConstraint> hard, PodFacts pod,
             Cluster cluster) {
         SpreadDomains domains = SpreadDomains.of(constraint, hard, pod.demands());
-        SpreadPlaces places = new SpreadPlaces(constraint, domains, pod, cluster);
+        SpreadCounts places = new SpreadCounts(constraint, domains, pod, cluster);
         int domainCount = cluster.domainCount(domains);
         int emptiest = domainCount < constraint.minDomains() ? 0 : places.fewest(domainCount);
         return new Checked(constraint, places, emptiest, constraint.pods().matches(pod.labels()) ? 1 : 0);

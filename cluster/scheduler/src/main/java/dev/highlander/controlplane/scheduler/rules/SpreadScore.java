@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * constraint is weighted by the logarithm of its number of domains, because more domains each hold fewer pods.
  */
 final class SpreadScore implements Score {
-    private record Weighed(SpreadConstraint constraint, SpreadPlaces places, Set<String> domains, double weight) {}
+    private record Weighed(SpreadConstraint constraint, SpreadCounts places, Set<String> domains, double weight) {}
 
     @Override
     public int weight() {
@@ -32,7 +32,7 @@ final class SpreadScore implements Score {
         for (SpreadConstraint constraint : soft) {
             SpreadDomains domains = SpreadDomains.of(constraint, soft, pod.demands());
             Set<String> names = domains.among(nodes);
-            weighed.add(new Weighed(constraint, new SpreadPlaces(constraint, domains, pod, cluster), names,
+            weighed.add(new Weighed(constraint, new SpreadCounts(constraint, domains, pod, cluster), names,
                     Math.log(names.size() + 2)));
         }
         long[] crowds = new long[nodes.size()];

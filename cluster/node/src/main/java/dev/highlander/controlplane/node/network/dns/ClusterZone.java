@@ -42,86 +42,86 @@ public record ClusterZone(Directory cluster) {
     static final Name ORIGIN = Name.fromConstantString("cluster.local.");
 
     /** The result of a lookup. */
-    sealed interface Meaning {
+    sealed interface Lookup {
         /** The name does not exist (NXDOMAIN). */
-        record Nothing() implements Meaning {}
+        record Nothing() implements Lookup {}
 
         /** An empty non-terminal: the name has children but no records. */
-        record Domain() implements Meaning {}
+        record Domain() implements Lookup {}
 
         /** A records. */
-        record Hosts(List<String> addresses) implements Meaning {}
+        record Hosts(List<String> addresses) implements Lookup {}
 
         /** A CNAME record. */
-        record Alias(Name target) implements Meaning {}
+        record Alias(Name target) implements Lookup {}
 
         /** SRV records. */
-        record Places(List<Place> all) implements Meaning {}
+        record SrvTargets(List<SrvTarget> all) implements Lookup {}
     }
 
     /** An SRV target: its host name, address and port. */
-    record Place(Name host, String address, int port) {}
+    record SrvTarget(Name host, String address, int port) {}
 
     /** Looks up a name, given its labels without the cluster domain. */
-    Meaning look(List<String> labels) {
+    Lookup look(List<String> labels) {
         int size = labels.size();
         String kind = size == 0 ? "" : labels.getLast();
         if (kind.equals("pod")) {
             return pod(labels);
         }
         if (size == 0 || (size == 1 && kind.equals("svc"))) {
-            return new Meaning.Domain();
+            return new Lookup.Domain();
         }
         if (!kind.equals("svc")) {
-            return new Meaning.Nothing();
+            return new Lookup.Nothing();
         }
         String namespace = labels.get(size - 2);
         if (size == 2) {
-            return cluster.hasNamespace(namespace) ? new Meaning.Domain() : new Meaning.Nothing();
+            return cluster.hasNamespace(namespace) ? new Lookup.Domain() : new Lookup.Nothing();
         }
         String name = labels.get(size - 3);
         Service service = cluster.service(namespace, name);
         if (service == null) {
-            return new Meaning.Nothing();
+            return new Lookup.Nothing();
         }
         return switch (size) {
             case 3 -> service(service);
             case 4 -> labels.getFirst().startsWith("_")
-                    ? new Meaning.Domain()
+                    ? new Lookup.Domain()
                     : host(service, labels.getFirst());
             case 5 -> port(service, labels.get(0), labels.get(1));
-            default -> new Meaning.Nothing();
+            default -> new Lookup.Nothing();
         };
     }
 
     /** Resolves {@code 10-0-0-1.default.pod} to the address in the name, without checking that the pod exists. */
-    private Meaning pod(List<String> labels) {
+    private Lookup pod(List<String> labels) {
         if (labels.size() < 3) {
             return labels.size() == 1 || cluster.hasNamespace(labels.getFirst())
-                    ? new Meaning.Domain()
-                    : new Meaning.Nothing();
+                    ? new Lookup.Domain()
+                    : new Lookup.Nothing();
         }
         String address = labels.getFirst().replace('-', '.');
         return labels.size() == 3 && address.matches("\\d{1,3}(\\.\\d{1,3}){3}") && cluster.hasNamespace(labels.get(1))
-                ? new Meaning.Hosts(List.of(address))
-                : new Meaning.Nothing();
+                ? new Lookup.Hosts(List.of(address))
+                : new Lookup.Nothing();
     }
 
-    private Meaning service(Service service) {
+    private Lookup service(Service service) {
         if ("ExternalName".equals(service.getSpec().getType())) {
             Name target = name(service.getSpec().getExternalName());
-            return target == null ? new Meaning.Nothing() : new Meaning.Alias(target);
+            return target == null ? new Lookup.Nothing() : new Lookup.Alias(target);
         }
         if (!isHeadless(service)) {
-            return new Meaning.Hosts(List.of(service.getSpec().getClusterIP()));
+            return new Lookup.Hosts(List.of(service.getSpec().getClusterIP()));
         }
         LinkedHashSet<String> addresses = new LinkedHashSet<>();
         forEachReady(service, (_, endpoint) -> addresses.add(endpoint.getAddresses().getFirst()));
-        return addresses.isEmpty() ? new Meaning.Nothing() : new Meaning.Hosts(List.copyOf(addresses));
+        return addresses.isEmpty() ? new Lookup.Nothing() : new Lookup.Hosts(List.copyOf(addresses));
     }
 
     /** Resolves one endpoint of a headless Service, by its hostname or dashed address. */
-    private Meaning host(Service service, String host) {
+    private Lookup host(Service service, String host) {
         LinkedHashSet<String> addresses = new LinkedHashSet<>();
         if (isHeadless(service)) {
             forEachReady(service, (_, endpoint) -> {
@@ -130,36 +130,36 @@ public record ClusterZone(Directory cluster) {
                 }
             });
         }
-        return addresses.isEmpty() ? new Meaning.Nothing() : new Meaning.Hosts(List.copyOf(addresses));
+        return addresses.isEmpty() ? new Lookup.Nothing() : new Lookup.Hosts(List.copyOf(addresses));
     }
 
     /** Resolves an SRV name such as {@code _http._tcp}. */
-    private Meaning port(Service service, String port, String protocol) {
+    private Lookup port(Service service, String port, String protocol) {
         if (!port.startsWith("_") || !protocol.startsWith("_")) {
-            return new Meaning.Nothing();
+            return new Lookup.Nothing();
         }
         String name = port.substring(1);
         String wanted = protocol.substring(1).toUpperCase(Locale.ROOT);
         Name own = nameOf(service);
-        List<Place> places = new ArrayList<>();
+        List<SrvTarget> places = new ArrayList<>();
         if (own != null && isHeadless(service)) {
             forEachReady(service, (slice, endpoint) -> {
                 Name host = name(label(endpoint) + "." + own);
                 for (EndpointPort one : requireNonNullElse(slice.getPorts(), List.<EndpointPort>of())) {
                     if (host != null && name.equals(one.getName()) && wanted.equals(one.getProtocol())
                             && one.getPort() != null) {
-                        places.add(new Place(host, endpoint.getAddresses().getFirst(), one.getPort()));
+                        places.add(new SrvTarget(host, endpoint.getAddresses().getFirst(), one.getPort()));
                     }
                 }
             });
         } else if (own != null) {
             for (ServicePort one : requireNonNullElse(service.getSpec().getPorts(), List.<ServicePort>of())) {
                 if (name.equals(one.getName()) && wanted.equals(requireNonNullElse(one.getProtocol(), "TCP"))) {
-                    places.add(new Place(own, service.getSpec().getClusterIP(), one.getPort()));
+                    places.add(new SrvTarget(own, service.getSpec().getClusterIP(), one.getPort()));
                 }
             }
         }
-        return places.isEmpty() ? new Meaning.Nothing() : new Meaning.Places(places);
+        return places.isEmpty() ? new Lookup.Nothing() : new Lookup.SrvTargets(places);
     }
 
     /** Returns the name of the Service with this cluster IP, or null. */

@@ -23,7 +23,7 @@ public final class NameServer implements AutoCloseable {
     private static final int LARGEST = 65_535;
     /** The limit on concurrent UDP queries. Further ones are dropped, and resolvers retry. */
     private static final int MOST_AT_ONCE = 512;
-    private static final int SILENCE = (int) Duration.ofSeconds(10).toMillis();
+    private static final int IDLE_TIMEOUT = (int) Duration.ofSeconds(10).toMillis();
 
     private final DatagramSocket datagrams;
     private final ServerSocket streams;
@@ -124,7 +124,7 @@ public final class NameServer implements AutoCloseable {
 
     private void serve(Socket client) {
         try (client) {
-            client.setSoTimeout(SILENCE);
+            client.setSoTimeout(IDLE_TIMEOUT);
             DataInputStream in = new DataInputStream(client.getInputStream());
             while (true) {
                 StreamMessages.write(resolution.join().answer(StreamMessages.read(in), true), client.getOutputStream());

@@ -17,7 +17,7 @@ public final class Upstream {
     private static final Logger log = LoggerFactory.getLogger(Upstream.class);
     private static final int ROUNDS = 2;
     /** The timeout per server, in milliseconds. libc waits 5 s for our response. */
-    private static final int PATIENCE = (int) Duration.ofSeconds(2).toMillis();
+    private static final int TIMEOUT = (int) Duration.ofSeconds(2).toMillis();
     private static final int LARGEST = 65_535;
 
     private final Supplier<List<String>> servers;
@@ -54,7 +54,7 @@ public final class Upstream {
         try (DatagramSocket socket = new DatagramSocket()) {
             // A connected socket receives only this server's responses.
             socket.connect(server);
-            socket.setSoTimeout(PATIENCE);
+            socket.setSoTimeout(TIMEOUT);
             socket.send(new DatagramPacket(query, query.length));
             while (true) {
                 DatagramPacket packet = new DatagramPacket(new byte[LARGEST], LARGEST);
@@ -70,8 +70,8 @@ public final class Upstream {
 
     private static byte[] askInStream(byte[] query, InetSocketAddress server) throws IOException {
         try (Socket socket = new Socket()) {
-            socket.connect(server, PATIENCE);
-            socket.setSoTimeout(PATIENCE);
+            socket.connect(server, TIMEOUT);
+            socket.setSoTimeout(TIMEOUT);
             StreamMessages.write(query, socket.getOutputStream());
             return StreamMessages.read(new DataInputStream(socket.getInputStream()));
         }

@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.node.network.dns;
 
-import dev.highlander.controlplane.node.network.dns.ClusterZone.Meaning;
-import dev.highlander.controlplane.node.network.dns.ClusterZone.Place;
+import dev.highlander.controlplane.node.network.dns.ClusterZone.Lookup;
+import dev.highlander.controlplane.node.network.dns.ClusterZone.SrvTarget;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.xbill.DNS.Type;
 /** Builds DNS responses from {@link ClusterZone} lookups. */
 final class ZoneAnswers {
     /** The TTL in seconds. It is short, as in CoreDNS, because pods change often. */
-    private static final long REMEMBER = 5;
+    private static final long TTL_SECONDS = 5;
     /** The advertised EDNS UDP payload size. */
     private static final int PAYLOAD = 1232;
     private static final Name ADDRESS = Name.fromConstantString("in-addr.arpa.");
@@ -66,7 +66,7 @@ final class ZoneAnswers {
             return null;
         }
         Message answer = reply(query);
-        answer.addRecord(new PTRRecord(name, DClass.IN, REMEMBER, service), Section.ANSWER);
+        answer.addRecord(new PTRRecord(name, DClass.IN, TTL_SECONDS, service), Section.ANSWER);
         return answer;
     }
 
@@ -77,24 +77,24 @@ final class ZoneAnswers {
         Message answer = reply(query);
         answer.getHeader().setFlag(Flags.AA);
         int type = question.getType();
-        Meaning meaning = zone.look(labels(name));
-        switch (meaning) {
-            case Meaning.Nothing() -> answer.getHeader().setRcode(Rcode.NXDOMAIN);
-            case Meaning.Domain() -> {
+        Lookup lookup = zone.look(labels(name));
+        switch (lookup) {
+            case Lookup.Nothing() -> answer.getHeader().setRcode(Rcode.NXDOMAIN);
+            case Lookup.Domain() -> {
                 if (name.equals(ClusterZone.ORIGIN) && type == Type.TXT) {
-                    answer.addRecord(new TXTRecord(name, DClass.IN, REMEMBER, identity), Section.ANSWER);
+                    answer.addRecord(new TXTRecord(name, DClass.IN, TTL_SECONDS, identity), Section.ANSWER);
                 }
             }
-            case Meaning.Hosts(List<String> addresses) -> {
+            case Lookup.Hosts(List<String> addresses) -> {
                 if (type == Type.A || type == Type.ANY) {
                     addresses.forEach(one -> answer.addRecord(host(name, one), Section.ANSWER));
                 }
             }
-            case Meaning.Alias(Name target) -> answer.addRecord(new CNAMERecord(name, DClass.IN, REMEMBER, target),
+            case Lookup.Alias(Name target) -> answer.addRecord(new CNAMERecord(name, DClass.IN, TTL_SECONDS, target),
                     Section.ANSWER);
-            case Meaning.Places(List<Place> places) -> {
+            case Lookup.SrvTargets(List<SrvTarget> places) -> {
                 if (type == Type.SRV || type == Type.ANY) {
-                    places.forEach(place -> answer.addRecord(new SRVRecord(name, DClass.IN, REMEMBER, 0,
+                    places.forEach(place -> answer.addRecord(new SRVRecord(name, DClass.IN, TTL_SECONDS, 0,
                             100 / places.size(), place.port(), place.host()), Section.ANSWER));
                     places.stream().map(place -> host(place.host(), place.address())).distinct()
                             .forEach(one -> answer.addRecord(one, Section.ADDITIONAL));
@@ -102,8 +102,8 @@ final class ZoneAnswers {
             }
         }
         if (answer.getSection(Section.ANSWER).isEmpty()) {
-            answer.addRecord(new SOARecord(ClusterZone.ORIGIN, DClass.IN, REMEMBER, SERVER, CONTACT, 1, 7200, 1800,
-                    86_400, REMEMBER), Section.AUTHORITY);
+            answer.addRecord(new SOARecord(ClusterZone.ORIGIN, DClass.IN, TTL_SECONDS, SERVER, CONTACT, 1, 7200, 1800,
+                    86_400, TTL_SECONDS), Section.AUTHORITY);
         }
         return answer;
     }
@@ -128,7 +128,7 @@ final class ZoneAnswers {
     private static ARecord host(Name name, String address) {
         try {
             // A literal is parsed, never looked up.
-            return new ARecord(name, DClass.IN, REMEMBER, InetAddress.getByName(address));
+            return new ARecord(name, DClass.IN, TTL_SECONDS, InetAddress.getByName(address));
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("address " + address + " of " + name, e);
         }

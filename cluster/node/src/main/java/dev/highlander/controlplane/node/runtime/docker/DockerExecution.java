@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class DockerExecution implements Execution {
     private static final Logger log = LoggerFactory.getLogger(DockerExecution.class);
     /** The polling interval, because Docker does not signal the end of an exec. */
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final DockerClient engine;
     private final String id;
@@ -56,7 +56,7 @@ final class DockerExecution implements Execution {
             if (left <= 0) {
                 return OptionalInt.empty();
             }
-            TimeUnit.NANOSECONDS.sleep(Math.min(left, LOOK.toNanos()));
+            TimeUnit.NANOSECONDS.sleep(Math.min(left, POLL_INTERVAL.toNanos()));
         }
     }
 

@@ -65,7 +65,7 @@ import org.slf4j.LoggerFactory;
 public final class DockerRuntime implements ContainerRuntime {
     private static final Logger log = LoggerFactory.getLogger(DockerRuntime.class);
     private static final int KEPT_ATTEMPTS = 2;
-    private static final Duration LAST_BREATH = Duration.ofSeconds(10);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
     private final Engine socket;
     private final DockerClient engine;
@@ -276,7 +276,7 @@ public final class DockerRuntime implements ContainerRuntime {
     @Override
     public void kill(Attempt attempt) throws IOException, InterruptedException {
         signal(attempt, "SIGKILL");
-        if (!awaitExit(attempt, LAST_BREATH)) {
+        if (!awaitExit(attempt, KILL_TIMEOUT)) {
             throw new IOException("container " + attempt + " does not end, although SIGKILL was sent");
         }
     }
@@ -326,7 +326,7 @@ public final class DockerRuntime implements ContainerRuntime {
         requireRunning(attempt);
         String path = "/containers/" + Labels.name(attempt) + "/attach?stream=1&stdout=1&stderr=1&stdin="
                 + (console.input() ? 1 : 0);
-        return new DockerVisit(this, attempt, console,
+        return new DockerAttachment(this, attempt, console,
                 EngineStream.open(socket.socket(), path, "", console.terminal()));
     }
 

@@ -21,7 +21,7 @@ record Engine(Path socket, DockerClient client) implements AutoCloseable {
     private static final Path USUAL = Path.of("/var/run/docker.sock");
     /** Each followed log and each wait holds a connection. */
     private static final int CONNECTIONS = 1_000;
-    private static final Duration ANSWER = Duration.ofMinutes(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
 
     /**
      * Finds the local Docker socket.
@@ -46,7 +46,7 @@ record Engine(Path socket, DockerClient client) implements AutoCloseable {
         DockerClientConfig config = DefaultDockerClientConfig.createDefaultConfigBuilder()
                 .withDockerHost(SCHEME + socket).withDockerTlsVerify(false).build();
         DockerClient client = DockerClientImpl.getInstance(config, new ZerodepDockerHttpClient.Builder()
-                .dockerHost(config.getDockerHost()).maxConnections(CONNECTIONS).responseTimeout(ANSWER).build());
+                .dockerHost(config.getDockerHost()).maxConnections(CONNECTIONS).responseTimeout(RESPONSE_TIMEOUT).build());
         Engine engine = new Engine(socket, client);
         try {
             client.pingCmd().exec();

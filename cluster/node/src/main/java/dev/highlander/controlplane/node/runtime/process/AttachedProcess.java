@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class AttachedProcess implements Execution {
     private static final Logger log = LoggerFactory.getLogger(AttachedProcess.class);
     /** The polling interval for the exit, because the process is not our child. */
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final AttemptDirectory directory;
     private final Console console;
@@ -73,7 +73,7 @@ final class AttachedProcess implements Execution {
             if (left <= 0) {
                 return OptionalInt.empty();
             }
-            if (over.await(Math.min(left, LOOK.toNanos()), TimeUnit.NANOSECONDS)) {
+            if (over.await(Math.min(left, POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS)) {
                 break;
             }
         }

@@ -53,7 +53,7 @@ record AttemptDirectory(Attempt attempt, Path path) {
     }
 
     /** Makes sure that no supervisor will ever run this attempt; false when one already owns it. */
-    boolean claimForNobody() throws IOException {
+    boolean voidClaim() throws IOException {
         Path mark = file("claim." + VOID);
         Files.writeString(mark, VOID + "\n", StandardCharsets.US_ASCII);
         try {

@@ -26,7 +26,7 @@ final class AttemptWatch implements AutoCloseable {
     /**
      * Events are batched over this interval, so that a container that logs continuously does not cost the agent a core.
      */
-    private static final long BUNCH_MILLIS = 10;
+    private static final long BATCH_MILLIS = 10;
 
     private final WatchService service;
     private final Supervision supervision;
@@ -95,7 +95,7 @@ final class AttemptWatch implements AutoCloseable {
             while (!Thread.currentThread().isInterrupted()) {
                 WatchKey key = service.poll(SWEEP_MILLIS, TimeUnit.MILLISECONDS);
                 if (key != null) {
-                    TimeUnit.MILLISECONDS.sleep(BUNCH_MILLIS);
+                    TimeUnit.MILLISECONDS.sleep(BATCH_MILLIS);
                     key.pollEvents();
                     key.reset(); // Reset first, so that later changes trigger another event.
                     Watched watched = byKey.get(key);

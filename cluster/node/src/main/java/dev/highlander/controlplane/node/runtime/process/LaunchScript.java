@@ -118,7 +118,7 @@ final class LaunchScript {
                 esac
                 echo ok >&3
                 exec""");
-        becoming(launch, isolation, machine).forEach(word -> script.append(' ').append(quote(word)));
+        execPrefix(launch, isolation, machine).forEach(word -> script.append(' ').append(quote(word)));
         return script.append(" \"$@\" 3>&- 8>&- 9<&-\n").toString();
     }
 
@@ -137,7 +137,7 @@ final class LaunchScript {
     /**
      * Returns the command prefix that changes user and capabilities, and sets variables whose names the shell rejects.
      */
-    private static List<String> becoming(Launch launch, Isolation isolation, Machine machine) {
+    private static List<String> execPrefix(Launch launch, Isolation isolation, Machine machine) {
         Tools tools = machine.tools();
         List<String> words = new ArrayList<>();
         RunAs runAs = launch.runAs();

@@ -31,7 +31,7 @@ final class Launcher {
 
     private final Machine machine;
     private final PodDirectories directories;
-    private final OwnNetworks networks;
+    private final PodNetworkNamespaces networks;
     private final TokenMountPoint tokenMountPoint = new TokenMountPoint(TokenMountPoint.PATH);
     private final Optional<HiddenDirectory> hidden;
 
@@ -39,7 +39,7 @@ final class Launcher {
         this.hidden = hidden;
         this.machine = machine;
         this.directories = directories;
-        this.networks = new OwnNetworks(directories.folders());
+        this.networks = new PodNetworkNamespaces(directories.folders());
     }
 
     /** Creates the attempt's directory under a temporary name and renames it, so that it is always complete. */
@@ -97,7 +97,7 @@ final class Launcher {
         // reading a process's output when it exits, even if others still hold the pipe.
         List<String> words = new ArrayList<>(
                 List.of("setsid", "sh", directory.file("relay").toString(), directory.path().toString()));
-        words.addAll(networks.entrance(launch.attempt().pod()));
+        words.addAll(networks.nsenterPrefix(launch.attempt().pod()));
         words.addAll(isolation(launch).unshare());
         words.addAll(List.of("sh", directory.file("init").toString(), directory.path().toString()));
         ProcessBuilder builder = builder(words);
@@ -116,7 +116,7 @@ final class Launcher {
     }
 
     /** Returns the supervisor's stderr, or a timeout message if it is empty. */
-    String lastWords(AttemptDirectory directory) throws IOException {
+    String supervisorError(AttemptDirectory directory) throws IOException {
         Path file = directory.file("supervisor");
         String words = Files.exists(file) ? Files.readString(file).strip() : "";
         return words.isEmpty() ? "it did not answer within " + START_SECONDS + " s" : words;
@@ -134,7 +134,7 @@ final class Launcher {
         }
         script.append("exec setsid -w \"$@\"");
         List<String> words = new ArrayList<>(List.of("sh", "-c", script.toString(), directory.path().toString()));
-        words.addAll(networks.entrance(directory.attempt().pod()));
+        words.addAll(networks.nsenterPrefix(directory.attempt().pod()));
         words.addAll(privateProcesses(directory)
                 ? machine.isolation().enter(pid)
                 : machine.isolation().sharingProcesses().enter(pid));

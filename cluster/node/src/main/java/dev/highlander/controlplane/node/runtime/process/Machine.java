@@ -30,7 +30,7 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
 
     private static final Logger log = LoggerFactory.getLogger(Machine.class);
     /** The timeout of a host tool, which takes milliseconds unless it hangs. */
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * Detects the capabilities.
@@ -42,7 +42,7 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
             throw new IOException("the process runtime needs Linux with /proc mounted");
         }
         String setpriv = which("setpriv");
-        Tools tools = new Tools(setpriv, which("env"), givesTerminals());
+        Tools tools = new Tools(setpriv, which("env"), supportsTerminals());
         if (which("setsid").isEmpty() || tools.env().isEmpty()) {
             throw new IOException(
                     "the process runtime needs the programs setsid (util-linux) and env (coreutils) in " + PATH);
@@ -103,7 +103,7 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
     }
 
     /** Checks for util-linux's {@code script}; other programs of that name do not return the command's exit code. */
-    private static boolean givesTerminals() throws InterruptedException {
+    private static boolean supportsTerminals() throws InterruptedException {
         return !which("stty").isEmpty()
                 && run(List.of("setsid", "-w", "script", "-qefc", "exit 3", "/dev/null")).exitCode() == 3;
     }
@@ -136,6 +136,6 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
         builder.environment().clear();
         builder.environment().put("PATH", PATH);
         builder.redirectError(ProcessBuilder.Redirect.DISCARD);
-        return ProgramResult.of(builder, PATIENCE);
+        return ProgramResult.of(builder, TIMEOUT);
     }
 }

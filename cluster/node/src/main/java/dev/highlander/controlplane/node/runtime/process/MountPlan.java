@@ -24,7 +24,7 @@ record MountPlan(boolean mirrorRoot, List<Step> steps, Set<Path> known) {
         record Point(Path path, boolean directory) implements Step {}
 
         /** Create a mount point in another volume, by its host path, because the container's view may be read-only. */
-        record PointInVolume(Path onMachine, boolean directory) implements Step {}
+        record PointInVolume(Path hostPath, boolean directory) implements Step {}
 
         /** Bind-mount a host path. */
         record Bind(Path source, Path path, boolean readOnly) implements Step {}

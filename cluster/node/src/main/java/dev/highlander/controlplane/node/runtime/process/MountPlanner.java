@@ -97,7 +97,7 @@ final class MountPlanner {
     }
 
     private boolean isUsable(Path path, boolean last, boolean directory) {
-        Path file = onMachine(path);
+        Path file = hostPath(path);
         if (hidden.contains(path) || !Files.exists(file)) {
             return false;
         }
@@ -106,13 +106,13 @@ final class MountPlanner {
 
     /** Creates {@code target}, of whose path {@code parent} is usable and its entry {@code unusable} is not. */
     private void createPoint(Path parent, Path unusable, Path target, boolean directory) {
-        boolean occupied = Files.exists(onMachine(unusable), LinkOption.NOFOLLOW_LINKS);
+        boolean occupied = Files.exists(hostPath(unusable), LinkOption.NOFOLLOW_LINKS);
         // As with a kubelet, a read-only config map or secret can have mounts inside. A read-only hostPath is left untouched.
         boolean writableVolume = volumeOf(parent)
                 .filter(volume -> !volume.readOnly() || volume.source().startsWith(state)).isPresent()
-                && Files.isWritable(onMachine(parent));
+                && Files.isWritable(hostPath(parent));
         if (writableVolume && !occupied && !mirrored.contains(parent)) {
-            steps.add(new Step.PointInVolume(onMachine(target), directory));
+            steps.add(new Step.PointInVolume(hostPath(target), directory));
             return;
         }
         if (mirrored.add(parent) && !parent.equals(ROOT)) {
@@ -133,11 +133,11 @@ final class MountPlanner {
         while (!names.isEmpty()) {
             Path next = resolved.resolve(names.removeFirst()).normalize();
             visited.add(next);
-            if (Files.isSymbolicLink(onMachine(next))) {
+            if (Files.isSymbolicLink(hostPath(next))) {
                 if (++links > MAX_LINKS) {
                     throw new IOException("cannot mount " + path + ": too many levels of symbolic links at " + next);
                 }
-                Path link = Files.readSymbolicLink(onMachine(next));
+                Path link = Files.readSymbolicLink(hostPath(next));
                 for (int i = link.getNameCount() - 1; i >= 0; i--) {
                     names.addFirst(link.getName(i));
                 }
@@ -149,7 +149,7 @@ final class MountPlanner {
         return resolved;
     }
 
-    private Path onMachine(Path path) {
+    private Path hostPath(Path path) {
         return volumeOf(path).map(volume -> volume.source().resolve(volume.path().relativize(path))).orElse(path);
     }
 

@@ -40,7 +40,7 @@ record NetworkNamespace(String name) {
     }
 
     /** The prefix that runs a command in this namespace. */
-    List<String> entrance() {
+    List<String> nsenterPrefix() {
         return List.of("nsenter", "--net=" + file());
     }
 
@@ -132,7 +132,7 @@ record NetworkNamespace(String name) {
     }
 
     private void inside(String command) throws IOException, InterruptedException {
-        run(String.join(" ", entrance()) + " " + command);
+        run(String.join(" ", nsenterPrefix()) + " " + command);
     }
 
     /** Runs a space-separated command without a shell, and returns its output. */
@@ -140,7 +140,7 @@ record NetworkNamespace(String name) {
         // Through env, as Java would search its own path, which often lacks /usr/sbin.
         ProcessBuilder builder = new ProcessBuilder("env", "-i", "PATH=" + Machine.PATH).redirectErrorStream(true);
         builder.command().addAll(List.of(command.split(" ", -1)));
-        ProgramResult result = ProgramResult.of(builder, Machine.PATIENCE);
+        ProgramResult result = ProgramResult.of(builder, Machine.TIMEOUT);
         if (result.exitCode() != 0) {
             throw new IOException(command + ": " + result.output().strip().replace('\n', ' '));
         }

@@ -38,11 +38,11 @@ final class OutputCollector implements LogSource {
     /** How long one stream's relay is assumed to lag behind the other's at most. */
     private static final Duration RELAY_LAG = Duration.ofMillis(250);
     /** The poll interval, in case a wake-up is missed. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final AttemptDirectory directory;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition news = lock.newCondition();
+    private final Condition changed = lock.newCondition();
     /** All guarded by {@code lock}. */
     private @Nullable LogWriter log;
     private final RawFile output;
@@ -81,7 +81,7 @@ final class OutputCollector implements LogSource {
         try {
             long nanos = timeout.toNanos();
             while (version <= seen && nanos > 0) {
-                nanos = news.awaitNanos(nanos);
+                nanos = changed.awaitNanos(nanos);
             }
             return version;
         } finally {
@@ -94,14 +94,14 @@ final class OutputCollector implements LogSource {
         lock.lock();
         try {
             version++;
-            news.signalAll();
+            changed.signalAll();
         } finally {
             lock.unlock();
         }
     }
 
     /** Returns true for the first attach session only. Call it once per session. */
-    boolean isFirstVisit() {
+    boolean isFirstAttach() {
         lock.lock();
         try {
             boolean first = !visited;
@@ -135,7 +135,7 @@ final class OutputCollector implements LogSource {
         lock.lock();
         try {
             followers.remove(follower);
-            news.signalAll();
+            changed.signalAll();
         } finally {
             lock.unlock();
         }
@@ -155,9 +155,9 @@ final class OutputCollector implements LogSource {
     void awaitGrowth(OutputFollower follower) throws IOException, InterruptedException {
         lock.lock();
         try {
-            long nanos = PATIENCE.toNanos();
+            long nanos = POLL_INTERVAL.toNanos();
             while (!finished && followers.contains(follower) && !follower.behind() && nanos > 0) {
-                nanos = news.awaitNanos(nanos);
+                nanos = changed.awaitNanos(nanos);
             }
         } finally {
             lock.unlock();
@@ -184,7 +184,7 @@ final class OutputCollector implements LogSource {
             }
             collect(true);
             finished = true;
-            news.signalAll();
+            changed.signalAll();
             output.close();
             error.close();
             if (log != null) {
@@ -203,7 +203,7 @@ final class OutputCollector implements LogSource {
         lock.lock();
         try {
             finished = true;
-            news.signalAll();
+            changed.signalAll();
             output.close();
             error.close();
             if (log != null) {
@@ -225,7 +225,7 @@ final class OutputCollector implements LogSource {
             if (!output.grown() && !error.grown() && !last && !more) {
                 return false;
             }
-            news.signalAll(); // followers read partial lines too
+            changed.signalAll(); // followers read partial lines too
             long before = output.offset + error.offset;
             takeTurn(writer, last);
             more = output.offset + error.offset > before;
@@ -233,7 +233,7 @@ final class OutputCollector implements LogSource {
             error.reclaim(writer, needed(true));
             if (more) {
                 version++;
-                news.signalAll();
+                changed.signalAll();
             }
             return more;
         } catch (InterruptedException e) {

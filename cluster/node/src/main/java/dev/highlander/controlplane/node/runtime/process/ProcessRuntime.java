@@ -60,12 +60,12 @@ import org.slf4j.LoggerFactory;
 public final class ProcessRuntime implements ContainerRuntime {
     private static final Logger log = LoggerFactory.getLogger(ProcessRuntime.class);
     private static final int KEPT_ATTEMPTS = 2;
-    private static final Duration ADOPTION = Duration.ofSeconds(10);
+    private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(10);
     /**
      * The first attach within this time of the start gets all output, because {@code kubectl run --attach} cannot
      * connect sooner.
      */
-    private static final Duration BEGINNING = Duration.ofSeconds(5);
+    private static final Duration REPLAY_WINDOW = Duration.ofSeconds(5);
 
     private final Machine machine;
     private final InstantSource clock;
@@ -74,7 +74,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final AttemptWatch watch;
     private final Launcher launcher;
     private final Path programs;
-    private final OwnNetworks networks;
+    private final PodNetworkNamespaces networks;
     private final Optional<AddressRange> podRange;
     private final List<Consumer<PodUid>> listeners = new CopyOnWriteArrayList<>();
 
@@ -87,7 +87,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision);
         this.launcher = new Launcher(machine, directories,
                 hidden.map(path -> new HiddenDirectory(path, List.of(programs(directory)))));
-        this.networks = new OwnNetworks(directories.folders());
+        this.networks = new PodNetworkNamespaces(directories.folders());
         this.podRange = podRange;
         this.programs = programs(directory).toAbsolutePath();
     }
@@ -137,7 +137,7 @@ public final class ProcessRuntime implements ContainerRuntime {
      * @throws IOException if the range is in use or the host does not allow it
      */
     public static void check(AddressRange podRange) throws IOException, InterruptedException {
-        OwnNetworks.check(podRange);
+        PodNetworkNamespaces.check(podRange);
     }
 
     /**
@@ -284,8 +284,8 @@ public final class ProcessRuntime implements ContainerRuntime {
     /** Handles a supervisor that did not report "ok": either nothing ran, or it has already exited. */
     private void abandon(AttemptDirectory directory, OutputCollector output)
             throws StartRefused, IOException, InterruptedException {
-        if (directory.claimForNobody()) {
-            String said = launcher.lastWords(directory);
+        if (directory.voidClaim()) {
+            String said = launcher.supervisorError(directory);
             watch.forget(directory.attempt());
             machine.cgroups().remove(directory.attempt());
             FileTree.delete(directory.path());
@@ -356,8 +356,8 @@ public final class ProcessRuntime implements ContainerRuntime {
         AttemptDirectory directory = running(attempt);
         boolean terminal = Files.exists(directory.file("terminal"));
         OutputCollector output = watch.watch(directory);
-        boolean young = clock.instant().isBefore(directory.timeOf("pid", Instant.EPOCH).plus(BEGINNING));
-        boolean fromBeginning = output.isFirstVisit() && young;
+        boolean young = clock.instant().isBefore(directory.timeOf("pid", Instant.EPOCH).plus(REPLAY_WINDOW));
+        boolean fromBeginning = output.isFirstAttach() && young;
         return new AttachedProcess(directory, new Console(console.input(), console.once(), terminal),
                 output, fromBeginning);
     }
@@ -408,7 +408,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     public void remove(PodUid pod) throws IOException, InterruptedException {
         for (List<AttemptDirectory> attempts : directories.attempts(pod).values()) {
             for (AttemptDirectory directory : attempts) {
-                if (!directory.ended() && !directory.claimForNobody()) {
+                if (!directory.ended() && !directory.voidClaim()) {
                     supervision.kill(directory, watch.watch(directory));
                 }
                 watch.forget(directory.attempt());
@@ -467,7 +467,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     private int adopt(AttemptDirectory directory) throws IOException, InterruptedException {
-        if (directory.claimForNobody()) {
+        if (directory.voidClaim()) {
             machine.cgroups().remove(directory.attempt());
             FileTree.delete(directory.path());
             return 0;
@@ -477,7 +477,7 @@ public final class ProcessRuntime implements ContainerRuntime {
             supervision.settle(directory, output);
             return 0;
         }
-        long end = System.nanoTime() + ADOPTION.toNanos();
+        long end = System.nanoTime() + ADOPTION_TIMEOUT.toNanos();
         while (directory.mainProcess().isEmpty() && !supervision.over(directory) && System.nanoTime() - end < 0) {
             output.await(output.await(-1, Duration.ZERO), Duration.ofMillis(5)); // claimed a moment ago, still preparing
         }

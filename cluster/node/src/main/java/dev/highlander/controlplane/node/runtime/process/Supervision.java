@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 final class Supervision {
     private static final Logger log = LoggerFactory.getLogger(Supervision.class);
     /** How long a process may take to die after SIGKILL; one in uninterruptible sleep takes longer. */
-    private static final Duration LAST_BREATH = Duration.ofSeconds(10);
-    private static final Duration LOOK = Duration.ofMillis(5);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final Machine machine;
     private final InstantSource clock;
@@ -34,7 +34,7 @@ final class Supervision {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition turn = lock.newCondition();
     /** Guarded by {@code lock}: the attempts being finalized. */
-    private final Set<Attempt> inHand = new HashSet<>();
+    private final Set<Attempt> settling = new HashSet<>();
 
     Supervision(Machine machine, InstantSource clock, Consumer<Attempt> settled) {
         this.machine = machine;
@@ -87,22 +87,22 @@ final class Supervision {
     void settle(AttemptDirectory directory, OutputCollector output) throws IOException, InterruptedException {
         lock.lockInterruptibly();
         try {
-            while (inHand.contains(directory.attempt())) {
+            while (settling.contains(directory.attempt())) {
                 turn.await();
             }
-            inHand.add(directory.attempt());
+            settling.add(directory.attempt());
         } finally {
             lock.unlock();
         }
         try {
             // It may have been finalized, or even removed with its pod, while we waited.
             if (Files.isDirectory(directory.path()) && !directory.ended()) {
-                bury(directory, output);
+                finalizeAttempt(directory, output);
             }
         } finally {
             lock.lock();
             try {
-                inHand.remove(directory.attempt());
+                settling.remove(directory.attempt());
                 turn.signalAll();
             } finally {
                 lock.unlock();
@@ -112,7 +112,7 @@ final class Supervision {
         settled.accept(directory.attempt());
     }
 
-    private void bury(AttemptDirectory directory, OutputCollector output) throws IOException, InterruptedException {
+    private void finalizeAttempt(AttemptDirectory directory, OutputCollector output) throws IOException, InterruptedException {
         Attempt attempt = directory.attempt();
         Optional<AttemptDirectory.Claim> claim = directory.claim();
         boolean sameBoot = claim.isPresent() && claim.get().boot().equals(machine.boot());
@@ -140,7 +140,7 @@ final class Supervision {
     private void killAll(AttemptDirectory directory, AttemptDirectory.Claim claim)
             throws IOException, InterruptedException {
         Attempt attempt = directory.attempt();
-        Deadline deadline = new Deadline(LAST_BREATH);
+        Deadline deadline = new Deadline(KILL_TIMEOUT);
         Deadline spared = new Deadline(Duration.ofSeconds(2));
         Predicate<ProcStat> supervising = directory.supervising(claim);
         while (true) {
@@ -196,7 +196,7 @@ final class Supervision {
         }
 
         void pause() throws InterruptedException {
-            TimeUnit.NANOSECONDS.sleep(LOOK.toNanos());
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
     }
 }

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  */
 final class TerminalDevice {
     /** The terminal appears shortly after its process starts. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final Duration LOOK = Duration.ofMillis(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     /** Major device number of the kernel's pseudo terminals, see devices.txt of its documentation. */
     private static final long PSEUDO_TERMINAL = 136;
 
@@ -35,10 +35,10 @@ final class TerminalDevice {
      * @param program the process that allocated the terminal
      */
     static void resize(ProcessHandle program, int columns, int rows) throws IOException, InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         Optional<Path> device = below(program);
         while (device.isEmpty() && program.isAlive() && System.nanoTime() - end < 0) {
-            TimeUnit.NANOSECONDS.sleep(LOOK.toNanos());
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
             device = below(program);
         }
         if (device.isPresent()) {

@@ -86,13 +86,13 @@ public final class TestEngine {
             return true;
         } catch (IOException e) {
             if (!daemon.isAlive()) {
-                throw new IllegalStateException("dockerd does not run: " + lastWords(), e);
+                throw new IllegalStateException("dockerd does not run: " + supervisorError(), e);
             }
             return false;
         }
     }
 
-    private String lastWords() {
+    private String supervisorError() {
         try {
             List<String> lines = Files.readAllLines(directory.resolve("log"));
             return String.join("\n", lines.subList(Math.max(0, lines.size() - 5), lines.size()));

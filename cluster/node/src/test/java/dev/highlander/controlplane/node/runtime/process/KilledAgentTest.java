@@ -78,7 +78,7 @@ class KilledAgentTest {
         // Half of the runs end soon, so that replacing is always under way.
         String script = "echo run; [ $(($$ % 2)) = 0 ] || sleep 0.0$(($$ % 10)); [ " + container
                 + " = a ] && sleep 900; exit 1";
-        return new LaunchDraft(new Attempt(POD, container, number), List.of("sh", "-c", script)).build();
+        return new LaunchBuilder(new Attempt(POD, container, number), List.of("sh", "-c", script)).build();
     }
 
     @Test

@@ -256,7 +256,7 @@ class ProcessRuntimeTest {
         Launcher launcher = new Launcher(machine, new PodDirectories(directory), Optional.empty());
         Path trace = directory.resolve("trace");
         AttemptDirectory prepared = launcher.prepare(sh("touch " + trace).build());
-        assertThat(prepared.claimForNobody()).isTrue();
+        assertThat(prepared.voidClaim()).isTrue();
         assertThat(launcher.spawn(prepared, sh("touch " + trace).build())).isFalse();
         runtime.close();
         runtime = ProcessRuntime.open(directory, InstantSource.system(), machine);
@@ -578,12 +578,12 @@ class ProcessRuntimeTest {
         }
     }
 
-    private LaunchDraft sh(String script) {
+    private LaunchBuilder sh(String script) {
         return launch("sh", "-c", script);
     }
 
-    private LaunchDraft launch(String... command) {
-        return new LaunchDraft(first, List.of(command));
+    private LaunchBuilder launch(String... command) {
+        return new LaunchBuilder(first, List.of(command));
     }
 
     private static long command(String pattern) throws IOException {

@@ -1,0 +1,174 @@
+package dev.highlander.controlplane.node;
+
+import dev.highlander.controlplane.node.env.Environment;
+import dev.highlander.controlplane.node.network.HostsFile;
+import dev.highlander.controlplane.node.plan.Action;
+import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.controlplane.node.runtime.Console;
+import dev.highlander.controlplane.node.runtime.Image;
+import dev.highlander.controlplane.node.runtime.Launch;
+import dev.highlander.controlplane.node.runtime.Limits;
+import dev.highlander.controlplane.node.runtime.Mount;
+import dev.highlander.controlplane.node.runtime.PodNetwork;
+import dev.highlander.controlplane.node.runtime.Program;
+import dev.highlander.controlplane.node.runtime.Rights;
+import dev.highlander.controlplane.node.runtime.RunAs;
+import dev.highlander.controlplane.node.runtime.Sharing;
+import dev.highlander.controlplane.node.runtime.StartRefused;
+import io.fabric8.kubernetes.api.model.Capabilities;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HostAlias;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodDNSConfig;
+import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.SecurityContext;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the runtime's {@link Launch} from a container's spec and its resolved environment and mounts. Pure. */
+final class Launches {
+    private static final String DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    private Launches() {}
+
+    /**
+     * Builds the launch configuration.
+     *
+     * @param companion the running container whose PID namespace to join
+     * @param home the home directory for containers that run as the agent's user
+     * @throws StartRefused if the container would violate runAsNonRoot
+     */
+    static Launch launch(Pod pod, Action.Start start, Environment environment, List<Mount> mounts,
+            Optional<Attempt> companion, String home)
+            throws StartRefused {
+        Container container = start.container();
+        RunAs runAs = runAs(pod, container);
+        Map<String, String> variables = new LinkedHashMap<>();
+        variables.put("PATH", DEFAULT_PATH);
+        variables.put("HOME", runAs.changesIdentity() ? "/" : home);
+        variables.put("HOSTNAME", HostsFile.hostName(pod));
+        environment.variables().forEach((name, value) -> {
+            variables.remove(name); // keep the order in which the user defined them
+            variables.put(name, value);
+        });
+        Program program = new Program(image(container, List.of()), environment.command(), environment.arguments(),
+                variables,
+                Optional.ofNullable(container.getWorkingDir()).filter(path -> !path.isEmpty()));
+        return new Launch(start.attempt(), start.streak(), pod.getMetadata().getName(), labels(pod), program, mounts,
+                runAs, rights(container), limits(container),
+                new Sharing(Boolean.TRUE.equals(pod.getSpec().getHostPID()),
+                        Boolean.TRUE.equals(pod.getSpec().getShareProcessNamespace()), companion),
+                AgentStreams.console(container));
+    }
+
+    /** A launch for a runtime without processes. */
+    static Launch virtual(Pod pod, Action.Start start) {
+        return new Launch(start.attempt(), start.streak(), pod.getMetadata().getName(), labels(pod),
+                new Program(image(start.container(), List.of()), List.of(), List.of(), Map.of(), Optional.empty()),
+                List.of(),
+                RunAs.AGENT, Rights.USUAL, Limits.NONE, Sharing.NOTHING, Console.NONE);
+    }
+
+    private static Rights rights(Container container) {
+        SecurityContext own = container.getSecurityContext();
+        if (own == null) {
+            return Rights.USUAL;
+        }
+        Capabilities capabilities = own.getCapabilities();
+        return new Rights(Boolean.TRUE.equals(own.getPrivileged()),
+                capabilities == null || capabilities.getAdd() == null ? List.of() : capabilities.getAdd(),
+                capabilities == null || capabilities.getDrop() == null ? List.of() : capabilities.getDrop(),
+                Boolean.TRUE.equals(own.getReadOnlyRootFilesystem()));
+    }
+
+    /** Returns the pod's sandbox configuration: hostname, DNS, host namespaces and sysctls. */
+    static PodNetwork network(Pod pod) {
+        PodSpec spec = pod.getSpec();
+        List<String> hosts = new ArrayList<>();
+        for (HostAlias alias : spec.getHostAliases() == null ? List.<HostAlias>of() : spec.getHostAliases()) {
+            alias.getHostnames().forEach(name -> hosts.add(name + ":" + alias.getIp()));
+        }
+        PodDNSConfig names = spec.getDnsConfig();
+        return new PodNetwork(HostsFile.hostName(pod),
+                Boolean.TRUE.equals(spec.getHostNetwork()), hosts,
+                names == null || names.getNameservers() == null ? List.of() : names.getNameservers(),
+                names == null || names.getSearches() == null ? List.of() : names.getSearches(),
+                Boolean.TRUE.equals(spec.getHostIPC()), Sysctls.of(pod));
+    }
+
+    /** Returns a container's image reference and pull policy, with the pod's credentials. */
+    static Image image(Container container, List<String> credentials) {
+        String policy = container.getImagePullPolicy() == null ? "" : container.getImagePullPolicy();
+        return new Image(container.getImage() == null ? "" : container.getImage(), switch (policy) {
+            case "Always" -> Image.Policy.ALWAYS;
+            case "Never" -> Image.Policy.NEVER;
+            default -> Image.Policy.IF_NOT_PRESENT;
+        }, credentials);
+    }
+
+    private static RunAs runAs(Pod pod, Container container) throws StartRefused {
+        PodSecurityContext common = pod.getSpec().getSecurityContext();
+        SecurityContext own = container.getSecurityContext();
+        OptionalLong uid = first(own == null ? null : own.getRunAsUser(),
+                common == null ? null : common.getRunAsUser());
+        OptionalLong gid = first(own == null ? null : own.getRunAsGroup(),
+                common == null ? null : common.getRunAsGroup());
+        Boolean nonRoot = common == null ? null : common.getRunAsNonRoot();
+        if (own != null && own.getRunAsNonRoot() != null) {
+            nonRoot = own.getRunAsNonRoot();
+        }
+        if (Boolean.TRUE.equals(nonRoot) && uid.isPresent() && uid.getAsLong() == 0) {
+            throw new StartRefused("CreateContainerConfigError", "container's runAsUser breaks non-root policy");
+        }
+        if (Boolean.TRUE.equals(nonRoot) && uid.isEmpty() && "root".equals(System.getProperty("user.name"))) {
+            throw new StartRefused("CreateContainerConfigError",
+                    "container has runAsNonRoot and would run as root, the user of this node; set runAsUser");
+        }
+        List<Long> groups = new ArrayList<>();
+        if (common != null) {
+            groups.addAll(common.getSupplementalGroups() == null ? List.of() : common.getSupplementalGroups());
+            if (common.getFsGroup() != null) {
+                groups.add(common.getFsGroup());
+            }
+        }
+        boolean noNew = own != null && Boolean.FALSE.equals(own.getAllowPrivilegeEscalation());
+        return new RunAs(uid, gid, groups, noNew);
+    }
+
+    /** Returns a container's memory and CPU limits and its CPU request. */
+    static Limits limits(Container container) {
+        var resources = container.getResources();
+        if (resources == null) {
+            return Limits.NONE;
+        }
+        Map<String, Quantity> limits = resources.getLimits() == null ? Map.of() : resources.getLimits();
+        Map<String, Quantity> requests = resources.getRequests() == null ? Map.of() : resources.getRequests();
+        return new Limits(amount(limits.get("memory"), BigDecimal.ONE),
+                amount(limits.get("cpu"), BigDecimal.valueOf(1000)),
+                amount(requests.get("cpu"), BigDecimal.valueOf(1000)));
+    }
+
+    private static long amount(@Nullable Quantity quantity, BigDecimal times) {
+        return quantity == null
+                ? 0
+                : Quantity.getAmountInBytes(quantity).multiply(times).setScale(0, RoundingMode.CEILING).longValue();
+    }
+
+    private static OptionalLong first(@Nullable Long own, @Nullable Long common) {
+        Long chosen = own != null ? own : common;
+        return chosen == null ? OptionalLong.empty() : OptionalLong.of(chosen);
+    }
+
+    private static Map<String, String> labels(Pod pod) {
+        return pod.getMetadata().getLabels() == null ? Map.of() : pod.getMetadata().getLabels();
+    }
+}

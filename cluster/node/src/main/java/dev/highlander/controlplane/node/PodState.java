@@ -1,0 +1,77 @@
+package dev.highlander.controlplane.node;
+
+import dev.highlander.controlplane.node.plan.Health;
+import dev.highlander.controlplane.node.plan.Obstacle;
+import dev.highlander.controlplane.node.plan.Refusal;
+import dev.highlander.controlplane.node.probe.ContainerProbes;
+import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.controlplane.node.runtime.Limits;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The agent's in-memory state for one pod, all of which is safe to lose. Only the pod's reconciler uses it, except for
+ * fields marked "any thread".
+ */
+final class PodState {
+    /** Why containers could not start, by name. */
+    final Map<String, Obstacle> obstacles = new HashMap<>();
+    /** Probes of running containers, by name. */
+    final Map<String, ContainerProbes> probes = new HashMap<>();
+    /** Attempts whose postStart hook is running (empty) or has failed (the error). Any thread. */
+    final Map<Attempt, Optional<String>> postStart = new ConcurrentHashMap<>();
+    /** The limits last passed to the runtime, by container name. */
+    final Map<String, Limits> limits = new HashMap<>();
+    /** The termination messages that were read, so that a log is read once. */
+    final Map<Attempt, String> terminationMessages = new HashMap<>();
+    /** The probe failures for which containers are being killed. They go into the termination message, because an event can be late or dropped. */
+    final Map<Attempt, String> fatalProbes = new HashMap<>();
+    /** Why host ports could not be opened at the last attempt. */
+    List<String> hostPortFailures = List.of();
+    /** Attempts for which a BackOff event was recorded. */
+    final Set<Attempt> toldBackOff = ConcurrentHashMap.newKeySet();
+    /** Whether a volume's source has changed. Any thread. */
+    volatile boolean stale = true;
+    /** The pod's grace period when it was removed from the API server. Any thread. */
+    volatile @Nullable Duration lastGrace;
+    /** The volumes' paths by name; null before they are set up. */
+    @Nullable
+    Map<String, Path> volumes;
+    /** The last volume setup failure, and the number of consecutive ones. */
+    @Nullable
+    Obstacle preparation;
+    int preparationFailures;
+    /** Whether admission has run, and its rejection, if any. */
+    boolean judged;
+    Optional<Refusal> refusal = Optional.empty();
+    /** Why the running pod is being evicted. Any thread. */
+    volatile Optional<Refusal> eviction = Optional.empty();
+    /** The response to our last status write, which may be newer than the informer's version. */
+    @Nullable
+    Pod written;
+    boolean toldLacks;
+
+    /** Returns an attempt's probe and hook results. */
+    Health health(Attempt attempt, String container) {
+        Optional<String> hook = postStart.get(attempt);
+        if (hook != null) {
+            return hook.map(why -> new Health(false, false, Optional.of("FailedPostStartHook")))
+                    .orElse(Health.STARTING);
+        }
+        ContainerProbes asked = probes.get(container);
+        return asked == null ? Health.GOOD : asked.health();
+    }
+
+    void close() {
+        probes.values().forEach(ContainerProbes::close);
+        probes.clear();
+    }
+}

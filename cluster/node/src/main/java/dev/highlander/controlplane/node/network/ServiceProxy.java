@@ -1,0 +1,178 @@
+package dev.highlander.controlplane.node.network;
+
+import dev.highlander.controlplane.node.network.Frontend.Listen;
+import dev.highlander.controlplane.node.network.LoopbackAddresses.NotAllowedException;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.Controller;
+import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.NamespacedName;
+import dev.highlander.reconcile.Outcome;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The service proxy, like kube-proxy in userspace mode: listens on each Service's ports and forwards to its current
+ * endpoints.
+ *
+ * <p>A port without endpoints has no listener, so connections are refused at once, as in Kubernetes.
+ */
+final class ServiceProxy implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ServiceProxy.class);
+    private static final Duration AGAIN = Duration.ofSeconds(10);
+
+    private final ServiceView view;
+    private final String node;
+    private final TimeSource time;
+    private final Events events;
+    private final Controller<NamespacedName> controller;
+    private final Map<NamespacedName, Served> open = new ConcurrentHashMap<>();
+    /** The addresses that could not be bound. */
+    private final Set<Listen> refused = ConcurrentHashMap.newKeySet();
+    /** Guarded by this. */
+    private boolean started;
+    private volatile @Nullable LoopbackAddresses addresses;
+    private volatile List<String> nodeAddresses = List.of();
+
+    ServiceProxy(KubernetesClient client, ServiceView view, String node, InstantSource clock, TimeSource time) {
+        this.view = view;
+        this.node = node;
+        this.time = time;
+        this.events = new Events(client, "service-network", node, clock, time);
+        this.controller = Controller.named("service-fronts").reconciler(this::reconcile).workers(2).time(time)
+                .build();
+    }
+
+    /**
+     * Starts the proxy. Idempotent.
+     *
+     * @param machine adds cluster IPs to loopback; null if that is not permitted, so that only node ports are served
+     */
+    synchronized void start(@Nullable LoopbackAddresses machine) {
+        if (!started) {
+            started = true;
+            addresses = machine;
+            view.follow(controller::enqueue);
+            controller.start();
+        }
+    }
+
+    synchronized void openNodePortsAt(List<String> more) {
+        nodeAddresses = List.copyOf(more);
+        if (started) {
+            view.services().forEach(service -> controller.enqueue(NamespacedName.of(service)));
+        }
+    }
+
+    /** Whether binding this address has failed. */
+    boolean refused(Optional<Listen> front) {
+        return front.filter(refused::contains).isPresent();
+    }
+
+    @Override
+    public void close() {
+        controller.close();
+        open.values().forEach(served -> served.keepOnly(Set.of()));
+        open.clear();
+        events.close();
+    }
+
+    private Outcome reconcile(NamespacedName name) throws InterruptedException {
+        Service service = view.service(name);
+        Served served = open.computeIfAbsent(name, _ -> new Served());
+        LoopbackAddresses machine = addresses;
+        String before = served.address;
+        served.address = service != null && machine != null && Frontend.hasAddress(service)
+                ? service.getSpec().getClusterIP()
+                : "";
+        Map<Listen, Frontend> wanted = new HashMap<>();
+        if (service != null) {
+            for (Frontend front : Frontend.of(service, view.slices(service), node)) {
+                boolean nodePort = front.listen().address().equals(Frontend.NODE);
+                if (!front.backends().isEmpty() && (machine != null || nodePort)) {
+                    wanted.put(front.listen(), front);
+                    for (String address : nodePort ? nodeAddresses : List.<String>of()) {
+                        wanted.put(front.at(address).listen(), front.at(address));
+                    }
+                }
+            }
+        }
+        served.keepOnly(wanted.keySet());
+        refused.removeIf(listen -> listen.address().equals(before) && !wanted.containsKey(listen));
+        if (machine != null && !before.isEmpty() && !before.equals(served.address)) {
+            machine.remove(before);
+        }
+        if (service == null) {
+            open.remove(name);
+            return Outcome.done();
+        }
+        boolean complete = true;
+        try {
+            // Add the route before each new listener: another cluster on this machine may have removed it as stale.
+            if (machine != null && !served.address.isEmpty() && !(served.address.equals(before)
+                    && served.fronts.keySet().containsAll(wanted.keySet()))) {
+                machine.add(served.address);
+            }
+            for (Frontend front : wanted.values()) {
+                complete &= lead(service, front, served);
+            }
+        } catch (NotAllowedException e) {
+            served.address = "";
+            log.warn("service={} does not answer, trying again every {} s: {}", name, AGAIN.toSeconds(),
+                    e.getMessage());
+            complete = false;
+        }
+        return complete ? Outcome.done() : Outcome.again(AGAIN);
+    }
+
+    /** Opens a listener if necessary and updates its backends. Returns false if it cannot be opened. */
+    private boolean lead(Service service, Frontend front, Served served) {
+        Listening listening = served.fronts.get(front.listen());
+        if (listening == null) {
+            Backends backends = new Backends(time);
+            try {
+                listening = new Listening(Forwarder.open(front.listen(), backends), backends);
+            } catch (IOException e) {
+                if (refused.add(front.listen())) {
+                    events.warning(service, "PortUnavailable", "Cannot listen at " + front.listen()
+                            + " on this machine: " + e.getMessage());
+                }
+                return false;
+            }
+            served.fronts.put(front.listen(), listening);
+            refused.remove(front.listen());
+        }
+        listening.backends.set(front.backends(), front.affinity());
+        return true;
+    }
+
+    /** One Service's listeners. Used only by the worker that is reconciling the Service. */
+    private static final class Served {
+        /** The cluster IP that was added to loopback; empty if none. */
+        private String address = "";
+        private final Map<Listen, Listening> fronts = new HashMap<>();
+
+        void keepOnly(Set<Listen> wanted) {
+            fronts.entrySet().removeIf(front -> {
+                boolean obsolete = !wanted.contains(front.getKey());
+                if (obsolete) {
+                    front.getValue().forwarder.close();
+                }
+                return obsolete;
+            });
+        }
+    }
+
+    private record Listening(Forwarder forwarder, Backends backends) {}
+}
