@@ -133,11 +133,11 @@ public final class ApiRequests {
         try (JsonParser parser = new FilteringParserDelegate(PARSERS.createParser(object),
                 new JsonPointerBasedFilter("/metadata/" + field), TokenFilter.Inclusion.ONLY_INCLUDE_ALL, false)) {
             if (parser.nextToken() != JsonToken.VALUE_STRING) {
-                throw new KubernetesClientException("the answer has no metadata." + field);
+                throw new KubernetesClientException("the response has no metadata." + field);
             }
             return parser.getText();
         } catch (IOException e) {
-            throw new KubernetesClientException("the answer is no JSON: " + e.getMessage(), e);
+            throw new KubernetesClientException("the response is not JSON: " + e.getMessage(), e);
         }
     }
 }

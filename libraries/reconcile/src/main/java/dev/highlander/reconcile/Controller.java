@@ -168,7 +168,7 @@ public final class Controller<K> implements AutoCloseable {
         queue.retryAfter(key, delay);
         if (conflict) {
             // Conflicts are normal with optimistic concurrency. The retry sees the newer version.
-            log.debug("controller={} key={} met a newer version, again in {} ms", name, key, delay.toMillis());
+            log.debug("controller={} key={} had a conflict; retrying in {} ms", name, key, delay.toMillis());
         } else if (denial.isPresent()) {
             if (before == null || !before.type.equals(type)) {
                 log.warn("controller={} key={} {}", name, key, type);
@@ -176,7 +176,7 @@ public final class Controller<K> implements AutoCloseable {
         } else if (before == null || before.type.equals(CONFLICT)) {
             warn(key, delay, failure);
         } else if (!before.type.equals(type)) {
-            log.warn("controller={} key={} still fails, now differently: {}", name, key, failure.toString());
+            log.warn("controller={} key={} still fails, with a different error: {}", name, key, failure.toString());
         }
     }
 
@@ -184,10 +184,10 @@ public final class Controller<K> implements AutoCloseable {
     private void warn(K key, Duration delay, Throwable failure) {
         if (failure instanceof KubernetesClientException refused) {
             String reason = refused.getStatus() == null ? refused.getMessage() : refused.getStatus().getMessage();
-            log.warn("controller={} key={} failed, again in {} ms: {}", name, key, delay.toMillis(), reason);
+            log.warn("controller={} key={} failed; retrying in {} ms: {}", name, key, delay.toMillis(), reason);
             log.debug("controller={} key={} failed", name, key, failure);
         } else {
-            log.warn("controller={} key={} failed, again in {} ms", name, key, delay.toMillis(), failure);
+            log.warn("controller={} key={} failed; retrying in {} ms", name, key, delay.toMillis(), failure);
         }
     }
 

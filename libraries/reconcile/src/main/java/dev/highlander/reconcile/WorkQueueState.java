@@ -99,14 +99,14 @@ final class WorkQueueState<K> {
         }
         Long since = readySince.remove(key);
         if (since == null || !inHand.add(key)) {
-            throw new IllegalStateException("queue is torn: " + key + " was in line and in hand, or in line twice");
+            throw new IllegalStateException("inconsistent work queue: " + key + " was queued twice, or while being processed");
         }
         return new Taken<>(key, now - since);
     }
 
     void done(K key) {
         if (!inHand.remove(key)) {
-            throw new IllegalStateException(key + " was given back but is not in hand; give back each taken key once");
+            throw new IllegalStateException(key + " is not being processed; call done() once for each taken key");
         }
         Long added = addedWhileProcessing.remove(key);
         if (added != null) {

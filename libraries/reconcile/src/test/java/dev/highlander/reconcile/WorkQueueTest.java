@@ -106,7 +106,7 @@ class WorkQueueTest {
     @Test
     void givingBackWhatIsNotInHandIsRefused() {
         assertThatThrownBy(() -> queue.done("a")).isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("not in hand");
+                .hasMessageContaining("not being processed");
     }
 
     @Test

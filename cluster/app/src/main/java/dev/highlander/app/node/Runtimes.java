@@ -120,7 +120,7 @@ public final class Runtimes {
         }
         try (ContainerRuntime runtime = start(old, Optional.empty())) {
             for (ObservedPod pod : runtime.list()) {
-                log.info("pod {}/{} is ended: runtime {} runs its node no more", pod.record().namespace(),
+                log.info("stopping pod {}/{}: its node no longer uses runtime {}", pod.record().namespace(),
                         pod.record().name(), name(old));
                 runtime.remove(pod.record().uid());
             }

@@ -64,7 +64,7 @@ public final class ControllerManagerCommand implements Callable<Integer> {
                     address.getHostAddress(),
                     server.getPort() < 0 ? HTTPS : server.getPort(), services.range().apiServer());
         } catch (UnknownHostException e) {
-            throw new UserError("--kubeconfig: the API server's name " + server.getHost() + " is not known here");
+            throw new UserError("--kubeconfig: the API server's name " + server.getHost() + " cannot be resolved");
         }
     }
 

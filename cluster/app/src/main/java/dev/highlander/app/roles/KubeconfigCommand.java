@@ -82,7 +82,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
     private static URI present(Path kubeconfig) {
         if (!Files.isReadable(kubeconfig)) {
             throw new UserError(
-                    "there is no " + kubeconfig + " with the API server's address; set --serve");
+                    "there is no " + kubeconfig + " with the API server's address; set --server");
         }
         try {
             return URI.create(Kubeconfigs.server(kubeconfig));

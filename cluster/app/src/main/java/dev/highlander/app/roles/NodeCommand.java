@@ -137,10 +137,10 @@ public final class NodeCommand implements Callable<Integer> {
                 self.add(name, agent);
                 closing.add("volumes", LocalVolumes.start(client, name, directory.resolve("volumes"), time, clock));
                 output.line("Highlander " + Version.text() + ": node " + name + " (" + containers.version() + ") of "
-                        + client.getMasterUrl() + ", door " + address + ":" + kubeletServer.port());
+                        + client.getMasterUrl() + ", listening on " + address + ":" + kubeletServer.port());
                 stop.await();
                 CompletionStage<?> forced = ForcedStop.onNextInterrupt();
-                output.line("stopping: the containers are given their time to finish; Ctrl-C kills them");
+                output.line("stopping: each container has its grace period to finish; Ctrl-C kills them");
                 agent.drain(grace, line -> output.leadership(clock.instant(), name + " is " + line), forced);
             }
         });
@@ -177,7 +177,7 @@ public final class NodeCommand implements Callable<Integer> {
             return HttpServer.start(new InetSocketAddress(address, port), tls, HttpLimits.defaults(),
                     new NodeDoor(name, self, user -> user.name().equals(AllNodes.API_SERVER)));
         } catch (BindException e) {
-            throw new UserError("port " + port + " of " + address + " cannot be had (" + e.getMessage()
+            throw new UserError("port " + port + " of " + address + " is unavailable (" + e.getMessage()
                     + "); choose another with --port, or an address of this machine with --address");
         }
     }

@@ -134,7 +134,7 @@ public final class ApiServerCommand implements Callable<Integer> {
         Store store = closing.add("store", storage.open(directory,
                 EmbeddedCluster.storeOptions(Runtime.getRuntime().maxMemory()).observedBy(new StoreMetrics(metrics))));
         ClusterKeys.of(keys).bind(store, keyFolder, sharedStore.replaceKeys);
-        AllNodes allNodes = closing.add("ways to nodes", new AllNodes(new LocalNodes(clock), keys));
+        AllNodes allNodes = closing.add("node connections", new AllNodes(new LocalNodes(clock), keys));
         ApiServer api = closing.add("API server",
                 ApiServer.over(store, EmbeddedCluster.options(keys, services, allNodes, metrics, time, clock)
                         .withLimits(limits).withStorageQuota(quota.bytes())));

@@ -177,7 +177,7 @@ final class ClusterProcesses implements AutoCloseable {
                 List<String> arguments = new ArrayList<>(List.of(role, "--id", id, "--kubeconfig",
                         kubeconfig.toString()));
                 arguments.addAll(more);
-                parts.add(new Part(id, "one of them acts", arguments, false, RESTART_DELAY, STOP_TIMEOUT));
+                parts.add(new Part(id, "leader or standby", arguments, false, RESTART_DELAY, STOP_TIMEOUT));
             }
             return parts;
         }

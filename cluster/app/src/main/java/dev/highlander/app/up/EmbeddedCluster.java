@@ -155,7 +155,7 @@ final class EmbeddedCluster implements AutoCloseable {
             LocalNodes reachable = new LocalNodes(clock);
             ClusterPki pki = Aside.of(keys);
             ClusterKeys.of(pki).bind(store, directory.resolve("pki"), options.replaceKeys());
-            AllNodes allNodes = closing.add("ways to nodes", new AllNodes(reachable, pki));
+            AllNodes allNodes = closing.add("node connections", new AllNodes(reachable, pki));
             ApiServer api = closing.add("API server", ApiServer.over(store,
                     options(pki, options.services(), allNodes, metrics, time, clock)
                             .withStorageQuota(options.storageQuota())));

@@ -56,7 +56,7 @@ final class FormerNodes {
                 new Runtimes(node.getValue(), System.getenv(), InstantSource.system()).endAll();
                 client.nodes().withName(node.getKey()).delete();
                 FileTree.delete(node.getValue().resolve(PODS));
-                LOG.info("node {} of an earlier run is no more", node.getKey());
+                LOG.info("removed node {} of an earlier run", node.getKey());
             }
         }
     }

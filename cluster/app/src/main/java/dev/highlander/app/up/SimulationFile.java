@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
  * @param pods the lifecycle rules
  */
 record SimulationFile(
-        @Field(doc = "Groups of equal nodes.", presence = Field.Presence.REQUIRED, max = 1000, listKey = "name") List<Nodes> nodes,
+        @Field(doc = "Groups of identical nodes.", presence = Field.Presence.REQUIRED, max = 1000, listKey = "name") List<Nodes> nodes,
         @Field(doc = "What happens to pods; the first entry that matches one counts.", max = 1000) List<Pods> pods) {
 
     /** A group of identical nodes. */
     record Nodes(
-            @Field(doc = "How the nodes' names begin.", byDefault = "simulated", format = Format.NAME) String name,
+            @Field(doc = "The prefix of the nodes' names.", byDefault = "simulated", format = Format.NAME) String name,
             @Field(doc = "How many there are.", presence = Field.Presence.REQUIRED, min = 0, max = 50_000) int count,
             @Field(doc = "Cores of each.", byDefault = "32", format = Format.QUANTITY) String cpu,
             @Field(doc = "Memory of each.", byDefault = "128Gi", format = Format.QUANTITY) String memory,
@@ -61,9 +61,9 @@ record SimulationFile(
             @Field(doc = "How long it takes until containers run, such as 2s or 2s..5s.", byDefault = "0s") String starts,
             @Field(doc = "How long it takes from then on until they are ready.", byDefault = "0s") String ready,
             @Field(doc = "How long they run; for ever by default.") Optional<String> runs,
-            @Field(doc = "With what they end.", byDefault = "0", min = 0, max = 255) int exitCode,
-            @Field(doc = "How many of a hundred runs end with 1 instead.", byDefault = "0", min = 0, max = 100) int fails,
-            @Field(doc = "How long they take to end when asked to.", byDefault = "0s") String stops) {
+            @Field(doc = "The exit code.", byDefault = "0", min = 0, max = 255) int exitCode,
+            @Field(doc = "The percentage of runs that exit with 1 instead.", byDefault = "0", min = 0, max = 100) int fails,
+            @Field(doc = "How long they take to terminate.", byDefault = "0s") String stops) {
         private PodRule rule() {
             return new PodRule(match, new PodCourse(Span.parse(starts), Span.parse(ready), runs.map(Span::parse),
                     exitCode, fails, Span.parse(stops)));

@@ -212,7 +212,7 @@ public final class Controllers implements AutoCloseable {
     private boolean start() {
         try {
             while (!informers.awaitSync(Duration.ofMinutes(1))) {
-                log.warn("controllers still wait for the first lists from the API server");
+                log.warn("the controllers are still waiting for their informer caches to sync");
             }
             loops.forEach(ControlLoop::start);
             return true;

@@ -191,17 +191,17 @@ final class AgentParts implements AutoCloseable {
             }
             controller.start();
             heartbeat.enqueue(NodeTask.PRESSURE);
-            log.info("node agent works: pods={}", pods.list().size());
+            log.info("node agent started: pods={}", pods.list().size());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
             if (Thread.currentThread().isInterrupted()) {
                 log.debug("closed while it read the runtime's pods: {}", e.toString());
             } else {
-                log.error("the runtime's pods cannot be read; the node does nothing", e);
+                log.error("cannot list the runtime's pods; this node will not run or stop any pod", e);
             }
         } catch (IllegalStateException e) {
-            log.debug("closed before it began: {}", e.getMessage());
+            log.debug("closed during startup: {}", e.getMessage());
         }
     }
 
@@ -216,7 +216,7 @@ final class AgentParts implements AutoCloseable {
                 if (Thread.interrupted()) {
                     throw new InterruptedException("closed while starting: " + e);
                 }
-                log.warn("static pods cannot be shown yet: {}", e.getMessage());
+                log.warn("cannot create the mirror pods of static pods yet; retrying: {}", e.getMessage());
                 Thread.sleep(SYNC);
             }
         }

@@ -122,7 +122,7 @@ final class ContainerTerminator implements AutoCloseable {
                 }
             } catch (IOException e) {
                 events.accept("FailedKillPod", "error killing pod: " + e.getMessage());
-                log.warn("container {} could not be ended: {}", attempt, e.toString());
+                log.warn("cannot terminate container {}: {}", attempt, e.toString());
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {

@@ -80,7 +80,7 @@ final class Drain {
             reconciler.excuse(attempts);
             drained.write(attempts); // Persist first, in case this process dies midway.
         } catch (IOException e) {
-            log.warn("what runs here cannot be read: {}", e.toString());
+            log.warn("cannot list or record the containers to drain: {}", e.toString());
         }
         log.info("draining the node: containers={} bound={}s", all.size(), grace.total().toSeconds());
         end(all.stream().filter(doomed -> !doomed.critical()).toList(), grace.ordinary());
@@ -155,7 +155,7 @@ final class Drain {
         try {
             reconciler.reportOnly(uid);
         } catch (IOException | KubernetesClientException e) {
-            log.debug("last report of pod {} was not taken: {}", uid, e.getMessage());
+            log.debug("cannot write the final status of pod {}: {}", uid, e.getMessage());
         }
     }
 }

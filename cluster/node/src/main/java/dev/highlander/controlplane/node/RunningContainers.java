@@ -70,7 +70,7 @@ final class RunningContainers {
         }
         try {
             runtime.limit(running.attempt(), wanted);
-            log.debug("container {} may use {}", running.attempt(), wanted);
+            log.debug("container {} now has the limits {}", running.attempt(), wanted);
         } catch (IOException e) {
             reports.warn(pod, container, "ResizeError", "its limits cannot be set: " + e.getMessage());
         }
@@ -98,7 +98,7 @@ final class RunningContainers {
                 (reason, message) -> reports.warn(pod, container, reason, message));
         if (begun) {
             reports.tell(pod, container, "Killing", stop.message());
-            log.info("container {} is ended: grace={}s {}", stop.attempt(), stop.grace().toSeconds(), stop.message());
+            log.info("terminating container {}: grace={}s {}", stop.attempt(), stop.grace().toSeconds(), stop.message());
         }
     }
 
@@ -106,7 +106,7 @@ final class RunningContainers {
     void stop(Attempt attempt, Duration grace) {
         if (terminator.begin(attempt, null, grace,
                 (reason, message) -> log.warn("container {}: {} {}", attempt, reason, message))) {
-            log.info("container {} is ended, its pod is gone: grace={}s", attempt, grace.toSeconds());
+            log.info("terminating container {} of a deleted pod: grace={}s", attempt, grace.toSeconds());
         }
     }
 

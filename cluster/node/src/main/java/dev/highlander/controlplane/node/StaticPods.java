@@ -141,7 +141,7 @@ final class StaticPods {
         try {
             Pod mirror = client.resource(StaticPod.mirror(pod, self)).create();
             if (running.put(uid, StaticPod.behind(mirror)) == null) {
-                log.info("static pod {} uid={} is run", NamespacedName.of(pod), uid);
+                log.info("starting static pod {} uid={}", NamespacedName.of(pod), uid);
                 changed.accept(new PodUid(uid));
             }
         } catch (KubernetesClientException e) {

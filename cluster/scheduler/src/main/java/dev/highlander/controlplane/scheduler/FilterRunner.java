@@ -63,7 +63,7 @@ final class FilterRunner {
     Standing without(PodFacts other) {
         Standing standing = cluster.remove(other.uid());
         if (standing == null) {
-            throw new IllegalArgumentException("pod " + other.name() + " does not stand anywhere");
+            throw new IllegalArgumentException("pod " + other.name() + " is not placed on any node");
         }
         renew(other);
         return standing;

@@ -192,7 +192,7 @@ final class PodQueue {
     private Waiting back(Attempt attempt, long now) {
         Waiting known = pods.get(attempt.pod.uid());
         if (known != null) {
-            throw new IllegalStateException("pod " + attempt.pod.name() + " waits already; put it back once");
+            throw new IllegalStateException("pod " + attempt.pod.name() + " is already queued; requeue it only once");
         }
         Waiting back = new Waiting(attempt.pod, nextOrder++);
         back.tries = attempt.tries;

@@ -177,7 +177,7 @@ public final class Scheduler implements AutoCloseable {
                 if (isClosed()) {
                     return;
                 }
-                log.warn("scheduler={} still waits for the first lists of pods, nodes and what else it looks at",
+                log.warn("scheduler={} is still waiting for its informer caches to sync",
                         settings.names());
             }
             while (true) {
@@ -236,7 +236,7 @@ public final class Scheduler implements AutoCloseable {
             try {
                 change.accept(planner, now);
             } catch (RuntimeException e) {
-                log.error("scheduler={} could not take note of a change", settings.names(), e);
+                log.error("scheduler={} failed to apply a cluster event", settings.names(), e);
             }
         }
         return any;

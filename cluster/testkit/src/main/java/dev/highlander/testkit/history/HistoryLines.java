@@ -76,7 +76,7 @@ public final class HistoryLines {
         try {
             return JSON.writeValueAsString(node);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
+            throw new IllegalStateException("cannot serialize the history", e);
         }
     }
 

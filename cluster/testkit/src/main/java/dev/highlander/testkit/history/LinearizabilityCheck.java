@@ -152,7 +152,7 @@ final class LinearizabilityCheck {
                     if (tried.add(new Tried((BitSet) taken.clone(), next))) {
                         if (tried.size() > mostTried) {
                             return Optional.of(new Violation(Violation.Promise.DECIDED, "key '" + key
-                                    + "': no order found among " + mostTried + " beginnings, and not all were tried"));
+                                    + "': no order found among " + mostTried + " prefixes before the search reached its memory limit"));
                         }
                         path.push(new Taken(event, state));
                         state = next;
@@ -173,7 +173,7 @@ final class LinearizabilityCheck {
             }
             if (path.isEmpty()) {
                 return Optional.of(new Violation(Violation.Promise.LINEARIZABLE,
-                        "key '" + key + "': no order explains what was told; in the one that gets furthest, "
+                        "key '" + key + "': not linearizable; in the longest valid order, "
                                 + hindrance));
             }
             Taken last = path.pop();

@@ -81,7 +81,7 @@ final class CompactObjectsModule extends SimpleModule {
                 return MethodHandles.privateLookupIn(field.getDeclaringClass(), MethodHandles.lookup())
                         .unreflectVarHandle(field);
             } catch (IllegalAccessException e) {
-                throw new IllegalStateException("the model's classes are in no module that could close them", e);
+                throw new IllegalStateException("cannot access the fields of fabric8's model classes", e);
             }
         }
 

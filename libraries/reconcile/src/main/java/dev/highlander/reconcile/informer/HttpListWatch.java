@@ -160,7 +160,7 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
                 case null, default -> throw new DisconnectedException("the exchange failed: " + cause, cause);
             }
         } catch (TimeoutException ignored) {
-            throw new DisconnectedException("no answer within " + seconds + " s", null);
+            throw new DisconnectedException("no response within " + seconds + " s", null);
         } catch (CancellationException e) {
             throw new IOException("the client is closed", e);
         }

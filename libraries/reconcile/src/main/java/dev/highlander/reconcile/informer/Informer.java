@@ -94,7 +94,7 @@ public final class Informer<T extends HasMetadata> {
 
     private PartialListWatch<T> parts() {
         if (parts == null) {
-            throw new IllegalStateException(thread.getName() + " follows all of its collection");
+            throw new IllegalStateException(thread.getName() + " is not sharded; build it with part(...)");
         }
         return parts;
     }

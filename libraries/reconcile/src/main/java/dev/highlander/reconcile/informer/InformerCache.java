@@ -186,7 +186,7 @@ final class InformerCache<T extends HasMetadata> {
             handling.run();
         } catch (RuntimeException e) {
             // A failing handler must not keep the event from the others.
-            log.error("a handler of changes failed", e);
+            log.error("an informer's event handler failed", e);
         }
     }
 

@@ -168,7 +168,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
         if (failing) {
             failing = false;
             missing = Optional.empty();
-            log.info("informer={} has the API server again", name);
+            log.info("informer={} reconnected to the API server", name);
         }
     }
 
@@ -189,10 +189,10 @@ final class Reflector<T extends HasMetadata> implements Runnable {
         } else if (!failing) {
             failing = true;
             if (failure instanceof ListWatch.UnknownKindException) {
-                log.info("informer={} waits until the API server knows what it looks at: {}", name,
+                log.info("informer={} is waiting for the API server to serve the resource: {}", name,
                         failure.getMessage());
             } else {
-                log.warn("informer={} lost the API server and keeps trying: {}", name, failure.toString());
+                log.warn("informer={} failed to list or watch; retrying: {}", name, failure.toString());
             }
         }
         backOff(failure instanceof ListWatch.RejectedException rejected ? rejected.retryAfter() : Duration.ZERO);

@@ -111,7 +111,7 @@ final class ResponseDecoder<T extends HasMetadata> {
             }
         }
         if (metadata.getResourceVersion() == null) {
-            throw new IOException("the answer is no list: it has no metadata.resourceVersion");
+            throw new IOException("the response is not a list: it has no metadata.resourceVersion");
         }
         String selector = metadata.getShardInfo() == null ? null : metadata.getShardInfo().getSelector();
         return new Page<>(metadata.getResourceVersion(), requireNonNullElse(metadata.getContinue(), ""),

@@ -115,7 +115,7 @@ final class Batches {
             } catch (InterruptedException ignored) {
                 close(this);
                 fail(new java.io.IOException("its batch was interrupted: it took longer than "
-                        + processing.timeout().toMillis() + " ms, or something of it is not this worker's any more"));
+                        + processing.timeout().toMillis() + " ms, or the worker no longer owns one of its objects"));
             } catch (Exception | Error e) {
                 fail(e);
             }

@@ -251,7 +251,7 @@ public final class Membership {
             SlotSet gained = SlotSet.of(spec.hashRanges()).minus(tenure.owned());
             if (!gained.isEmpty()) {
                 following.inherits(gained, gained.and(SlotSet.of(spec.recovering())));
-                log.info("shard={} epoch={} owns {} slots more", spec.shardId(), spec.epoch(), gained.size());
+                log.info("shard={} epoch={} gained {} slots", spec.shardId(), spec.epoch(), gained.size());
             }
         }
     }

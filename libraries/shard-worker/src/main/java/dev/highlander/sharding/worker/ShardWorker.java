@@ -185,7 +185,7 @@ public final class ShardWorker implements AutoCloseable {
                 try {
                     Duration next = membership.turn();
                     if (failures > 0) {
-                        log.info("shard={} reaches the API server again", place.identity().shard());
+                        log.info("shard={} reconnected to the API server", place.identity().shard());
                         failures = 0;
                     }
                     await(next);
@@ -194,7 +194,7 @@ public final class ShardWorker implements AutoCloseable {
                         break; // Shutdown interrupted a request.
                     }
                     if (++failures == 1) {
-                        log.warn("shard={} cannot report, and works on for {} ms at most: {}", place.identity().shard(),
+                        log.warn("shard={} cannot send its heartbeat, and stops working in {} ms unless one succeeds: {}", place.identity().shard(),
                                 Math.max(0, tenure.remaining().toMillis()), e.toString());
                     }
                     Thread.sleep(BACKOFF.delay(failures, ThreadLocalRandom.current().nextDouble()));
@@ -293,10 +293,10 @@ public final class ShardWorker implements AutoCloseable {
         String shard = place.identity().shard();
         try {
             if (tenure.inWork() > 0 || !membership.sayGoodbye()) {
-                log.warn("shard={} has work that does not end; its keys are free when its lease is over", shard);
+                log.warn("shard={} did not stop cleanly; its keys are reassigned when its lease expires", shard);
             }
         } catch (KubernetesClientException e) {
-            log.info("shard={} could not say that it has ended; its keys are free when its lease is over: {}", shard,
+            log.info("shard={} cannot report its shutdown; its keys are reassigned when its lease expires: {}", shard,
                     e.getMessage());
         }
     }

@@ -242,7 +242,7 @@ public final class Tenure {
      */
     public synchronized void restart(String newToken) {
         if (!inWork.isEmpty()) {
-            throw new IllegalStateException(inWork.size() + " keys are in work still");
+            throw new IllegalStateException(inWork.size() + " tasks are still in flight");
         }
         token = newToken;
         lease = new Lease(false, 0);

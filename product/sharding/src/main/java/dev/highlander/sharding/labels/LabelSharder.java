@@ -119,7 +119,7 @@ public final class LabelSharder implements AutoCloseable {
     private void begin() {
         try {
             while (!informers.awaitSync(Duration.ofSeconds(10))) {
-                log.warn("waits for the first list of leases; may it list them?");
+                log.warn("waiting for the first list of Leases; may this account list them?");
             }
             reviewing.enqueue(ALL);
             reviewing.start();
@@ -150,13 +150,13 @@ public final class LabelSharder implements AutoCloseable {
         for (Lease lease : present) {
             String replica = lease.getMetadata().getName();
             if (replica.length() > LONGEST_LABEL) {
-                log.warn("replica={} takes no part: its name is longer than a label, {} letters", replica,
+                log.warn("replica={} is ignored: its name exceeds the {} characters of a label value", replica,
                         LONGEST_LABEL);
                 continue;
             }
             ReplicaLeases.State state = presence.of(lease, time.nanos());
             if (state == ReplicaLeases.State.LAPSED) {
-                log.warn("replica={} has not renewed its lease: others get its objects", replica);
+                log.warn("replica={} has not renewed its Lease; reassigning its objects", replica);
                 writes.end(lease);
             }
             // An expired replica counts as ended only once the informer shows the revocation.

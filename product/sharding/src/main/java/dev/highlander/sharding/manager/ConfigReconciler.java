@@ -204,7 +204,7 @@ final class ConfigReconciler {
                     .ifPresent(set -> client.resource(set).delete());
         }
         if (!shards.stream().allMatch(Shard::isVacant)) {
-            report(config, shards, State.reconciling("Deleting", "waiting until no worker acts"));
+            report(config, shards, State.reconciling("Deleting", "waiting for all workers to stop"));
             return Outcome.again(REQUEUE_DELAY);
         }
         ShardConfig last = client.resource(config).get();
@@ -212,7 +212,7 @@ final class ConfigReconciler {
         tools.listener().seen(namespace, name, List.of());
         if (last != null && last.removeFinalizer(ShardNames.FINALIZER)) {
             client.resource(last).update();
-            log.info("config={}/{} is gone: none of its workers acts any more", namespace, name);
+            log.info("config={}/{} is deleted: all of its workers have stopped", namespace, name);
         }
         return Outcome.done();
     }

@@ -170,15 +170,15 @@ public final class Orchestrator {
             for (SpecDraft.Moving moving : draft.leaving()) {
                 if (draft.shard.hasAcknowledged(moving.epoch())) {
                     give(draft.shard.released(moving), draft.recovering(), now,
-                            "from " + draft.name() + ", which let go of epoch " + moving.epoch());
+                            "from " + draft.name() + ", which released them in epoch " + moving.epoch());
                 } else if (draft.shard.overdue().contains(moving.epoch()) && !draft.isVacant()) {
                     draft.removeLeaving(moving.slots());
-                    draft.own(moving.slots(), "back, for it did not let go of them in time");
+                    draft.own(moving.slots(), "back, because it did not release them in time");
                 }
             }
         }
         if (situation.unownedAreFree()) {
-            give(freeSlots(), SlotSet.NONE, now, "that nobody had");
+            give(freeSlots(), SlotSet.NONE, now, "that were unassigned");
         }
     }
 

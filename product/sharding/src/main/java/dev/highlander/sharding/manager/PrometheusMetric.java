@@ -78,7 +78,7 @@ final class PrometheusMetric {
     private synchronized void answered(Metric metric, @Nullable Double value, @Nullable Throwable failure) {
         if (value == null) {
             if (!failing) {
-                log.warn("query=\"{}\" has no answer at {}: {}", metric.query(), metric.url(), String.valueOf(failure));
+                log.warn("query=\"{}\" failed at {}: {}", metric.query(), metric.url(), String.valueOf(failure));
             }
             failing = true;
         } else if (metric.equals(asked)) {

@@ -124,7 +124,7 @@ final class SpecDraft {
 
     void removeArriving(SlotSet slots) {
         if (strike(arriving, slots)) {
-            reasons.add(slots.size() + " slots do not come");
+            reasons.add(slots.size() + " slots are no longer expected");
         }
     }
 

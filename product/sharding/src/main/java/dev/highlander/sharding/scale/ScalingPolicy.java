@@ -43,7 +43,7 @@ public final class ScalingPolicy {
         Optional<Recommendation> down = steady(now, config.scaleDownStabilization(), demand.shards(), false);
         return up.or(() -> down)
                 .<ScalingDecision>map(recommendation -> new ScalingDecision.ScaleTo(recommendation.shards(), recommendation.reason()))
-                .orElse(new ScalingDecision.Hold("nothing has asked for another number for long enough"));
+                .orElse(new ScalingDecision.Hold("no change was recommended for a whole stabilization window"));
     }
 
     private static Recommendation recommendation(ShardConfigSpec config, Demand demand, long now) {

@@ -142,7 +142,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
                 }
                 throw e;
             } catch (IOException e) {
-                throw new UncheckedIOException("the scale at " + path, e);
+                throw new UncheckedIOException("cannot parse the scale at " + path, e);
             }
         }
 

@@ -70,7 +70,7 @@ final class PodMetrics {
             throw new UnavailableException(
                     failed + "unable to fetch metrics from resource metrics API: " + words(e));
         } catch (IOException e) {
-            throw new UncheckedIOException("the answer of metrics.k8s.io", e);
+            throw new UncheckedIOException("cannot parse the response of metrics.k8s.io", e);
         }
         if (samples.isEmpty()) {
             throw new UnavailableException(failed + "no metrics returned from resource metrics API");

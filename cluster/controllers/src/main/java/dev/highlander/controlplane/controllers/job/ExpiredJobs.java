@@ -77,7 +77,7 @@ public final class ExpiredJobs implements ControlLoop {
                     new DeleteOptionsBuilder().withPropagationPolicy("Foreground").withNewPreconditions()
                             .withUid(job.getMetadata().getUid())
                             .withResourceVersion(job.getMetadata().getResourceVersion()).endPreconditions().build());
-            log.info("job={} uid={} deleted {} s after it was over", name, job.getMetadata().getUid(),
+            log.info("job={} uid={} deleted {} s after it finished", name, job.getMetadata().getUid(),
                     job.getSpec().getTtlSecondsAfterFinished());
         } catch (KubernetesClientException e) {
             if (e.getCode() != 404) {

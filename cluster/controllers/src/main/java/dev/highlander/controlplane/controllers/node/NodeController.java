@@ -123,7 +123,7 @@ public final class NodeController implements ControlLoop {
             conditions = UnknownConditions.of(node, timestamp());
             if (!conditions.equals(NodeHeartbeat.conditions(node))) {
                 writeConditions(node, conditions);
-                log.warn("node={} has been silent for {} s: its conditions are unknown", name,
+                log.warn("node={} has sent no heartbeat for {} s; its conditions are set to Unknown", name,
                         seen.sign().age(now).toSeconds());
             }
         }

@@ -45,7 +45,7 @@ public final class ContentHash {
         try {
             return JSON.readTree(Serialization.asJson(content));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("what was just written as JSON can be read", e);
+            throw new IllegalStateException("cannot parse the JSON that was just serialized", e);
         }
     }
 

@@ -112,7 +112,7 @@ final class LocalDirectories {
     void delete(PersistentVolume volume) throws IOException {
         if (!has(volume)) {
             throw new IllegalArgumentException(
-                    "volume " + volume.getMetadata().getName() + " is no directory of " + root);
+                    "volume " + volume.getMetadata().getName() + " is not a directory under " + root);
         }
         Path directory = root.resolve(volume.getMetadata().getName());
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {

@@ -201,7 +201,7 @@ public final class VolumeController implements ControlLoop {
         String provisioner = storageClass.getProvisioner();
         if (provisioner.equals(NO_PROVISIONER)) {
             events.normal(claim, "FailedBinding",
-                    "no persistent volumes available for this claim and its storage class makes none");
+                    "no persistent volumes available for this claim and its storage class has no provisioner");
             return;
         }
         if (provisioner.equals(LocalVolumes.PROVISIONER) && !VolumeAnnotations.waits(storageClass)) {

@@ -148,7 +148,7 @@ public final class SimulatedFleet implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (IllegalStateException e) {
-            log.debug("closed before it began: {}", e.getMessage());
+            log.debug("closed during startup: {}", e.getMessage());
         }
     }
 

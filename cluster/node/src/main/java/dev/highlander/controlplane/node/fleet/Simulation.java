@@ -57,7 +57,7 @@ public record Simulation(List<NodeGroup> nodes, List<PodRule> pods, Optional<Spa
         public NodeGroup {
             if (!name.matches("[a-z0-9]([-a-z0-9]{0,50}[a-z0-9])?")) {
                 throw new IllegalArgumentException(
-                        "nodes called '" + name + "': expected small letters, digits and dashes, at most 52");
+                        "nodes called '" + name + "': expected at most 52 lower-case letters, digits and dashes");
             }
             if (count < 0 || zones < 0) {
                 throw new IllegalArgumentException(

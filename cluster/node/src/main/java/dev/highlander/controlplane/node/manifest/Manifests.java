@@ -53,7 +53,7 @@ public final class Manifests {
         }
         found.forEach((name, fault) -> {
             if (!fault.equals(faults.get(name))) {
-                log.warn("{} describes no static pod: {}", folder.resolve(name), fault);
+                log.warn("ignoring the invalid static pod manifest {}: {}", folder.resolve(name), fault);
             }
         });
         faults = found;

@@ -121,7 +121,7 @@ final class LoopbackAddresses implements AutoCloseable {
             List<String> words = List.of(line.strip().split(" ", -1));
             if (words.size() > 1 && words.getFirst().equals("local") && range.contains(words.get(1))
                     && !used.contains(words.get(1))) {
-                log.info("address {} was left on loopback by a process that is gone; it is taken away", words.get(1));
+                log.info("removing the stale loopback address {} of an earlier process", words.get(1));
                 run("route", "del", "local", words.get(1), "dev", "lo", "proto", OURS);
             }
         }

@@ -139,7 +139,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
 
     private void awaitDecision() throws InterruptedException {
         if (!decided.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-            log.debug("a container does not wait for the services any longer");
+            log.debug("starting a container before the service network is ready");
         }
     }
 
@@ -180,7 +180,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
             if (Thread.interrupted()) {
                 throw new InterruptedException("closed while starting: " + e);
             }
-            log.warn("services are not served yet, again in {} s: {}", AGAIN.toSeconds(), e.toString());
+            log.warn("cannot start the service network yet; retrying in {} s: {}", AGAIN.toSeconds(), e.toString());
             return false;
         }
     }
@@ -198,7 +198,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         decided.countDown();
         resolution.complete(new Resolution(new ClusterZone(view), view.identity(),
                 new Upstream(ServiceNetwork::machinesServers, NameServer.PORT)));
-        tell(true, "Served", "services answer at their cluster addresses and names on this machine");
+        tell(true, "Served", "services are reachable by cluster IP and DNS name on this machine");
         return true;
     }
 
@@ -208,8 +208,8 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
             nameServer = service.address();
             tell(true, "Served", "another node of the cluster on this machine serves its services");
         } else {
-            tell(false, "NamesNotServed", "services answer at their cluster addresses, but not by their names: "
-                    + service.address() + ":" + NameServer.PORT + " cannot be had (" + why
+            tell(false, "NamesNotServed", "services are reachable by cluster IP, but not by DNS name: "
+                    + service.address() + ":" + NameServer.PORT + " cannot be bound (" + why
                     + "); another cluster on this machine may have it");
             fronts.start(open);
         }

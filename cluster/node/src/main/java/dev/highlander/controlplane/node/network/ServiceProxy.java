@@ -129,7 +129,7 @@ final class ServiceProxy implements AutoCloseable {
             }
         } catch (NotAllowedException e) {
             served.address = "";
-            log.warn("service={} does not answer, trying again every {} s: {}", name, AGAIN.toSeconds(),
+            log.warn("service={} is unreachable at its cluster IP; retrying every {} s: {}", name, AGAIN.toSeconds(),
                     e.getMessage());
             complete = false;
         }

@@ -72,7 +72,7 @@ public final class PodSockets {
         } catch (IOException | RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new IllegalStateException("the kernel's own functions throw nothing", e);
+            throw new IllegalStateException("unexpected exception from a native call", e);
         }
     }
 }

@@ -44,7 +44,7 @@ public final class ClaimedVolume {
         PersistentVolumeClaim claim = references.claim(namespace, name)
                 .orElseThrow(() -> unavailable(volume, "persistentvolumeclaim \"" + name + "\" not found"));
         if (volume.getEphemeral() != null && !belongs(claim, pod)) {
-            throw unavailable(volume, "persistentvolumeclaim \"" + name + "\" was not made for this pod");
+            throw unavailable(volume, "persistentvolumeclaim \"" + name + "\" was not created for this pod");
         }
         // A running pod keeps its volume, but no pod may start on a claim that is being deleted.
         boolean runs = pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase());
@@ -63,7 +63,7 @@ public final class ClaimedVolume {
         }
         if (found.getSpec().getHostPath() == null && found.getSpec().getLocal() == null) {
             throw unavailable(volume, "persistentvolume \"" + bound + "\" is neither hostPath nor local, which are "
-                    + "the kinds that this node knows");
+                    + "the types that this node supports");
         }
         if (!isHere(found, pod, references)) {
             throw unavailable(volume, "persistentvolume \"" + bound + "\" cannot be used on node "

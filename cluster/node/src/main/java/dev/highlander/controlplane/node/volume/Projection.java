@@ -100,7 +100,7 @@ final class Projection {
             ServiceAccountTokenProjection token = source.getServiceAccountToken();
             put(token.getPath(), tokens.token(fields.pod(), token).getBytes(StandardCharsets.UTF_8), mode);
         } else {
-            throw new ConfigurationMissing("a source of a kind that this node does not know");
+            throw new ConfigurationMissing("unsupported projected volume source");
         }
     }
 

@@ -62,7 +62,7 @@ public final class Volumes {
                 paths.put(volume.getName(), known == null ? claimed(pod, volume) : known);
             } else {
                 throw new VolumeUnavailable(
-                        Projection.message(volume, "this node knows emptyDir, hostPath, persistentVolumeClaim, "
+                        Projection.message(volume, "this node supports emptyDir, hostPath, persistentVolumeClaim, "
                                 + "ephemeral, configMap, secret, downwardAPI and projected volumes only"));
             }
         }

@@ -301,7 +301,7 @@ public final class Cluster {
 
     private void place(PodFacts pod, boolean assumed) {
         if (!pod.placed()) {
-            throw new IllegalArgumentException("pod " + pod.name() + " holds no room: it has no node or has ended");
+            throw new IllegalArgumentException("pod " + pod.name() + " cannot be placed: it has no node or has finished");
         }
         remove(pod.uid());
         NodeState node = nodes.computeIfAbsent(pod.nodeName(), NodeState::new);

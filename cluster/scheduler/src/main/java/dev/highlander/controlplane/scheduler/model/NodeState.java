@@ -161,7 +161,7 @@ public final class NodeState {
     void add(PodFacts pod) {
         if (pods.putIfAbsent(pod.uid(), pod) != null) {
             throw new IllegalStateException(
-                    "pod " + pod.name() + " uid=" + pod.uid() + " stands on node " + name + " already");
+                    "pod " + pod.name() + " uid=" + pod.uid() + " is on node " + name + " already");
         }
         podCount++;
         requested(requested.plus(pod.demands().requests()));
@@ -173,7 +173,7 @@ public final class NodeState {
     void remove(String uid) {
         PodFacts pod = pods.remove(uid);
         if (pod == null) {
-            throw new IllegalStateException("pod uid=" + uid + " does not stand on node " + name);
+            throw new IllegalStateException("pod uid=" + uid + " is not on node " + name);
         }
         podCount--;
         requested(requested.minus(pod.demands().requests()));

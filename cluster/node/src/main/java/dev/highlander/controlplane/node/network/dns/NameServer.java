@@ -87,7 +87,7 @@ public final class NameServer implements AutoCloseable {
             try {
                 datagrams.receive(packet);
             } catch (IOException e) {
-                log.debug("a question was not received: {}", e.toString());
+                log.debug("cannot receive a DNS query: {}", e.toString());
                 continue;
             }
             byte[] query = new byte[packet.getLength()];
@@ -117,7 +117,7 @@ public final class NameServer implements AutoCloseable {
                 Socket client = streams.accept();
                 Thread.ofVirtual().name("names-stream").start(() -> serve(client));
             } catch (IOException e) {
-                log.debug("a stream of questions was not accepted: {}", e.toString());
+                log.debug("cannot accept a DNS connection: {}", e.toString());
             }
         }
     }
@@ -130,9 +130,9 @@ public final class NameServer implements AutoCloseable {
                 StreamMessages.write(resolution.join().answer(StreamMessages.read(in), true), client.getOutputStream());
             }
         } catch (EOFException _) {
-            log.trace("a stream of questions has ended");
+            log.trace("a DNS connection was closed");
         } catch (IOException | RuntimeException e) {
-            log.debug("a stream of questions broke off: {}", e.toString());
+            log.debug("a DNS connection failed: {}", e.toString());
         }
     }
 }

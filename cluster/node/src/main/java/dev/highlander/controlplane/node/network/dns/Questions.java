@@ -29,7 +29,7 @@ public final class Questions {
             return answer.getSection(Section.ANSWER).stream().filter(TXTRecord.class::isInstance)
                     .map(record -> ((TXTRecord) record).getStrings().getFirst()).findFirst();
         } catch (IOException e) {
-            log.debug("{}:{} does not say for whom it answers: {}", address, port, e.toString());
+            log.debug("{}:{} did not return a cluster identity: {}", address, port, e.toString());
             return Optional.empty();
         }
     }

@@ -39,7 +39,7 @@ public final class Resolution {
         try {
             query = new Message(bytes);
         } catch (IOException e) {
-            log.debug("not a question: {}", e.toString());
+            log.debug("malformed DNS query: {}", e.toString());
             return new byte[0];
         }
         Record question = query.getQuestion();
@@ -77,7 +77,7 @@ public final class Resolution {
                     : new Message(upstream.ask(next.toWire(), false));
             found.getSection(Section.ANSWER).forEach(one -> answer.addRecord(one, Section.ANSWER));
         } catch (IOException e) {
-            log.debug("{} leads to {}, which has no answer: {}", question.getName(), target, e.toString());
+            log.debug("{} is an alias of {}, which cannot be resolved: {}", question.getName(), target, e.toString());
         }
     }
 

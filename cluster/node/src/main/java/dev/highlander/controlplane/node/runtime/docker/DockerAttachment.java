@@ -80,7 +80,7 @@ final class DockerAttachment implements Execution {
         try {
             streams.close();
         } catch (IOException e) {
-            log.debug("a visit of {} does not end cleanly", attempt, e);
+            log.debug("an attach session of {} did not close cleanly", attempt, e);
         }
     }
 

@@ -81,7 +81,7 @@ final class DockerExecution implements Execution {
             }
             streams.close();
         } catch (IOException | DockerException e) {
-            log.debug("command {} does not end cleanly", id, e);
+            log.debug("exec {} did not close cleanly", id, e);
         }
     }
 }

@@ -122,7 +122,7 @@ public final class DockerRuntime implements ContainerRuntime {
                 try {
                     engine.removeContainerCmd(container.getId()).exec();
                 } catch (ConflictException | NotFoundException _) {
-                    log.info("container {} has just begun", container.getId());
+                    log.info("container {} was started concurrently", container.getId());
                 }
             } else {
                 adopted += "running".equals(container.getState()) ? 1 : 0;
@@ -383,7 +383,7 @@ public final class DockerRuntime implements ContainerRuntime {
             try {
                 engine.removeContainerCmd(container.getId()).withForce(true).withRemoveVolumes(true).exec();
             } catch (NotFoundException | ConflictException e) {
-                log.debug("container {} goes already", container.getId(), e);
+                log.debug("container {} is already being removed", container.getId(), e);
             }
         }
         networks.forget(pod);

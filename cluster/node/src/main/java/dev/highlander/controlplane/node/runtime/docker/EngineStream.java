@@ -87,7 +87,7 @@ final class EngineStream implements AutoCloseable {
         while (!head.toString(StandardCharsets.ISO_8859_1).endsWith("\r\n\r\n")) {
             int b = in.read();
             if (b < 0 || head.size() > HEAD) {
-                throw new EOFException("the engine's answer has no end");
+                throw new EOFException("the Docker engine's response headers are incomplete");
             }
             head.write(b);
         }

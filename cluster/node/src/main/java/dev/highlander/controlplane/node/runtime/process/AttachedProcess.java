@@ -98,7 +98,7 @@ final class AttachedProcess implements Execution {
             try {
                 stream.close();
             } catch (Exception e) {
-                log.debug("a visit of {} does not end cleanly", directory.attempt(), e);
+                log.debug("an attach session of {} did not close cleanly", directory.attempt(), e);
             }
         }
     }

@@ -156,7 +156,7 @@ record AttemptDirectory(Attempt attempt, Path path) {
         } catch (com.fasterxml.jackson.core.JacksonException _) {
             // The file is empty after a power failure, which no process survives.
             return new Ending("", 0, 0, 137, "ContainerStatusUnknown",
-                    "how it ended was lost with the machine's power");
+                    "its exit status was lost in a power failure");
         }
     }
 

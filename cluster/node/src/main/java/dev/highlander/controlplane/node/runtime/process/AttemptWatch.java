@@ -111,7 +111,7 @@ final class AttemptWatch implements AutoCloseable {
                 }
             }
         } catch (InterruptedException | ClosedWatchServiceException _) {
-            log.debug("the watch over processes ends");
+            log.debug("stopped watching processes");
         }
     }
 
@@ -142,7 +142,7 @@ final class AttemptWatch implements AutoCloseable {
             supervision.settle(watched.directory(), watched.output());
         } catch (IOException e) {
             // Tried again by the next sweep.
-            warnOnce(watched, "cannot settle container {}: {}", e);
+            warnOnce(watched, "cannot record the exit of container {}: {}", e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -346,7 +346,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     public Execution exec(Attempt attempt, List<String> command, boolean terminal) throws StartRefused, IOException {
         if (terminal && !machine.tools().terminals()) {
             throw new StartRefused("NoTerminal",
-                    "this node has no terminals to give: the program script (util-linux) is missing");
+                    "this node cannot allocate a terminal: the program script (util-linux) is missing");
         }
         return launcher.exec(running(attempt), command, terminal);
     }

@@ -153,7 +153,7 @@ final class Supervision {
             if (deadline.passed()) {
                 throw new IOException(
                         "processes " + found.stream().map(ProcStat::pid).sorted().toList() + " of container " + attempt
-                                + " do not end, although SIGKILL was sent; they may hang in the kernel");
+                                + " are still running after SIGKILL; they may hang in the kernel");
             }
             deadline.pause();
         }
