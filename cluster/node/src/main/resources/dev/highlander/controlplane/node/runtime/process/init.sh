@@ -1,22 +1,22 @@
 # The supervisor of one attempt of one container; argument: the attempt's directory. Standard output: a pipe on which the
-# launch script says "ok". It owns the attempt, starts it, and writes down how it ended, whether or not an agent is there.
+# launch script reports "ok". It claims the attempt, starts it and records its exit code, whether or not an agent runs.
 # Descriptors 4 and 5 are the pipes for the command's output; see relay.sh.
 # Only paths relative to the directory are used after the start: a volume may hide every other way to it.
 cd "$1" || exit 125
 
-# 1. Who am I? Field 6 is the session, field 22 the start time, which tells this process from a later one of the same number.
-#    Read by the shell itself, before /proc is replaced: these are the machine's numbers, not those of a private namespace.
+# 1. Identify this process. Field 6 is the session, and field 22 the start time, which detects PID reuse.
+#    The shell reads them itself before /proc is remounted, so these are host PIDs.
 read -r pid comm state parent group session tty tpgid flags minflt cminflt majflt cmajflt utime stime cutime cstime \
     priority nice threads itreal start rest < /proc/self/stat || exit 125
 read -r boot < /proc/sys/kernel/random/boot_id || exit 125
 
-# 2. Claim the attempt. A link fails when the name exists, so of all who ever try exactly one runs the command.
+# 2. Claim the attempt. Linking fails if the name exists, so only one supervisor ever runs the command.
 umask 077
 echo "$pid $start $session $boot" > "claim.$pid" || exit 125
 ln "claim.$pid" claim 2>/dev/null || exit 126
 
-# 3. Who may be spoken to reads from a pipe. Somebody must hold its other end, or the first who has spoken would be the last: a shell
-#    does, until something comes by the second pipe.
+# 3. A container with stdin reads from a FIFO. A shell holds it open, so that the first detach does not cause EOF,
+#    until something is written to the second FIFO.
 input=/dev/null
 if [ -e reads ]; then
     mkfifo stdin stdin.end || exit 125
@@ -24,9 +24,9 @@ if [ -e reads ]; then
     input=stdin
 fi
 
-# 4. Run it in the foreground: in the background a shell would make it deaf to SIGINT and SIGQUIT. Caught signals are default
-#    ones again in the child; ignored ones would stay ignored.
-#    A subshell that becomes the command, so that what this shell says of its end ("Killed") does not land in its output.
+# 4. Run it in the foreground, because a background command ignores SIGINT and SIGQUIT. Caught signals are reset
+#    in the child; ignored ones would stay ignored.
+#    A subshell execs the command, so that messages of this shell ("Killed") stay out of its output.
 #    The agent signals only the command, whose own session keeps its "kill 0" from us. So SIGTERM here means a shutdown.
 trap : HUP INT QUIT USR1 USR2 ALRM
 trap 'true > interrupted' TERM
@@ -35,14 +35,14 @@ chmod 666 /proc/self/fd/4 /proc/self/fd/5
 IFS=' .' read -r seconds hundredths rest < /proc/uptime
 began=$seconds$hundredths
 if [ -e terminal ]; then
-    # It stands between the terminal and the files, and passes on the exit code.
+    # This relays between the terminal and the output, and passes on the exit code.
     ( exec setsid script -qefc 'stty echo; exec sh ./launch' /dev/null 3>&1 >&4 2>&5 4>&- 5>&- <"$input" )
 else
     ( exec setsid sh ./launch 3>&1 >&4 2>&5 4>&- 5>&- <"$input" )
 fi
 code=$?
 
-# 5. One small write, which names its own end: a reader takes half of it for nothing.
+# 5. Write the exit code with a terminator, so that readers can ignore a partial write.
 echo "$code end" > exit
 
 # 6. A shutdown signals one process after the other, and the command may have exited before our turn: stay for a moment.
