@@ -34,28 +34,28 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What programs written for fabric8's client rely on, whatever way they reach the cluster. */
+/** The behaviour that fabric8 clients rely on, over every transport. */
 @Timeout(120)
 abstract class ClientContract {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    private final Way way;
+    private final Transport transport;
 
-    ClientContract(Way way) {
-        this.way = way;
+    ClientContract(Transport transport) {
+        this.transport = transport;
     }
 
     @AfterEach
     void close() {
-        way.close();
+        transport.close();
     }
 
     private TestCluster cluster() {
-        return way.cluster();
+        return transport.cluster();
     }
 
     private KubernetesClient client() {
-        return way.client();
+        return transport.client();
     }
 
     final NonNamespaceOperation<ConfigMap, ConfigMapList, Resource<ConfigMap>> maps() {
@@ -153,7 +153,7 @@ abstract class ClientContract {
         assertThat(seen.getMetadata().getGeneration()).isEqualTo(pod.getMetadata().getGeneration());
     }
 
-    /** Notes what a watch brings, and how it ends. */
+    /** Records a watch's events and how it ends. */
     private static final class Notes implements Watcher<ConfigMap> {
         final List<String> notes = Collections.synchronizedList(new ArrayList<>());
         final CountDownLatch closed = new CountDownLatch(1);
@@ -193,7 +193,7 @@ abstract class ClientContract {
         assertThat(endOfWatch(version)).isEqualTo(410);
     }
 
-    /** The code with which a watch from that version ends: refused at once, or with an error event. */
+    /** The status code that ends a watch from that version, either as the response or as an error event. */
     private int endOfWatch(String version) throws InterruptedException {
         Notes notes = new Notes();
         try (Watch watch = maps().withResourceVersion(version).watch(notes)) {
@@ -213,10 +213,10 @@ abstract class ClientContract {
             await().untilAsserted(() -> assertThat(mirror.seen).containsEntry("h0", "1"));
             maps().resource(map("h1", "1")).create();
             await().untilAsserted(() -> assertThat(mirror.seen).containsEntry("h1", "1"));
-            way.cut();
+            transport.cut();
             direct().withName("h0").delete();
             direct().resource(map("h1", "2")).update();
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(mirror.seen).containsEntry("h1", "2").doesNotContainKey("h0");
                 assertThat(informer.getStore().getByKey("default/h0")).isNull();
             });
@@ -230,27 +230,27 @@ abstract class ClientContract {
         maps().resource(map("i1", "1")).create();
         try (SharedIndexInformer<ConfigMap> informer = maps().withLabel("app", "test").inform(mirror)) {
             await().untilAsserted(() -> assertThat(mirror.seen).containsOnlyKeys("i0", "i1"));
-            way.sever();
+            transport.sever();
             direct().withName("i0").delete();
             direct().resource(map("i1", "2")).update();
             direct().resource(map("i2", "1")).create();
-            // Something that the informer is not told of, so that its own version is older than all that is remembered.
+            // A write that the informer does not see, so that its version falls out of the retained history.
             String newest = direct().resource(new ConfigMapBuilder().withNewMetadata().withName("other").endMetadata()
                     .build()).create().getMetadata().getResourceVersion();
             cluster().forgetHistory();
-            way.heal();
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            transport.heal();
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(mirror.seen).containsOnly(Map.entry("i1", "2"), Map.entry("i2", "1"));
                 assertThat(informer.getStore().listKeys()).containsExactlyInAnyOrder("default/i1", "default/i2");
                 assertThat(Long.parseLong(informer.lastSyncResourceVersion()))
                         .isGreaterThanOrEqualTo(Long.parseLong(newest));
             });
             direct().resource(map("i3", "1")).create();
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(mirror.seen).containsEntry("i3", "1"));
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(mirror.seen).containsEntry("i3", "1"));
         }
     }
 
-    /** Past everything that may be cut. */
+    /** Bypasses the transport under test. */
     private NonNamespaceOperation<ConfigMap, ConfigMapList, Resource<ConfigMap>> direct() {
         return cluster().client().configMaps().inNamespace("default");
     }

@@ -23,14 +23,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes of whose answers little is read: at thousands of them a second, objects made of answers would be most of the cost. Blocking and thread-safe;
- * time-outs and repetitions are the client's. A body is an object of the model, a map, or JSON as a text.
+ * Sends writes to the API server without deserializing the responses, which would be most of the cost at thousands of
+ * writes a second. Blocking and thread-safe; the client's timeouts and retries apply. A body is a model object, a map
+ * or a JSON string.
  *
- * <p>All methods throw {@link KubernetesClientException} if there is no answer, or a refusal that they do not return.
+ * <p>All methods throw {@link KubernetesClientException} if there is no response, or an error status that they do not
+ * return.
  */
 public final class ApiRequests {
 
-    /** The object is missing, or its namespace. */
+    /** The object or its namespace does not exist. */
     public static final int NOT_FOUND = 404;
 
     /** The name is taken, or a precondition does not hold. */
@@ -44,18 +46,18 @@ public final class ApiRequests {
     private final HttpClient http;
     private final KubernetesSerialization serialization;
     private final String server;
-    private final int patienceMillis;
+    private final int timeoutMillis;
 
-    /** Writes as this client, which stays the caller's. */
+    /** Uses the client's connections and credentials. The caller remains responsible for closing the client. */
     public ApiRequests(KubernetesClient client) {
         this.http = client.getHttpClient();
         this.serialization = client.getKubernetesSerialization();
-        this.patienceMillis = client.getConfiguration().getRequestTimeout();
+        this.timeoutMillis = client.getConfiguration().getRequestTimeout();
         String url = client.getMasterUrl().toString();
         this.server = url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
     }
 
-    /** What an API server has called a new object, and at which resourceVersion it came to be. */
+    /** The name and resourceVersion that the API server assigned to a new object. */
     public record Created(String name, String resourceVersion) {}
 
     /** Creates an object; returns the status code, which is a success, {@link #CONFLICT} or {@link #NOT_FOUND}. */
@@ -63,28 +65,28 @@ public final class ApiRequests {
         return code(send("POST", collection, JSON, object));
     }
 
-    /** Creates an object; every refusal is thrown. */
+    /** Creates an object, and throws on any error status. */
     public Created createOrFail(String collection, Object object) {
-        byte[] answer = post(collection, object);
-        return new Created(metadataField(answer, "name"), metadataField(answer, "resourceVersion"));
+        byte[] response = post(collection, object);
+        return new Created(metadataField(response, "name"), metadataField(response, "resourceVersion"));
     }
 
-    /** Posts to a collection or a subresource, and returns the answer's body; every refusal is thrown. */
+    /** Posts to a collection or subresource and returns the response body. Throws on any error status. */
     public byte[] post(String path, Object body) {
         return body(send("POST", path, JSON, body));
     }
 
-    /** Sends a merge patch, and returns the response's body; every rejection is thrown. */
+    /** Sends a merge patch and returns the response body. Throws on any error status. */
     public byte[] patch(String path, Object change) {
         return body(send("PATCH", path, MERGE_PATCH, change));
     }
 
-    /** Merges into an object or a part of it; returns as {@link #create} does. */
+    /** Sends a merge patch to an object or subresource. Returns the status code, like {@link #create}. */
     public int merge(String path, Map<String, ?> change) {
         return code(send("PATCH", path, MERGE_PATCH, change));
     }
 
-    /** Deletes an object at once, if it still is the one with that uid; returns as {@link #create} does. */
+    /** Deletes an object with no grace period and a UID precondition. Returns the status code, like {@link #create}. */
     public int delete(String path, String uid) {
         return code(send("DELETE", path, JSON, Map.of("apiVersion", "v1", "kind", "DeleteOptions",
                 "gracePeriodSeconds", 0, "preconditions", Map.of("uid", uid))));
@@ -93,7 +95,7 @@ public final class ApiRequests {
     private HttpResponse<byte[]> send(String method, String path, String type, Object body) {
         HttpRequest request = http.newHttpRequestBuilder().uri(server + path)
                 .method(method, type, body instanceof String json ? json : serialization.asJson(body))
-                .timeout(patienceMillis, TimeUnit.MILLISECONDS).build();
+                .timeout(timeoutMillis, TimeUnit.MILLISECONDS).build();
         try {
             return http.sendAsync(request, byte[].class).get();
         } catch (ExecutionException e) {
@@ -106,36 +108,36 @@ public final class ApiRequests {
 
     private byte[] body(HttpResponse<byte[]> response) {
         if (!response.isSuccessful()) {
-            throw refusal(response);
+            throw toException(response);
         }
         return response.body();
     }
 
-    private int code(HttpResponse<byte[]> answer) {
-        if (!answer.isSuccessful() && answer.code() != NOT_FOUND && answer.code() != CONFLICT) {
-            throw refusal(answer);
+    private int code(HttpResponse<byte[]> response) {
+        if (!response.isSuccessful() && response.code() != NOT_FOUND && response.code() != CONFLICT) {
+            throw toException(response);
         }
-        return answer.code();
+        return response.code();
     }
 
-    private KubernetesClientException refusal(HttpResponse<byte[]> answer) {
-        String body = new String(answer.body(), StandardCharsets.UTF_8);
-        // A proxy between may answer with a page of its own.
+    private KubernetesClientException toException(HttpResponse<byte[]> response) {
+        String body = new String(response.body(), StandardCharsets.UTF_8);
+        // A proxy may respond with its own error page instead of a Status.
         Status status = body.startsWith("{") ? serialization.unmarshal(body, Status.class) : new Status();
-        return new KubernetesClientException(answer.request().method() + " " + answer.request().uri().getPath() + ": "
-                + answer.code() + " " + Objects.requireNonNullElse(status.getMessage(), body), answer.code(), status);
+        return new KubernetesClientException(response.request().method() + " " + response.request().uri().getPath() + ": "
+                + response.code() + " " + Objects.requireNonNullElse(status.getMessage(), body), response.code(), status);
     }
 
-    /** A field of an object's metadata; what stands behind it is not read. */
+    /** Extracts one metadata field without parsing the rest of the object. */
     private static String metadataField(byte[] object, String field) {
         try (JsonParser parser = new FilteringParserDelegate(PARSERS.createParser(object),
                 new JsonPointerBasedFilter("/metadata/" + field), TokenFilter.Inclusion.ONLY_INCLUDE_ALL, false)) {
             if (parser.nextToken() != JsonToken.VALUE_STRING) {
-                throw new KubernetesClientException("the answer has no metadata." + field);
+                throw new KubernetesClientException("the response has no metadata." + field);
             }
             return parser.getText();
         } catch (IOException e) {
-            throw new KubernetesClientException("the answer is no JSON: " + e.getMessage(), e);
+            throw new KubernetesClientException("the response is not JSON: " + e.getMessage(), e);
         }
     }
 }

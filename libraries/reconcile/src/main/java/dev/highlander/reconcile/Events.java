@@ -28,17 +28,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records Kubernetes Events on objects: what {@code kubectl describe} shows below an object.
+ * An event recorder: writes the Kubernetes Events that {@code kubectl describe} shows for an object.
  *
- * <p>Recording never blocks and never fails: occurrences wait in a bounded queue for one thread that writes them. The same occurrence
- * again raises {@code count} and {@code lastTimestamp} of the event it made. Events are a courtesy to people: when the queue is full
- * or the API server refuses, the occurrence is counted as dropped and forgotten.
+ * <p>Recording never blocks or fails. Occurrences go into a bounded queue, and one thread writes them. A repeated
+ * occurrence updates {@code count} and {@code lastTimestamp} of the existing Event. Delivery is best effort: if the
+ * queue is full or the API server rejects the write, the occurrence is dropped and counted.
  */
 public final class Events implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Events.class);
     private static final int QUEUE = 4096;
     private static final int LONGEST_MESSAGE = 1024;
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
     private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss'Z'")
             .withZone(ZoneOffset.UTC);
 
@@ -52,17 +52,17 @@ public final class Events implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Thread writer;
     /** Used by the writer thread alone. */
-    private final EventLedger ledger = new EventLedger();
+    private final EventCorrelator correlator = new EventCorrelator();
     /** Used by the writer thread alone. */
     private boolean failing;
-    /** What the newest event's name ends in: nanoseconds since the epoch. Used by the writer thread alone. */
+    /** The newest Event's name suffix, in nanoseconds since the epoch. Used only by the writer thread. */
     private long lastStamp;
 
     /** The severity. */
     public enum Type {
-        /** All is going as it should. */
+        /** Normal operation. */
         NORMAL("Normal"),
-        /** Somebody may want to look. */
+        /** A possible problem. */
         WARNING("Warning");
 
         private final String text;
@@ -75,12 +75,12 @@ public final class Events implements AutoCloseable {
     private record Recorded(ObjectReference involved, Type type, String reason, String message, Instant at) {}
 
     /**
-     * Starts the writer.
+     * Starts the writer thread.
      *
-     * @param component who reports, for example {@code default-scheduler}
-     * @param host the node the component runs on, or null when that says nothing
-     * @param clock the time of day that stands in events
-     * @param time the clock for limits
+     * @param component the reporting component, for example {@code default-scheduler}
+     * @param host the node that the component runs on, or null if irrelevant
+     * @param clock the wall clock for timestamps
+     * @param time the monotonic clock for rate limiting
      */
     public Events(KubernetesClient client, String component, @Nullable String host, InstantSource clock,
             TimeSource time) {
@@ -92,22 +92,22 @@ public final class Events implements AutoCloseable {
         this.writer = Thread.ofVirtual().name("events-" + component).start(this::write);
     }
 
-    /** Records that all went well: {@link Type#NORMAL}. */
+    /** Records an event of type {@link Type#NORMAL}. */
     public void normal(HasMetadata involved, String reason, String message) {
         record(reference(involved), Type.NORMAL, reason, message);
     }
 
-    /** Records that something needs attention: {@link Type#WARNING}. */
+    /** Records an event of type {@link Type#WARNING}. */
     public void warning(HasMetadata involved, String reason, String message) {
         record(reference(involved), Type.WARNING, reason, message);
     }
 
     /**
-     * Records an occurrence.
+     * Records an event.
      *
      * @param involved the object; its {@code fieldPath} may name a part, such as a container
-     * @param reason a word in UpperCamelCase that programs may match
-     * @param message a sentence for people, cut at 1024 characters
+     * @param reason a machine-readable reason in UpperCamelCase
+     * @param message a human-readable message, truncated to 1024 characters
      */
     public void record(ObjectReference involved, Type type, String reason, String message) {
         String cut = message.length() > LONGEST_MESSAGE ? message.substring(0, LONGEST_MESSAGE - 3) + "..." : message;
@@ -117,7 +117,7 @@ public final class Events implements AutoCloseable {
         }
     }
 
-    /** A reference to an object, as an event's {@code involvedObject} holds it. */
+    /** Returns a reference for an Event's {@code involvedObject}. */
     public static ObjectReference reference(HasMetadata object) {
         return new ObjectReferenceBuilder().withApiVersion(object.getApiVersion()).withKind(object.getKind())
                 .withNamespace(object.getMetadata().getNamespace()).withName(object.getMetadata().getName())
@@ -125,21 +125,21 @@ public final class Events implements AutoCloseable {
                 .build();
     }
 
-    /** How many occurrences were recorded but not written, since the start. */
+    /** Returns the total number of events that were recorded but not written. */
     public long dropped() {
         return dropped.get();
     }
 
-    /** Writes what waits, for two seconds at the most, then stops. Idempotent. */
+    /** Flushes the queue for at most two seconds, then stops. Idempotent. */
     @Override
     public void close() {
         if (closed.getAndSet(true)) {
             return;
         }
         try {
-            // The queue's own end: an empty queue lets the writer see that it is closed.
+            // A sentinel that wakes the writer, so that it notices the close.
             queue.offer(new Recorded(new ObjectReference(), Type.NORMAL, "", "", Instant.EPOCH));
-            if (!writer.join(PATIENCE)) {
+            if (!writer.join(FLUSH_TIMEOUT)) {
                 writer.interrupt();
             }
         } catch (InterruptedException ignored) {
@@ -157,7 +157,7 @@ public final class Events implements AutoCloseable {
                 }
             }
         } catch (InterruptedException ignored) {
-            // Only close interrupts, after its patience ran out.
+            // Only close() interrupts, after the flush timeout.
             dropped.addAndGet(queue.size());
         }
     }
@@ -165,14 +165,14 @@ public final class Events implements AutoCloseable {
     private void write(Recorded recorded) {
         ObjectReference involved = recorded.involved;
         NamespacedName name = NamespacedName.of(requireNonNullElse(involved.getNamespace(), ""), involved.getName());
-        EventLedger.Occurrence occurrence = new EventLedger.Occurrence(
+        EventCorrelator.Occurrence occurrence = new EventCorrelator.Occurrence(
                 requireNonNullElse(involved.getUid(), "") + requireNonNullElse(involved.getFieldPath(), ""), name,
                 requireNonNullElse(involved.getKind(), ""), recorded.type.text, recorded.reason, recorded.message);
         try {
-            switch (ledger.decide(occurrence, time.nanos())) {
-                case EventLedger.Decision.Create() -> create(occurrence, recorded);
-                case EventLedger.Decision.Count(String event, int count) -> count(occurrence, recorded, event, count);
-                case EventLedger.Decision.Drop() -> dropped.incrementAndGet();
+            switch (correlator.decide(occurrence, time.nanos())) {
+                case EventCorrelator.Decision.Create() -> create(occurrence, recorded);
+                case EventCorrelator.Decision.Count(String event, int count) -> count(occurrence, recorded, event, count);
+                case EventCorrelator.Decision.Drop() -> dropped.incrementAndGet();
             }
             failing = false;
         } catch (RuntimeException e) {
@@ -187,10 +187,10 @@ public final class Events implements AutoCloseable {
         }
     }
 
-    private void create(EventLedger.Occurrence occurrence, Recorded recorded) {
+    private void create(EventCorrelator.Occurrence occurrence, Recorded recorded) {
         String now = SECONDS.format(recorded.at);
         ObjectReference involved = recorded.involved;
-        // As in Kubernetes, names are in the order of time, in which lists then are, however coarse their timestamps.
+        // As in Kubernetes, names sort by time, so lists are in order even though timestamps are coarse.
         lastStamp = Math.max(lastStamp + 1, ChronoUnit.NANOS.between(Instant.EPOCH, recorded.at));
         String suffix = Long.toHexString(lastStamp);
         Event event = new EventBuilder().withNewMetadata().withNamespace(namespace(involved))
@@ -201,37 +201,37 @@ public final class Events implements AutoCloseable {
                 .endSource().withReportingComponent(component).withReportingInstance(requireNonNullElse(host, ""))
                 .withFirstTimestamp(now).withLastTimestamp(now).withCount(1).build();
         try {
-            // The answer is not looked at, so no object is made of it.
+            // A raw request avoids deserializing the unused response.
             client.raw("/api/v1/namespaces/" + namespace(involved) + "/events", "POST", event);
         } catch (KubernetesClientException e) {
-            // A namespace that is going away takes no new events, and its objects' last words interest nobody.
+            // A terminating or deleted namespace rejects new Events. That is expected.
             if ((e.getCode() == 403 && MissingPermission.in(e).isEmpty()) || e.getCode() == 404) {
                 dropped.incrementAndGet();
                 return;
             }
             throw e;
         }
-        ledger.stored(occurrence, event.getMetadata().getName(), 1, time.nanos());
+        correlator.stored(occurrence, event.getMetadata().getName(), 1, time.nanos());
     }
 
-    private void count(EventLedger.Occurrence occurrence, Recorded recorded, String event, int count) {
+    private void count(EventCorrelator.Occurrence occurrence, Recorded recorded, String event, int count) {
         String patch = "{\"count\":" + count + ",\"lastTimestamp\":\"" + SECONDS.format(recorded.at) + "\"}";
         try {
-            // Given only a name, the client would read the event first, which a node may not.
+            // Given only a name, the client would GET the Event first, which a node is not allowed to do.
             client.v1().events().inNamespace(namespace(recorded.involved))
                     .resource(new EventBuilder().withNewMetadata().withName(event).endMetadata().build())
                     .patch(PatchContext.of(PatchType.JSON_MERGE), patch);
-            ledger.stored(occurrence, event, count, time.nanos());
+            correlator.stored(occurrence, event, count, time.nanos());
         } catch (KubernetesClientException e) {
             if (e.getCode() != 404) {
                 throw e;
             }
-            ledger.lost(occurrence);
+            correlator.lost(occurrence);
             create(occurrence, recorded);
         }
     }
 
-    /** An object of no namespace has its events in {@code default}, as in Kubernetes. */
+    /** Events of cluster-scoped objects go into {@code default}, as in Kubernetes. */
     private static String namespace(ObjectReference involved) {
         String namespace = involved.getNamespace();
         return namespace == null || namespace.isEmpty() ? "default" : namespace;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Gives a user, a node or a part of the control plane its own way into a cluster. */
+/** Issues a kubeconfig for a user, a node or a control plane component. */
 @Command(name = "kubeconfig", mixinStandardHelpOptions = true, description = {
     "Writes a kubeconfig with a client certificate signed by the cluster's CA.",
     "Run it on the machine with the API server's data directory."}, footer = {"", "Examples:",
@@ -82,7 +82,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
     private static URI present(Path kubeconfig) {
         if (!Files.isReadable(kubeconfig)) {
             throw new UserError(
-                    "there is no " + kubeconfig + " with the API server's address; set --serve");
+                    "there is no " + kubeconfig + " with the API server's address; set --server");
         }
         try {
             return URI.create(Kubeconfigs.server(kubeconfig));

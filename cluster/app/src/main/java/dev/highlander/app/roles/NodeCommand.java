@@ -50,7 +50,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Makes this machine, or a folder of it, a node of a cluster whose API server runs elsewhere. */
+/** Runs a standalone node agent. */
 @Command(name = "node", mixinStandardHelpOptions = true, description = {
     "Runs the node agent (kubelet) against a separate API server.",
     "Ctrl-C stops its containers gracefully; after kill -9 the next start adopts them."}, footer = {"",
@@ -122,8 +122,8 @@ public final class NodeCommand implements Callable<Integer> {
                         : HomeDirectory.current().resolve(".highlander-node-" + name);
                 Files.createDirectories(directory);
                 LocalNodes self = new LocalNodes(clock);
-                HttpServer door = closing.add("door", door(tls, name, self));
-                closing.add("certificate", NodeCertificate.follow(kubeconfig, tls, door, time));
+                HttpServer kubeletServer = closing.add("door", kubeletServer(tls, name, self));
+                closing.add("certificate", NodeCertificate.follow(kubeconfig, tls, kubeletServer, time));
                 ServiceNetwork services = closing.add("services",
                         ServiceNetwork.start(client, name, serviceRange.range(), clock, time));
                 ContainerRuntime containers = closing.add("runtime",
@@ -131,16 +131,16 @@ public final class NodeCommand implements Callable<Integer> {
                                 Optional.of(URI.create(client.getConfiguration().getMasterUrl()))).open(choice));
                 NodeOptions options = new NodeOptions(name, address, directory,
                         "v1.32.0+highlander-" + Version.text(), Map.of(), NodeOptions.DEFAULT_PODS).with(services)
-                        .withDoor(door.port()).evictingAt(thresholds);
+                        .withDoor(kubeletServer.port()).evictingAt(thresholds);
                 NodeAgent agent = closing.add("node", NodeAgent.start(client, containers,
                         manifests == null ? options : options.withManifests(manifests), clock, time));
                 self.add(name, agent);
                 closing.add("volumes", LocalVolumes.start(client, name, directory.resolve("volumes"), time, clock));
                 output.line("Highlander " + Version.text() + ": node " + name + " (" + containers.version() + ") of "
-                        + client.getMasterUrl() + ", door " + address + ":" + door.port());
+                        + client.getMasterUrl() + ", listening on " + address + ":" + kubeletServer.port());
                 stop.await();
                 CompletionStage<?> forced = ForcedStop.onNextInterrupt();
-                output.line("stopping: the containers are given their time to finish; Ctrl-C kills them");
+                output.line("stopping: each container has its grace period to finish; Ctrl-C kills them");
                 agent.drain(grace, line -> output.leadership(clock.instant(), name + " is " + line), forced);
             }
         });
@@ -162,7 +162,7 @@ public final class NodeCommand implements Callable<Integer> {
         }
     }
 
-    /** Who the certificate says it is: a node may be no other. */
+    /** The node name in the certificate, which is the only one that it is authorized for. */
     private static String name(X509Certificate certificate) {
         String user = Authenticator.subject(certificate).name();
         if (!user.startsWith(USER)) {
@@ -172,12 +172,12 @@ public final class NodeCommand implements Callable<Integer> {
         return user.substring(USER.length());
     }
 
-    private HttpServer door(Tls tls, String name, LocalNodes self) throws IOException {
+    private HttpServer kubeletServer(Tls tls, String name, LocalNodes self) throws IOException {
         try {
             return HttpServer.start(new InetSocketAddress(address, port), tls, HttpLimits.defaults(),
                     new NodeDoor(name, self, user -> user.name().equals(AllNodes.API_SERVER)));
         } catch (BindException e) {
-            throw new UserError("port " + port + " of " + address + " cannot be had (" + e.getMessage()
+            throw new UserError("port " + port + " of " + address + " is unavailable (" + e.getMessage()
                     + "); choose another with --port, or an address of this machine with --address");
         }
     }

@@ -42,7 +42,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs an API server by itself. */
+/** Runs a standalone API server. */
 @Command(name = "apiserver", mixinStandardHelpOptions = true, description = {
     "Runs only an API server.",
     "With PostgreSQL, several servers can share one cluster.",
@@ -134,24 +134,24 @@ public final class ApiServerCommand implements Callable<Integer> {
         Store store = closing.add("store", storage.open(directory,
                 EmbeddedCluster.storeOptions(Runtime.getRuntime().maxMemory()).observedBy(new StoreMetrics(metrics))));
         ClusterKeys.of(keys).bind(store, keyFolder, sharedStore.replaceKeys);
-        AllNodes ways = closing.add("ways to nodes", new AllNodes(new LocalNodes(clock), keys));
+        AllNodes allNodes = closing.add("node connections", new AllNodes(new LocalNodes(clock), keys));
         ApiServer api = closing.add("API server",
-                ApiServer.over(store, EmbeddedCluster.options(keys, services, ways, metrics, time, clock)
+                ApiServer.over(store, EmbeddedCluster.options(keys, services, allNodes, metrics, time, clock)
                         .withLimits(limits).withStorageQuota(quota.bytes())));
         closing.add("policy status", api.checkPolicies());
-        ways.findBy(closing.add("client", EmbeddedCluster.client(new LocalClients(api.handler()), "system:apiserver")));
+        allNodes.findBy(closing.add("client", EmbeddedCluster.client(new LocalClients(api.handler()), "system:apiserver")));
         HttpServer server = closing.add("https", EmbeddedCluster.listen(address, keys, api));
         closing.add("certificates", Certificates.keep(keys, server, directory.resolve("kubeconfig"), metrics, time));
         return server;
     }
 
-    /** Several servers that start at once in one folder must not make several authorities. */
+    /** Opens the PKI under a lock, so that servers starting concurrently do not each create a CA. */
     private ClusterPki keys(Path folder, InstantSource clock) throws IOException {
         Files.createDirectories(folder);
         try (FileChannel channel = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE); FileLock _ = channel.lock()) {
             ClusterPki keys = ClusterPki.open(folder, names, clock);
-            // What is made when it is first asked for.
+            // These are created lazily, so create them under the lock.
             keys.serviceAccountKey();
             keys.client("admin", "highlander-admin", List.of("system:masters"));
             keys.client(FrontProxy.NAME, FrontProxy.NAME, List.of());

@@ -21,17 +21,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands of Highlander in processes of their own that are kept running: one that ends without having been told to is started again, as
- * a StatefulSet or systemd would do it, so that killing one can be tried as often as anybody likes.
+ * Supervises Highlander commands as child processes, and restarts those that exit unexpectedly.
  *
- * <p>None of them outlives this process ({@link Supervised}). What they say of themselves is passed on, all else goes to a file for each.
+ * <p>None outlives this process ({@link Supervised}). Their status lines are forwarded, and all their output goes to a
+ * log file each.
  */
 final class ChildProcesses implements AutoCloseable {
     private static final String ERROR = "highlander: ";
-    private static final int MISTAKE = 2;
-    /** One that lives for so long has started well. */
-    private static final Duration LASTING = Duration.ofSeconds(20);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    private static final int USAGE_ERROR = 2;
+    /** A process that runs this long resets its backoff. */
+    private static final Duration BACKOFF_RESET = Duration.ofSeconds(20);
+    private static final Duration MAX_RESTART_DELAY = Duration.ofSeconds(30);
 
     private final TimeSource time;
     private final Output output;
@@ -47,31 +47,31 @@ final class ChildProcesses implements AutoCloseable {
     /**
      * A command to keep running.
      *
-     * @param id its name, by which it speaks of itself
-     * @param place what it is, or where it answers; for a person
+     * @param id its name, which also marks its status lines
+     * @param place its URL or description, for the banner
      * @param arguments the command with its options
-     * @param vital whether nothing goes on without it: a mistake that keeps it from starting is {@link #mistake told}, not tried again
-     * @param pause how long after its end it is started again
-     * @param toEnd how long it may take to end when it is told to
-     * @param environment variables besides those of this process
+     * @param vital whether a usage error at its first start is {@link #startupError reported} instead of retried
+     * @param pause the restart delay
+     * @param stopTimeout the timeout for a graceful stop
+     * @param environment additional environment variables
      */
-    record Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration toEnd,
+    record Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration stopTimeout,
             Map<String, String> environment) {
-        Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration toEnd) {
-            this(id, place, arguments, vital, pause, toEnd, Map.of());
+        Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration stopTimeout) {
+            this(id, place, arguments, vital, pause, stopTimeout, Map.of());
         }
     }
 
-    /** A part and its process. */
+    /** A component and its process. */
     private static final class Member {
         final Part part;
         final PartLog log;
-        // Guarded by this: all below.
+        // This and the following fields are guarded by this.
         private @Nullable Process process;
         private long startedAt;
         private int starts;
         private int failures;
-        private String mistake = "";
+        private String startupError = "";
 
         Member(Part part, PartLog log) {
             this.part = part;
@@ -80,10 +80,10 @@ final class ChildProcesses implements AutoCloseable {
     }
 
     /**
-     * Starts them, all at once.
+     * Starts all processes without waiting for them.
      *
-     * @param logs the folder for what they log
-     * @throws IOException if a process can't be started
+     * @param logs the directory for their logs
+     * @throws IOException if a process cannot be started
      */
     static ChildProcesses start(List<Part> parts, Path logs, TimeSource time, Output output) throws IOException {
         Files.createDirectories(logs);
@@ -103,7 +103,7 @@ final class ChildProcesses implements AutoCloseable {
         return processes;
     }
 
-    /** A line for each: its id, its process and its place. */
+    /** One line per process: its name, PID and description. */
     List<String> table() {
         return members.stream().map(member -> {
             synchronized (member) {
@@ -113,16 +113,16 @@ final class ChildProcesses implements AutoCloseable {
         }).toList();
     }
 
-    /** The lines of {@link #table} as one text, each below the first. */
+    /** Joins the lines of {@link #table}, indented for the banner. */
     static String aligned(List<String> table) {
         return table.stream().collect(Collectors.joining("\n               "));
     }
 
-    /** What a vital one says must be mended before it can run; empty if there is no such thing. */
-    Optional<String> mistake() {
+    /** The usage error that kept a vital component from starting, if any. */
+    Optional<String> startupError() {
         return members.stream().map(member -> {
             synchronized (member) {
-                return member.mistake;
+                return member.startupError;
             }
         }).filter(text -> !text.isEmpty()).findFirst();
     }
@@ -143,11 +143,11 @@ final class ChildProcesses implements AutoCloseable {
             member.process = process;
             member.starts++;
             member.startedAt = time.nanos();
-            Thread.ofVirtual().name("hear-" + member.part.id()).start(() -> hear(member, process));
+            Thread.ofVirtual().name("hear-" + member.part.id()).start(() -> forwardOutput(member, process));
         }
     }
 
-    private void hear(Member member, Process process) {
+    private void forwardOutput(Member member, Process process) {
         String id = member.part.id();
         String error = "";
         try (BufferedReader said = new BufferedReader(
@@ -169,13 +169,13 @@ final class ChildProcesses implements AutoCloseable {
     }
 
     private void ended(Member member, Process process, String error) {
-        boolean mistaken = process.onExit().join().exitValue() == MISTAKE;
+        boolean mistaken = process.onExit().join().exitValue() == USAGE_ERROR;
         Duration pause;
         synchronized (member) {
-            boolean lasted = time.since(member.startedAt).compareTo(LASTING) >= 0;
+            boolean lasted = time.since(member.startedAt).compareTo(BACKOFF_RESET) >= 0;
             member.failures = lasted ? 0 : member.failures + 1;
             if (mistaken && member.part.vital() && member.starts == 1) {
-                member.mistake = error;
+                member.startupError = error;
                 return;
             }
             pause = pause(member.part.pause(), member.failures);
@@ -183,20 +183,20 @@ final class ChildProcesses implements AutoCloseable {
         output.line(member.part.id() + " (process " + process.pid() + ") has ended"
                 + (error.isEmpty() ? "" : ": " + error) + "; it is started again "
                 + (pause.isZero() ? "at once" : "in " + pause.toSeconds() + " s"));
-        time.after(pause, () -> Thread.ofVirtual().start(() -> again(member)));
+        time.after(pause, () -> Thread.ofVirtual().start(() -> restart(member)));
     }
 
-    /** At first the part's own pause, then twice as long each time it has not lasted, up to half a minute. */
+    /** The restart delay: the component's own at first, then exponential backoff up to 30 seconds. */
     static Duration pause(Duration own, int failures) {
         if (failures <= 1) {
             return own;
         }
-        Duration longer = ExponentialBackoff.doubling(Duration.ofSeconds(1), LONGEST_PAUSE).delay(failures - 1);
+        Duration longer = ExponentialBackoff.doubling(Duration.ofSeconds(1), MAX_RESTART_DELAY).delay(failures - 1);
         Duration least = longer.compareTo(own) < 0 ? own : longer;
-        return least.compareTo(LONGEST_PAUSE) < 0 ? least : LONGEST_PAUSE;
+        return least.compareTo(MAX_RESTART_DELAY) < 0 ? least : MAX_RESTART_DELAY;
     }
 
-    private void again(Member member) {
+    private void restart(Member member) {
         try {
             start(member);
             synchronized (member) {
@@ -209,7 +209,7 @@ final class ChildProcesses implements AutoCloseable {
         }
     }
 
-    /** Tells them not to wait for anything when they stop; see {@link Supervised}. */
+    /** Makes the processes skip their grace periods; see {@link Supervised}. */
     void forceStop() {
         for (Member member : members) {
             synchronized (member) {
@@ -225,7 +225,7 @@ final class ChildProcesses implements AutoCloseable {
         }
     }
 
-    /** Ends them, all at once: each hands over what it leads while there is somebody left. Idempotent. */
+    /** Stops all processes concurrently; leaders release their leases. Idempotent. */
     @Override
     public void close() {
         closing = true;
@@ -233,7 +233,7 @@ final class ChildProcesses implements AutoCloseable {
         for (Member member : members) {
             synchronized (member) {
                 if (member.process != null) {
-                    // Process.destroy would close its input, too, which tells it that we are gone.
+                    // Process.destroy would also close its stdin, which signals that the parent has died.
                     member.process.toHandle().destroy();
                     ending.add(member);
                 }
@@ -253,7 +253,7 @@ final class ChildProcesses implements AutoCloseable {
             return;
         }
         try {
-            if (!process.waitFor(member.part.toEnd().toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(member.part.stopTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
             }
         } catch (InterruptedException e) {

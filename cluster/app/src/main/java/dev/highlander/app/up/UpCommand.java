@@ -33,7 +33,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Starts a cluster and its singletons, and stays until it is told to stop. */
+/** Runs a cluster and its singletons in the foreground. */
 @Command(name = "up", mixinStandardHelpOptions = true, description = {
     "Starts the embedded cluster and a singleton controller in this process.",
     "Stays in the foreground; Ctrl-C stops it and everything that it runs."}, footer = {"", "Examples:",
@@ -65,8 +65,8 @@ public final class UpCommand implements Callable<Integer> {
     @Nullable
     RuntimeKind runtime;
 
-    private static final int MOST_CONTROLLERS = 7;
-    private static final int MOST_NODES = 20;
+    private static final int MAX_CONTROLLERS = 7;
+    private static final int MAX_NODES = 20;
 
     @Option(names = "--nodes", paramLabel = "N", defaultValue = "0", description = "Run each component as a separate process, with this many nodes on this machine. With --controllers, scheduler and controller manager get standbys too. Default: 0, all in this process.")
     int nodes;
@@ -114,11 +114,11 @@ public final class UpCommand implements Callable<Integer> {
             throw new UserError(
                     "--api-port " + apiPort + ": expected a port from 1 to 65535, or 0 for any that is free");
         }
-        if (controllers < 0 || controllers > MOST_CONTROLLERS) {
-            throw new UserError("--controllers " + controllers + ": expected 0 to " + MOST_CONTROLLERS);
+        if (controllers < 0 || controllers > MAX_CONTROLLERS) {
+            throw new UserError("--controllers " + controllers + ": expected 0 to " + MAX_CONTROLLERS);
         }
-        if (nodes < 0 || nodes > MOST_NODES) {
-            throw new UserError("--nodes " + nodes + ": expected 0 to " + MOST_NODES);
+        if (nodes < 0 || nodes > MAX_NODES) {
+            throw new UserError("--nodes " + nodes + ": expected 0 to " + MAX_NODES);
         }
         Optional<PostgresStoreConfig> shared = sharedStore.config(System.getenv());
         if (shared.isPresent() && (ephemeral || controllers > 1)) {
@@ -264,7 +264,7 @@ public final class UpCommand implements Callable<Integer> {
         return taken;
     }
 
-    /** The quick start needs nothing that is not on this machine already. */
+    /** The quick start uses the process runtime, so that it needs no images. */
     private RuntimeKind runtimeKind() {
         return runtime != null ? runtime : config == null || train ? RuntimeKind.PROCESS : RuntimeKind.AUTO;
     }
@@ -273,7 +273,7 @@ public final class UpCommand implements Callable<Integer> {
         if (config != null) {
             return config;
         }
-        // The launcher says where Highlander lives; without it the current directory is searched.
+        // The launcher sets highlander.home; the fallback is the working directory.
         Path home = Path.of(System.getProperty("highlander.home", "."));
         Path quickstart = home.resolve("examples/quickstart.yaml");
         if (!Files.exists(quickstart)) {

@@ -36,16 +36,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ClientStreamsTest {
     @TempDir
-    @SuppressWarnings("NullAway.Init") // filled before every test
+    @SuppressWarnings("NullAway.Init") // set before the tests
     static Path directory;
 
-    @SuppressWarnings("NullAway.Init") // filled before every test
-    static NodeWorld world;
+    @SuppressWarnings("NullAway.Init") // set before the tests
+    static NodeFixture world;
 
     @BeforeAll
     static void start() throws Exception {
-        world = new NodeWorld(directory);
-        world.run("web", NodeWorld.container("echo begun; while true; do sleep 1; done"));
+        world = new NodeFixture(directory);
+        world.run("web", NodeFixture.container("echo begun; while true; do sleep 1; done"));
     }
 
     @AfterAll
@@ -138,7 +138,7 @@ class ClientStreamsTest {
 
     @Test
     void whoJoinsAMainProcessSpeaksToItAndHearsIt() throws Exception {
-        world.run("talk", new ContainerBuilder(NodeWorld.container("while read -r line; do echo \"heard $line\"; done"))
+        world.run("talk", new ContainerBuilder(NodeFixture.container("while read -r line; do echo \"heard $line\"; done"))
                 .withStdin(true).build());
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         try (ExecWatch visit = pod("talk").redirectingInput().writingOutput(output).attach()) {
@@ -146,7 +146,7 @@ class ClientStreamsTest {
             visit.getInput().flush();
             await().until(() -> output.toString(UTF_8).contains("heard this\n"));
         }
-        // It goes on, and others may come.
+        // The container keeps running, and can be attached to again.
         ByteArrayOutputStream more = new ByteArrayOutputStream();
         try (ExecWatch visit = pod("talk").redirectingInput().writingOutput(more).attach()) {
             visit.getInput().write("that\n".getBytes(UTF_8));
@@ -178,7 +178,7 @@ class ClientStreamsTest {
 
     @Test
     void aContainerIsAddedToLookIntoARunningPod() throws Exception {
-        world.run("observed", NodeWorld.container("sleep 4711"));
+        world.run("observed", NodeFixture.container("sleep 4711"));
         pod("observed").ephemeralContainers().edit(pod -> new PodBuilder(pod).editSpec()
                 .addToEphemeralContainers(new EphemeralContainerBuilder().withName("look").withImage("none")
                         .withTargetContainerName("main").withCommand("sh", "-c", "cat /proc/*/cmdline | tr '\\0' ' '")

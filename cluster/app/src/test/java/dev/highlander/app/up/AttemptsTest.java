@@ -34,14 +34,14 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real programs that end in every way on {@code up}, as the status, the CLI, the metrics and the alerts show them. */
+/** Every outcome of a real program on {@code up}, as the status, the CLI, the metrics and the alerts report it. */
 @Timeout(900)
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // filled before all tests
 class AttemptsTest {
-    /** The crash loops go on beside the other tests, as their back-off takes minutes. */
+    /** The crash loops run alongside the other tests, because their backoff takes minutes. */
     private static final String CONFIG = """
             workloads:
               processes:
@@ -73,7 +73,7 @@ class AttemptsTest {
     void start(@TempDir Path directory) throws IOException, InterruptedException {
         folder = directory;
         world = RunningWorld.start(folder, CONFIG.replace("FOLDER", folder.toString()));
-        await().atMost(ChildUp.PATIENCE).until(() -> world.workload("backup").path("details").has("nextScheduleTime"));
+        await().atMost(ChildUp.TIMEOUT).until(() -> world.workload("backup").path("details").has("nextScheduleTime"));
         series = new ScrapedSeries(() -> page("/metrics"));
         table = new OnUp();
     }
@@ -111,7 +111,7 @@ class AttemptsTest {
         assertThat(failed.code).isOne();
         assertThat(failed.out).containsOnlyOnce("No such file").doesNotContain("pruned");
         assertThat(failed.err).endsWith("Failed: main exited with code 1\n");
-        await().atMost(ChildUp.PATIENCE)
+        await().atMost(ChildUp.TIMEOUT)
                 .until(() -> cli("workloads", "backup").out.contains("main exited with code 1"));
 
         Files.writeString(folder.resolve("dump"), "rows\n");
@@ -119,7 +119,7 @@ class AttemptsTest {
         assertThat(succeeded.code).isZero();
         assertThat(succeeded.out).isEqualTo("rows\npacked\npruned\n");
 
-        await().atMost(ChildUp.PATIENCE)
+        await().atMost(ChildUp.TIMEOUT)
                 .until(() -> world.kubectl().pods().withLabel("app", "backup").list().getItems().isEmpty());
         assertThat(cli("runs", "backup").out).containsSubsequence("ATTEMPTS", "Succeeded", "Failed",
                 "main exited with code 1");

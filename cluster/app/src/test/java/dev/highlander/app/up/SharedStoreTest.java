@@ -48,14 +48,14 @@ class SharedStoreTest {
             running = Running.start(
                     Configuration.load(file, Map.of("--port", "0", "--id", folder.getFileName().toString())).config(),
                     Optional.of(file), directory,
-                    ClusterOptions.passing(TestServices.RANGE).keptIn(new Storage.Shared(database)),
+                    ClusterOptions.passing(TestServices.RANGE).withStorage(new Storage.Shared(database)),
                     ControllerGroup.of(1),
                     new Output(new PrintWriter(new StringWriter())));
             client = new KubernetesClientBuilder()
                     .withConfig(Config.fromKubeconfig(directory.resolve("kubeconfig").toFile())).build();
         }
 
-        /** Who holds a lease; empty if nobody does. */
+        /** The lease's holder; empty if none. */
         String holder(String lease) {
             Lease found = client.leases().inNamespace("kube-system").withName(lease).get();
             return found == null ? "" : Objects.requireNonNullElse(found.getSpec().getHolderIdentity(), "");
@@ -107,7 +107,7 @@ class SharedStoreTest {
 
                 one.close();
 
-                // Whoever acted hands over, or goes on.
+                // Each lease is either handed over or kept.
                 for (String lease : ELECTED) {
                     await().atMost(BOUND).until(() -> other.holder(lease).contains(other.node()));
                 }

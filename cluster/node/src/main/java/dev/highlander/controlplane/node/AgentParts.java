@@ -37,7 +37,7 @@ final class AgentParts implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AgentParts.class);
     private static final String BY_UID = "uid";
     private static final int WORKERS = 32;
-    /** A heartbeat that fails must come again well within the lease's 40 s. */
+    /** A failed heartbeat must be retried well within the lease's 40 s. */
     private static final Backoff HEARTBEAT = new Backoff(Duration.ofMillis(100), 2, Duration.ofSeconds(5), 0.1);
     private static final Duration SYNC = Duration.ofSeconds(1);
 
@@ -47,13 +47,13 @@ final class AgentParts implements AutoCloseable {
     private final PodReports reports;
     private final Prober prober;
     private final HostPorts hostPorts;
-    private final Stops stops;
+    private final ContainerTerminator terminator;
     private final ClientReferences references;
     private final PodReconciler reconciler;
     private final Controller<PodUid> controller;
-    private final Controller<Duty> heartbeat;
-    private final Drained drained;
-    private final NodeSelf self;
+    private final Controller<NodeTask> heartbeat;
+    private final DrainedAttempts drained;
+    private final NodeStatusReporter self;
     private final StaticPods statics;
     private final TimeSource time;
     private final Informer<Pod> pods;
@@ -62,8 +62,8 @@ final class AgentParts implements AutoCloseable {
     private final NodeUsage usage;
     private final Thread beginning;
 
-    /** The node's duties towards itself. */
-    private enum Duty {
+    /** The node's periodic tasks. */
+    private enum NodeTask {
         STATUS,
         LEASE,
         PRESSURE,
@@ -81,33 +81,33 @@ final class AgentParts implements AutoCloseable {
         this.hostPorts = new HostPorts(addresses, time);
         this.prober = new Prober(runtime, options.address());
         Hooks hooks = new Hooks(prober);
-        this.stops = new Stops(runtime, hooks, this::changed);
+        this.terminator = new ContainerTerminator(runtime, hooks, this::changed);
         this.references = new ClientReferences(client, this::stale);
         MachineFacts facts = new MachineFacts(options.directory());
-        NodePressure pressure = new NodePressure(runtime, facts, options.eviction(), clock, this::byUid, this::evict);
-        this.self = new NodeSelf(client, options, runtime, facts, pressure, events, clock);
+        EvictionManager pressure = new EvictionManager(runtime, facts, options.eviction(), clock, this::byUid, this::evict);
+        this.self = new NodeStatusReporter(client, options, runtime, facts, pressure, events, clock);
         this.statics = new StaticPods(client, options.name(), options.manifests(), runtime, this::known, this::wake);
         PodVolumes volumes = new PodVolumes(runtime, references, new ClientTokens(client, clock), reports, clock,
                 addresses.getFirst(), self.capacity());
-        Epochs epochs = new Epochs(options.directory().resolve("epochs"));
+        EpochFence epochs = new EpochFence(options.directory().resolve("epochs"));
         epochs.prune();
-        this.drained = new Drained(options.directory().resolve("drained"));
+        this.drained = new DrainedAttempts(options.directory().resolve("drained"));
         ContainerStarter starter = new ContainerStarter(runtime, references, options.network(), volumes, reports, hooks,
                 clock,
                 home(), this::changed);
-        ContainerKeeper keeper = new ContainerKeeper(runtime, prober, stops, reports, time, clock, this::changed);
+        RunningContainers keeper = new RunningContainers(runtime, prober, terminator, reports, time, clock, this::changed);
         this.reconciler = new PodReconciler(runtime, addresses.getFirst(), hostPorts, clock, epochs, starter, keeper,
                 reports, volumes,
                 this::byUid, pressure::objection, drained.read());
         this.controller = Controller.named("node-pods").reconciler(reconciler).workers(WORKERS).time(time).build();
-        this.heartbeat = Controller.named("node-heartbeat").<Duty>reconciler(duty -> switch (duty) {
+        this.heartbeat = Controller.named("node-heartbeat").<NodeTask>reconciler(task -> switch (task) {
             case STATUS -> self.reportStatus();
             case LEASE -> self.renewLease();
             case PRESSURE -> pressure.look();
             case MANIFESTS -> statics.keep();
-        }).workers(Duty.values().length).backoff(HEARTBEAT).time(time).build();
+        }).workers(NodeTask.values().length).backoff(HEARTBEAT).time(time).build();
         this.pods = informers.watch(client, Pod.class).withField("spec.nodeName", options.name())
-                .index(BY_UID, pod -> List.of(StaticPods.uid(pod).value())).handler(new LastWords())
+                .index(BY_UID, pod -> List.of(StaticPods.uid(pod).value())).handler(new DeletionHandler())
                 .feed(StaticPods::uid, this::wake)
                 .start();
         this.logs = new AgentLogs(runtime, this::byName);
@@ -116,46 +116,42 @@ final class AgentParts implements AutoCloseable {
         this.beginning = Thread.ofVirtual().name("node-begin").unstarted(this::begin);
     }
 
-    /** Starts everything. */
     public static AgentParts start(KubernetesClient client, ContainerRuntime runtime, NodeOptions options,
             InstantSource clock,
             TimeSource time) throws IOException {
         AgentParts parts = new AgentParts(client, runtime, options, clock, time);
         parts.heartbeat.start();
-        parts.heartbeat.enqueue(Duty.STATUS);
-        parts.heartbeat.enqueue(Duty.LEASE);
+        parts.heartbeat.enqueue(NodeTask.STATUS);
+        parts.heartbeat.enqueue(NodeTask.LEASE);
         parts.beginning.start();
         return parts;
     }
 
-    /** What containers have written. */
     public PodLogs logs() {
         return logs;
     }
 
-    /** What containers use. */
     public NodeUsage usage() {
         return usage;
     }
 
-    /** The way into running containers. */
     public PodStreams streams() {
         return streams;
     }
 
-    /** Ends all containers and reports them; nothing is started from here on. */
+    /** Stops all containers and reports their status. No container starts afterwards. */
     public void drain(ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced)
             throws InterruptedException {
         stopDeciding();
         self.leave();
-        heartbeat.enqueue(Duty.STATUS);
+        heartbeat.enqueue(NodeTask.STATUS);
         new Drain(runtime, prober, drained, this::byUid, reconciler, time, progress, forced).run(grace);
     }
 
     @Override
     public void close() {
         stopDeciding();
-        stops.close();
+        terminator.close();
         reconciler.close();
         hostPorts.close();
         heartbeat.close();
@@ -171,8 +167,8 @@ final class AgentParts implements AutoCloseable {
     }
 
     /**
-     * Nothing is decided before the first list: until then every pod that the runtime has would look as if it were deleted. Then the
-     * runtime's pods are looked at too, as nobody will announce those that were deleted while we were away.
+     * Starts reconciling once the pod cache has synced; before that, every pod in the runtime would look deleted. It
+     * also enqueues the runtime's pods, because those deleted while the agent was down cause no event.
      */
     private void begin() {
         try {
@@ -186,7 +182,7 @@ final class AgentParts implements AutoCloseable {
             for (ObservedPod pod : runtime.list()) {
                 PodUid uid = pod.record().uid();
                 if (!pod.containers().isEmpty()) {
-                    // Pods that have begun keep their ports against those that arrived meanwhile.
+                    // Started pods reserve their host ports before pods that arrived meanwhile.
                     byUid(uid).filter(known -> pod.lives() || !PodReconciler.ended(known))
                             .flatMap(known -> hostPorts.reserve(uid, known))
                             .ifPresent(conflict -> log.warn("pod {} runs without its host ports: {}", uid, conflict));
@@ -194,33 +190,33 @@ final class AgentParts implements AutoCloseable {
                 controller.enqueue(uid);
             }
             controller.start();
-            heartbeat.enqueue(Duty.PRESSURE);
-            log.info("node agent works: pods={}", pods.list().size());
+            heartbeat.enqueue(NodeTask.PRESSURE);
+            log.info("node agent started: pods={}", pods.list().size());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
             if (Thread.currentThread().isInterrupted()) {
                 log.debug("closed while it read the runtime's pods: {}", e.toString());
             } else {
-                log.error("the runtime's pods cannot be read; the node does nothing", e);
+                log.error("cannot list the runtime's pods; this node will not run or stop any pod", e);
             }
         } catch (IllegalStateException e) {
-            log.debug("closed before it began: {}", e.getMessage());
+            log.debug("closed during startup: {}", e.getMessage());
         }
     }
 
-    /** Those that run already must be known before anything is decided: otherwise they would be ended. */
+    /** Loads the static pods before reconciliation begins; otherwise running ones would be stopped. */
     private void showStaticPods() throws InterruptedException, IOException {
         while (true) {
             try {
                 statics.keep();
-                heartbeat.enqueue(Duty.MANIFESTS);
+                heartbeat.enqueue(NodeTask.MANIFESTS);
                 return;
             } catch (KubernetesClientException e) {
                 if (Thread.interrupted()) {
                     throw new InterruptedException("closed while starting: " + e);
                 }
-                log.warn("static pods cannot be shown yet: {}", e.getMessage());
+                log.warn("cannot create the mirror pods of static pods yet; retrying: {}", e.getMessage());
                 Thread.sleep(SYNC);
             }
         }
@@ -236,12 +232,12 @@ final class AgentParts implements AutoCloseable {
     }
 
     private void evict(PodUid uid, Pod pod, Refusal why) {
-        PodWork work = reconciler.work(uid);
+        PodState work = reconciler.work(uid);
         if (work.eviction.isEmpty()) {
             work.eviction = Optional.of(why);
             reports.warn(pod, null, why.reason(), why.message());
-            // The scheduler is to hear of the lack before it sends the next pod.
-            heartbeat.enqueue(Duty.STATUS);
+            // Report the pressure condition before the scheduler places another pod here.
+            heartbeat.enqueue(NodeTask.STATUS);
         }
         wake(uid);
     }
@@ -269,8 +265,8 @@ final class AgentParts implements AutoCloseable {
         return Optional.ofNullable(pod).map(StaticPod::behind);
     }
 
-    /** Keeps the grace of a pod that vanishes: a forced deletion means it. */
-    private final class LastWords implements ResourceEventHandler<Pod> {
+    /** Remembers a deleted pod's grace period, so that a force deletion is honoured. */
+    private final class DeletionHandler implements ResourceEventHandler<Pod> {
         @Override
         public void onAdd(Pod pod) {
             // Its key is enqueued; that is enough.
@@ -284,7 +280,7 @@ final class AgentParts implements AutoCloseable {
         @Override
         public void onDelete(Pod last, boolean finalStateUnknown) {
             if (StaticPod.mirrored(last).isPresent()) {
-                heartbeat.enqueue(Duty.MANIFESTS); // it comes back
+                heartbeat.enqueue(NodeTask.MANIFESTS); // recreate the mirror pod
                 return;
             }
             Long seconds = last.getMetadata().getDeletionGracePeriodSeconds();

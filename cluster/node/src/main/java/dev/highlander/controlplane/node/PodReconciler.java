@@ -35,35 +35,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One pod, one turn: observe it in the runtime, decide by {@link PodPlan}, start and stop, report.
+ * Reconciles one pod: observes it in the runtime, computes a {@link PodPlan}, starts and stops containers, and reports
+ * the status.
  *
- * <p>The key is the uid: a pod that was deleted and made again under the same name is another pod, and waits for the end of the first.
+ * <p>The key is the UID. A recreated pod with the same name is a different pod, and waits until its predecessor has
+ * terminated.
  */
 final class PodReconciler implements Reconciler<PodUid> {
     private static final Logger log = LoggerFactory.getLogger(PodReconciler.class);
-    /** Starting containers shows at once what follows; more rounds than this wait for the next turn. */
+    /** The maximum planning rounds per reconciliation. Starting one container may unblock the next at once. */
     private static final int ROUNDS = 4;
     private static final Duration RETRY = Duration.ofSeconds(10);
     private static final Duration PREDECESSOR = Duration.ofSeconds(1);
-    private static final Duration LOOK_AFTER = Duration.ofMinutes(1);
+    private static final Duration RESYNC_PERIOD = Duration.ofMinutes(1);
 
     private final ContainerRuntime runtime;
     private final String address;
     private final HostPorts hostPorts;
     private final InstantSource clock;
-    private final Epochs epochs;
+    private final EpochFence epochs;
     private final ContainerStarter starter;
-    private final ContainerKeeper keeper;
+    private final RunningContainers keeper;
     private final PodReports reports;
     private final PodVolumes volumes;
     private final Function<PodUid, Optional<Pod>> pods;
     private final Function<Pod, Optional<Refusal>> pressure;
     private final Set<Attempt> excused = ConcurrentHashMap.newKeySet();
-    private final Map<PodUid, PodWork> works = new ConcurrentHashMap<>();
+    private final Map<PodUid, PodState> works = new ConcurrentHashMap<>();
 
-    PodReconciler(ContainerRuntime runtime, String address, HostPorts hostPorts, InstantSource clock, Epochs epochs,
+    PodReconciler(ContainerRuntime runtime, String address, HostPorts hostPorts, InstantSource clock, EpochFence epochs,
             ContainerStarter starter,
-            ContainerKeeper keeper, PodReports reports, PodVolumes volumes, Function<PodUid, Optional<Pod>> pods,
+            RunningContainers keeper, PodReports reports, PodVolumes volumes, Function<PodUid, Optional<Pod>> pods,
             Function<Pod, Optional<Refusal>> pressure, Set<Attempt> excused) {
         this.runtime = runtime;
         this.address = address;
@@ -84,26 +86,26 @@ final class PodReconciler implements Reconciler<PodUid> {
         excused.addAll(attempts);
     }
 
-    /** What is in hand for a pod. */
-    PodWork work(PodUid uid) {
-        return works.computeIfAbsent(uid, _ -> new PodWork());
+    /** Returns a pod's in-memory state. */
+    PodState work(PodUid uid) {
+        return works.computeIfAbsent(uid, _ -> new PodState());
     }
 
-    /** Ends all probes; containers stay as they are. */
+    /** Stops all probes, leaving the containers running. */
     void close() {
-        works.values().forEach(PodWork::close);
+        works.values().forEach(PodState::close);
     }
 
     @Override
     public Outcome reconcile(PodUid uid) throws Exception {
         Optional<Pod> known = pods.apply(uid);
-        return known.isEmpty() ? bury(uid) : live(uid, known.get());
+        return known.isEmpty() ? cleanUp(uid) : live(uid, known.get());
     }
 
-    /** The API server knows the pod no more: nothing of it may stay. */
-    private Outcome bury(PodUid uid) throws IOException, InterruptedException {
+    /** Stops and removes everything of a pod that was deleted from the API server. */
+    private Outcome cleanUp(PodUid uid) throws IOException, InterruptedException {
         Optional<ObservedPod> observed = runtime.observe(uid);
-        PodWork work = work(uid);
+        PodState work = work(uid);
         if (observed.isPresent() && observed.get().lives()) {
             Duration last = work.lastGrace;
             Duration grace = last == null ? observed.get().record().grace() : last;
@@ -126,17 +128,17 @@ final class PodReconciler implements Reconciler<PodUid> {
     }
 
     private Outcome live(PodUid uid, Pod informed) throws IOException, InterruptedException {
-        PodWork work = work(uid);
+        PodState work = work(uid);
         Pod pod = reports.newest(informed, work);
         Optional<ObservedPod> before = runtime.observe(uid);
         if (before.isEmpty() && ended(pod)) {
-            // It ended in an earlier life of this node, or before it came here; only its deletion is left to do.
+            // The pod finished before this agent saw it, so at most its deletion remains.
             return pod.getMetadata().getDeletionTimestamp() == null ? Outcome.done() : reports.delete(pod);
         }
         PodRecord record = before.map(ObservedPod::record).orElse(null);
         if (record == null) {
             record = new PodRecord(uid, pod.getMetadata().getNamespace(), pod.getMetadata().getName(),
-                    Epochs.of(pod).orElse(0L),
+                    EpochFence.of(pod).orElse(0L),
                     grace(pod), clock.instant());
         }
         boolean begun = before.map(seen -> !seen.containers().isEmpty()).orElse(false);
@@ -153,7 +155,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         return turn(uid, pod, record, work, refusal, preparation);
     }
 
-    private Outcome turn(PodUid uid, Pod pod, PodRecord record, PodWork work, Optional<Refusal> refusal,
+    private Outcome turn(PodUid uid, Pod pod, PodRecord record, PodState work, Optional<Refusal> refusal,
             Optional<Obstacle> preparation) throws IOException, InterruptedException {
         PodPlan plan = null;
         for (int round = 0; round < ROUNDS; round++) {
@@ -170,17 +172,17 @@ final class PodReconciler implements Reconciler<PodUid> {
         forwardHostPorts(uid, pod, plan, work);
         Optional<Pod> reported = reports.report(pod, plan.status(), work);
         if (reported.isEmpty()) {
-            return Outcome.again(Duration.ofMillis(50)); // changed under our hands: decide anew on what it is now
+            return Outcome.again(Duration.ofMillis(50)); // conflict: retry with the latest version
         }
         if (plan.finished()) {
             return reports.delete(reported.get());
         }
-        Duration again = plan.again().orElse(LOOK_AFTER);
-        return Outcome.again(again.compareTo(LOOK_AFTER) < 0 ? again : LOOK_AFTER);
+        Duration again = plan.again().orElse(RESYNC_PERIOD);
+        return Outcome.again(again.compareTo(RESYNC_PERIOD) < 0 ? again : RESYNC_PERIOD);
     }
 
     /** Ports are open before the pod is reported ready, and free before it is reported ended. */
-    private void forwardHostPorts(PodUid uid, Pod pod, PodPlan plan, PodWork work) {
+    private void forwardHostPorts(PodUid uid, Pod pod, PodPlan plan, PodState work) {
         if (plan.finished() || ended(plan.status())) {
             hostPorts.release(uid);
         } else if (runtime.address(uid).isPresent() || "Running".equals(plan.status().getPhase())) {
@@ -193,12 +195,12 @@ final class PodReconciler implements Reconciler<PodUid> {
         }
     }
 
-    /** Writes the status without doing anything: the last word of a node that shuts down. */
+    /** Writes the status without starting or stopping anything. Used during node shutdown. */
     void reportOnly(PodUid uid) throws IOException {
         Optional<Pod> known = pods.apply(uid);
         Optional<ObservedPod> observed = runtime.observe(uid);
         if (known.isPresent() && observed.isPresent()) {
-            PodWork work = work(uid);
+            PodState work = work(uid);
             Pod pod = reports.newest(known.get(), work);
             PodPlan plan = PodPlan.decide(
                     view(pod, observed.get().record(), work, observed.get().containers(), Optional.empty(),
@@ -207,7 +209,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         }
     }
 
-    private PodView view(Pod pod, PodRecord record, PodWork work, Map<String, ContainerHistory> containers,
+    private PodView view(Pod pod, PodRecord record, PodState work, Map<String, ContainerHistory> containers,
             Optional<Refusal> refusal, Optional<Obstacle> preparation) {
         boolean ending = pod.getMetadata().getDeletionTimestamp() != null || refusal.isPresent() || ended(pod);
         Map<String, Health> health = new HashMap<>();
@@ -229,7 +231,7 @@ final class PodReconciler implements Reconciler<PodUid> {
                 preparation, refusal,
                 preparation.isEmpty() && refusal.isEmpty(), record.startTime(), address,
                 runtime.address(record.uid()).orElse(address), scheme,
-                Lacks.of(pod, runtime.lacks()), interrupted(containers), clock.instant());
+                UnsupportedFeatures.of(pod, runtime.lacks()), interrupted(containers), clock.instant());
     }
 
     /** The exited containers that a shutdown has stopped, through this agent or directly. */
@@ -241,8 +243,8 @@ final class PodReconciler implements Reconciler<PodUid> {
                 .collect(Collectors.toSet());
     }
 
-    /** Does what was decided; true when something was started, so that a second look pays. */
-    private boolean perform(PodPlan plan, Pod pod, PodWork work) throws InterruptedException {
+    /** Applies the plan's actions. Returns whether a container was started, so that replanning is worthwhile. */
+    private boolean perform(PodPlan plan, Pod pod, PodState work) throws InterruptedException {
         boolean started = false;
         for (Action action : plan.actions()) {
             switch (action) {
@@ -263,8 +265,8 @@ final class PodReconciler implements Reconciler<PodUid> {
         return started;
     }
 
-    /** Decided once: after that the pod is either opened, and stays, or has failed, and stays so. */
-    private Optional<Refusal> refusal(PodUid uid, Pod pod, PodWork work) throws IOException {
+    /** Runs pod admission once. The result is final: a rejected pod stays failed. */
+    private Optional<Refusal> refusal(PodUid uid, Pod pod, PodState work) throws IOException {
         if (!work.judged) {
             work.refusal = epochs.admit(pod).or(() -> pressure.apply(pod)).or(() -> Sysctls.refusal(pod))
                     .or(() -> hostPorts.reserve(uid, pod).map(conflict -> new Refusal("NodePorts",
@@ -279,7 +281,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         return work.refusal;
     }
 
-    /** A pod that runs was admitted; when its owner has changed since and adopted it, the fence rises. */
+    /** Raises the fence if a new owner has adopted a running pod. A running pod is never rejected. */
     private Optional<Refusal> noteEpoch(Pod pod) throws IOException {
         if (epochs.admit(pod).isPresent()) {
             log.debug("pod {} runs with an epoch below the node's", NamespacedName.of(pod));
@@ -287,7 +289,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         return Optional.empty();
     }
 
-    /** Another pod of this name that still lives here: two of them would be two owners. */
+    /** Blocks the pod while another with the same name is still running here, which would make two owners. */
     private Optional<Obstacle> predecessor(PodUid uid, Pod pod) throws IOException {
         for (ObservedPod other : runtime.list()) {
             PodRecord record = other.record();

@@ -24,34 +24,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives every pod without a node one: the scheduler as a running part of a cluster.
+ * Binds pending pods to nodes, like kube-scheduler.
  *
- * <p>One thread decides, pod by pod, on what informers tell; bindings and reports go out beside it on virtual threads, a bounded number
- * at a time. A pod counts on its node from the decision on, and is taken back when its binding fails. Any number of schedulers may run
- * with different names. Two with one name bind no pod twice, as the API server binds a pod once, but may fill a node beyond what it has, so
- * an ownership should keep them apart.
+ * <p>One thread schedules pods in sequence from informer state. Bindings and status updates run on a bounded number of
+ * virtual threads. A pod is assumed on its node from the decision on, and forgotten if its binding fails. Schedulers
+ * with different names may run together. Two with the same name never bind a pod twice, but can overcommit a node, so
+ * use leader election.
  */
 public final class Scheduler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Scheduler.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
     private static final int CONFLICT = 409;
 
     private final TimeSource time;
     private final Settings settings;
-    private final ClusterFeed feed;
-    private final Outbox outbox;
+    private final SchedulerInformers feed;
+    private final PodUpdater podUpdater;
     private final VolumeWriter volumes;
     private final Semaphore slots;
     private final Thread thread;
-    /** What the planner has yet to be told, in order. */
-    private final Queue<ObjLongConsumer<Planner>> untold = new ConcurrentLinkedQueue<>();
-    /** While this is set nobody waits to tell: the deciding thread passes on what has come meanwhile. */
+    /** Updates that have yet to be applied to the planner, in order. */
+    private final Queue<ObjLongConsumer<Planner>> pendingUpdates = new ConcurrentLinkedQueue<>();
+    /**
+     * While set, informers only enqueue updates instead of waiting for the lock. The scheduling thread applies them
+     * afterwards.
+     */
     private volatile boolean deciding;
 
-    /** Fair: an informer's news must not starve behind a thread that decides without pause. */
+    /** Fair, so that a busy scheduling thread cannot starve informer updates. */
     private final ReentrantLock lock = new ReentrantLock(true);
-    private final Condition news = lock.newCondition();
-    // All below is guarded by the lock.
+    private final Condition workAvailable = lock.newCondition();
+    // The fields below are guarded by the lock.
     private final Planner planner;
     private boolean closed;
     private TimeSource.@Nullable Cancellable timer;
@@ -63,16 +66,15 @@ public final class Scheduler implements AutoCloseable {
     private long decisionNanos;
 
     /**
-     * What may be chosen.
+     * The scheduler's settings.
      *
-     * @param names the names by which pods ask for this scheduler, at least one
-     * @param requests how many bindings and reports may be under way at once, at least 1
+     * @param names the {@code schedulerName} values to serve, at least one
+     * @param requests the maximum number of concurrent bindings and status updates, at least 1
      */
     public record Settings(Set<String> names, int requests) {
         /** {@code default-scheduler} with 32 requests at once. */
         public static final Settings DEFAULT = named("default-scheduler");
 
-        /** Checks and copies. */
         public Settings {
             names = Set.copyOf(names);
             if (names.isEmpty() || requests < 1) {
@@ -88,17 +90,17 @@ public final class Scheduler implements AutoCloseable {
     }
 
     /**
-     * What the scheduler has done since its start, and what waits.
+     * The scheduler's counters and queue sizes.
      *
-     * @param placed decisions for a node
-     * @param refused decisions that no node will do
-     * @param evicted pods that had to go for more important ones
-     * @param failedBindings bindings that failed
-     * @param deciding the time spent on decisions
-     * @param active pods to be tried
-     * @param backingOff pods tried in vain lately
-     * @param stuck pods that fit nowhere and wait for a change
-     * @param gated pods held back by their creators
+     * @param placed successful scheduling attempts
+     * @param refused attempts that found the pod unschedulable
+     * @param evicted preemption victims
+     * @param failedBindings failed bindings
+     * @param deciding the total time spent on scheduling decisions
+     * @param active pods in the active queue
+     * @param backingOff pods in backoff
+     * @param stuck unschedulable pods
+     * @param gated pods with scheduling gates
      */
     public record Metrics(long placed, long refused, long evicted, long failedBindings, Duration deciding, int active,
             int backingOff, int stuck, int gated) {}
@@ -107,19 +109,19 @@ public final class Scheduler implements AutoCloseable {
         this.time = time;
         this.settings = settings;
         this.planner = new Planner(settings.names(), new SplittableRandom(), time.nanos());
-        this.outbox = new Outbox(client, settings.names(), time, clock);
+        this.podUpdater = new PodUpdater(client, settings.names(), time, clock);
         this.volumes = new VolumeWriter(client);
         this.slots = new Semaphore(settings.requests());
-        this.feed = new ClusterFeed(client, this::tell, time);
+        this.feed = new SchedulerInformers(client, this::tell, time);
         this.thread = Thread.ofVirtual().name("scheduler").unstarted(this::run);
     }
 
     /**
-     * Starts a scheduler; it places pods as soon as it has seen the whole cluster.
+     * Starts a scheduler. It begins scheduling once its caches have synced.
      *
      * @param client must outlive the scheduler
-     * @param time the clock for back-off
-     * @param clock the time of day for conditions and events
+     * @param time the monotonic clock for backoff
+     * @param clock the wall clock for conditions and events
      */
     public static Scheduler start(KubernetesClient client, Settings settings, TimeSource time, InstantSource clock) {
         Scheduler scheduler = new Scheduler(client, settings, time, clock);
@@ -127,7 +129,7 @@ public final class Scheduler implements AutoCloseable {
         return scheduler;
     }
 
-    /** What was done so far, and what waits. */
+    /** Returns a snapshot of the metrics. */
     public Metrics metrics() {
         lock.lock();
         try {
@@ -139,7 +141,7 @@ public final class Scheduler implements AutoCloseable {
         }
     }
 
-    /** Decides no more, and waits a bounded time for the bindings that are under way. Idempotent. */
+    /** Stops scheduling, and waits a bounded time for bindings in flight. Idempotent. */
     @Override
     public void close() {
         lock.lock();
@@ -148,13 +150,13 @@ public final class Scheduler implements AutoCloseable {
             if (timer != null) {
                 timer.cancel();
             }
-            news.signalAll();
+            workAvailable.signalAll();
         } finally {
             lock.unlock();
         }
         feed.close();
         try {
-            if (!thread.join(PATIENCE) || !slots.tryAcquire(settings.requests(), PATIENCE.toMillis(),
+            if (!thread.join(SYNC_TIMEOUT) || !slots.tryAcquire(settings.requests(), SYNC_TIMEOUT.toMillis(),
                     TimeUnit.MILLISECONDS)) {
                 log.warn("scheduler={} closed with {} requests in flight", settings.names(),
                         settings.requests() - slots.availablePermits());
@@ -165,17 +167,17 @@ public final class Scheduler implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         thread.interrupt();
-        outbox.close();
+        podUpdater.close();
     }
 
     private void run() {
         try {
-            // A decision on half a cluster could overfill a node whose pods are not known yet.
+            // Scheduling from unsynced caches could overcommit a node whose pods are not known yet.
             while (!feed.awaitSync(Duration.ofMinutes(1))) {
                 if (isClosed()) {
                     return;
                 }
-                log.warn("scheduler={} still waits for the first lists of pods, nodes and what else it looks at",
+                log.warn("scheduler={} is still waiting for its informer caches to sync",
                         settings.names());
             }
             while (true) {
@@ -188,7 +190,7 @@ public final class Scheduler implements AutoCloseable {
                 Thread.ofVirtual().name("scheduler-request").start(() -> carryOut(verdict));
             }
         } catch (InterruptedException _) {
-            // Only close interrupts, after its patience ran out: the thread ends here.
+            // Only close() interrupts, after the shutdown timeout.
             Thread.currentThread().interrupt();
         }
     }
@@ -201,14 +203,14 @@ public final class Scheduler implements AutoCloseable {
                 long begin = time.nanos();
                 Verdict verdict = next(begin);
                 long end = time.nanos();
-                boolean told = passOn(end);
+                boolean told = applyUpdates(end);
                 if (verdict != null) {
                     count(verdict.choice(), end - begin);
                     return verdict;
                 }
                 if (!told) {
                     setTimer();
-                    news.await();
+                    workAvailable.await();
                 }
             }
             return null;
@@ -226,29 +228,29 @@ public final class Scheduler implements AutoCloseable {
         }
     }
 
-    /** Tells the planner what waits to be told; returns whether there was anything. */
-    private boolean passOn(long now) {
+    /** Applies the pending updates to the planner. Returns whether there were any. */
+    private boolean applyUpdates(long now) {
         boolean any = false;
-        for (ObjLongConsumer<Planner> change = untold.poll(); change != null; change = untold.poll()) {
+        for (ObjLongConsumer<Planner> change = pendingUpdates.poll(); change != null; change = pendingUpdates.poll()) {
             any = true;
             try {
                 change.accept(planner, now);
             } catch (RuntimeException e) {
-                log.error("scheduler={} could not take note of a change", settings.names(), e);
+                log.error("scheduler={} failed to apply a cluster event", settings.names(), e);
             }
         }
         return any;
     }
 
-    private void count(Choice choice, long nanos) {
+    private void count(ScheduleResult choice, long nanos) {
         decisionNanos += nanos;
         switch (choice) {
-            case Choice.Node to -> placed += to.volumes().isEmpty() ? 1 : 0;
-            case Choice.Nowhere nowhere -> {
+            case ScheduleResult.Node to -> placed += to.volumes().isEmpty() ? 1 : 0;
+            case ScheduleResult.Unschedulable nowhere -> {
                 refused++;
-                evicted += nowhere.room() instanceof Room.Made made ? made.victims().size() : 0;
+                evicted += nowhere.room() instanceof PreemptionResult.Nominated made ? made.victims().size() : 0;
             }
-            case Choice.GivenUp _ -> failedBindings++;
+            case ScheduleResult.VolumeBindingFailed _ -> failedBindings++;
         }
     }
 
@@ -267,7 +269,7 @@ public final class Scheduler implements AutoCloseable {
     private void wake() {
         lock.lock();
         try {
-            news.signalAll();
+            workAvailable.signalAll();
         } finally {
             lock.unlock();
         }
@@ -277,37 +279,37 @@ public final class Scheduler implements AutoCloseable {
         Attempt attempt = verdict.attempt();
         try {
             switch (verdict.choice()) {
-                case Choice.Node(String node, var plan) when plan.isEmpty() ->
-                    check(attempt, node, "binding", outbox.bind(attempt.pod(), node));
-                case Choice.Node(String node, var plan) ->
+                case ScheduleResult.Node(String node, var plan) when plan.isEmpty() ->
+                    check(attempt, node, "binding", podUpdater.bind(attempt.pod(), node));
+                case ScheduleResult.Node(String node, var plan) ->
                     check(attempt, node, "volumes", volumes.write(plan, node));
-                case Choice.Nowhere nowhere -> refuse(attempt, nowhere);
-                case Choice.GivenUp(String message) ->
-                    outbox.refused(feed.pod(attempt.pod()), "SchedulerError", message, null);
+                case ScheduleResult.Unschedulable nowhere -> refuse(attempt, nowhere);
+                case ScheduleResult.VolumeBindingFailed(String message) ->
+                    podUpdater.refused(feed.pod(attempt.pod()), "SchedulerError", message, null);
             }
         } finally {
             slots.release();
         }
     }
 
-    private void refuse(Attempt attempt, Choice.Nowhere nowhere) {
+    private void refuse(Attempt attempt, ScheduleResult.Unschedulable nowhere) {
         PodFacts pod = attempt.pod();
         switch (nowhere.room()) {
-            case Room.None _ -> outbox.refused(feed.pod(pod), "Unschedulable", nowhere.message(), "");
-            case Room.Awaited _ -> outbox.refused(feed.pod(pod), "Unschedulable", nowhere.message(), null);
-            case Room.Made made -> {
+            case PreemptionResult.None _ -> podUpdater.refused(feed.pod(pod), "Unschedulable", nowhere.message(), "");
+            case PreemptionResult.Awaited _ -> podUpdater.refused(feed.pod(pod), "Unschedulable", nowhere.message(), null);
+            case PreemptionResult.Nominated made -> {
                 log.info("scheduler={} pod={} priority={} node={} evicts={}", pod.schedulerName(), pod.name(),
                         pod.priority(), made.node(), made.victims().stream().map(PodFacts::name).toList());
-                // Nominated first: who sees a victim go can see what for.
-                outbox.refused(feed.pod(pod), "Unschedulable", nowhere.message(), made.node());
-                made.displaced().forEach(outbox::displaced);
+                // Nominate first, so that the preemptor is visible by the time a victim is deleted.
+                podUpdater.refused(feed.pod(pod), "Unschedulable", nowhere.message(), made.node());
+                made.displaced().forEach(podUpdater::displaced);
                 made.victims().forEach(victim -> evict(victim, pod, made.node()));
             }
         }
     }
 
     private void evict(PodFacts victim, PodFacts preemptor, String node) {
-        Exception failure = outbox.evict(victim, feed.pod(victim), preemptor, node);
+        Exception failure = podUpdater.evict(victim, feed.pod(victim), preemptor, node);
         if (failure != null) {
             log.warn("scheduler={} pod={} node={} cannot be evicted: {}", preemptor.schedulerName(), victim.name(),
                     node, failure.toString());
@@ -337,18 +339,18 @@ public final class Scheduler implements AutoCloseable {
     }
 
     private void tell(ObjLongConsumer<Planner> change) {
-        untold.add(change);
+        pendingUpdates.add(change);
         if (deciding) {
             return;
         }
         lock.lock();
         try {
             long now = time.nanos();
-            passOn(now);
+            applyUpdates(now);
             OptionalLong next = planner.nextDue();
-            // Also when a pod comes due earlier than the timer was set for: the thread must set it anew.
+            // Also wake the thread if a pod is due before the timer, so that it resets the timer.
             if (planner.hasWork(now) || (next.isPresent() && (timer == null || next.getAsLong() - timerDue < 0))) {
-                news.signal();
+                workAvailable.signal();
             }
         } finally {
             lock.unlock();

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A decision must not grow with the number of pods. The bounds are many times what a quiet machine needs, so that only a fault of
- * kind (counting every pod anew for each) breaks them.
+ * Scheduling time must not grow with the number of pods. The bounds are generous, so that only a complexity regression,
+ * such as recounting all pods for each decision, exceeds them.
  */
 @Tag("long")
 class DecisionSpeedTest {
@@ -63,7 +63,7 @@ class DecisionSpeedTest {
             long begin = System.nanoTime();
             Planner.Verdict verdict = world.planner.next(world.time.nanos());
             nanos[i] = System.nanoTime() - begin;
-            assertThat(verdict).isNotNull().extracting(Planner.Verdict::choice).isInstanceOf(Choice.Node.class);
+            assertThat(verdict).isNotNull().extracting(Planner.Verdict::choice).isInstanceOf(ScheduleResult.Node.class);
         }
         Arrays.sort(nanos);
         log.info("{}: median {} µs, p99 {} µs, total {} ms", what, nanos[1000] / 1000, nanos[1980] / 1000,

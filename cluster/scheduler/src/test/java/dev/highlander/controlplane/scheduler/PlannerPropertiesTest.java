@@ -15,7 +15,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Random lives of a cluster: pods come and go, bindings succeed, fail, and are shown late; nodes come and go. */
+/** Random cluster histories: pods and nodes are added and removed, and bindings succeed, fail or are observed late. */
 class PlannerPropertiesTest {
     @Property(seed = "1", tries = 300)
     void noNodeIsEverOverfilledAndEveryPodThatFitsIsPlacedInTheEnd(@ForAll long seed) {
@@ -42,7 +42,7 @@ class PlannerPropertiesTest {
                 }
                 case 3 -> {
                     Verdict verdict = world.planner.next(world.time.nanos());
-                    if (verdict != null && verdict.choice() instanceof Choice.Node) {
+                    if (verdict != null && verdict.choice() instanceof ScheduleResult.Node) {
                         open.add(verdict);
                     }
                 }
@@ -54,11 +54,12 @@ class PlannerPropertiesTest {
         while (!open.isEmpty()) {
             finishOne(world, random, open, truth);
         }
-        // Longer than any back-off, but all together shorter than stuck pods wait without a change: each must have been woken.
+        // Each round exceeds any backoff, but the total is below the periodic retry, so events must have requeued every
+        // pod.
         for (int round = 0; round < 20; round++) {
             world.time.pass(Duration.ofSeconds(11));
             for (Verdict verdict : world.verdicts()) {
-                if (verdict.choice() instanceof Choice.Node to) {
+                if (verdict.choice() instanceof ScheduleResult.Node to) {
                     bind(world, verdict, to.node(), truth);
                 }
             }
@@ -79,7 +80,7 @@ class PlannerPropertiesTest {
         }
         Verdict verdict = open.remove(random.nextInt(open.size()));
         String name = verdict.attempt().pod().name().name();
-        if (verdict.choice() instanceof Choice.Node to && random.nextBoolean()) {
+        if (verdict.choice() instanceof ScheduleResult.Node to && random.nextBoolean()) {
             bind(world, verdict, to.node(), truth);
         } else {
             PodBuilder now = world.edit(name);

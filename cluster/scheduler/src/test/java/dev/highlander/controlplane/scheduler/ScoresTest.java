@@ -73,14 +73,14 @@ class ScoresTest {
         world.node("a").node("b").node("c").standing("cache", "b", label("app", "cache"));
         world.pod("web", pod -> pod.editSpec().withNewAffinity().withNewPodAffinity()
                 .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(50)
-                .withPodAffinityTerm(wish("cache")).endPreferredDuringSchedulingIgnoredDuringExecution()
+                .withPodAffinityTerm(preference("cache")).endPreferredDuringSchedulingIgnoredDuringExecution()
                 .endPodAffinity().endAffinity()
                 .endSpec());
         assertThat(world.settle()).containsEntry("web", "b");
 
         world.standing("grumpy", "c", pod -> pod.editSpec().withNewAffinity().withNewPodAntiAffinity()
                 .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(50)
-                .withPodAffinityTerm(wish("noisy")).endPreferredDuringSchedulingIgnoredDuringExecution()
+                .withPodAffinityTerm(preference("noisy")).endPreferredDuringSchedulingIgnoredDuringExecution()
                 .endPodAntiAffinity()
                 .endAffinity().endSpec());
         world.standing("filler", "a", cpu("1"));
@@ -109,7 +109,7 @@ class ScoresTest {
         }
         assertThat(world.settle()).containsEntry("s1", "c").containsEntry("s2", "b");
 
-        // Pods of a job do not stand in for each other; those of a service do, whoever made them.
+        // A Job's pods are not spread by default; a Service's are, regardless of their owner.
         assertThat(
                 world.standing("full", "b", cpu("3")).standing("full2", "a", cpu("3")).pod("j", owned("Job")).settle())
                 .containsEntry("j", "c");
@@ -130,11 +130,11 @@ class ScoresTest {
                 pod -> pod.editSpec().editFirstContainer().withNewResources()
                         .addToRequests("memory", new Quantity("4Gi")).endResources()
                         .endContainer().endSpec());
-        // Both nodes have the same to spare on the mean; only the balance differs.
+        // Both nodes have the same average free resources; only the balance differs.
         assertThat(world.pod("p", cpu("1")).settle()).containsEntry("p", "b");
     }
 
-    private static PodAffinityTerm wish(String app) {
+    private static PodAffinityTerm preference(String app) {
         return new PodAffinityTermBuilder().withTopologyKey("kubernetes.io/hostname")
                 .withNewLabelSelector().addToMatchLabels("app", app).endLabelSelector().build();
     }

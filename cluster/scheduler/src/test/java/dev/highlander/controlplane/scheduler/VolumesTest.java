@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Where pods with claims may go, and what is done for their volumes. */
+/** Scheduling and volume binding for pods with claims. */
 class VolumesTest {
     private static final String NOT_HELPFUL = " preemption: 0/2 nodes are available: 2 Preemption is not helpful for scheduling.";
     private final World world = new World().node("a", zone("z1")).node("b", zone("z2"));
@@ -48,7 +48,7 @@ class VolumesTest {
                 "0/2 nodes are available: persistentvolumeclaim \"lost\" bound to non-existent persistentvolume \"v\"."
                         + NOT_HELPFUL));
 
-        // A claim that comes, or is bound, frees the pods that use it.
+        // Creating or binding a claim requeues the pods that use it.
         world.time.pass(Duration.ofSeconds(1));
         world.seen(volume("v", "now", 1, null)).seen(bound("unbound", "v")).seen(bound("missing", "v"));
         assertThat(world.settle()).extractingByKeys("unbound", "missing").isSubsetOf("a", "b");
@@ -82,12 +82,12 @@ class VolumesTest {
 
         Verdict verdict = world.verdicts().getFirst();
         assertThat(verdict.choice())
-                .isEqualTo(new Choice.Node("b", new VolumePlan(Map.of("ns/data", "right"), List.of())));
-        // What is chosen is taken, before the API server shows it.
+                .isEqualTo(new ScheduleResult.Node("b", new VolumePlan(Map.of("ns/data", "right"), List.of())));
+        // A chosen volume is reserved before the API server shows the binding.
         world.pod("q", uses("more").andThen(cpu("1"))).pod("r", uses("most").andThen(cpu("1")));
         List<Verdict> others = world.verdicts();
         assertThat(others.getFirst().choice())
-                .isEqualTo(new Choice.Node("b", new VolumePlan(Map.of("ns/more", "huge"), List.of())));
+                .isEqualTo(new ScheduleResult.Node("b", new VolumePlan(Map.of("ns/more", "huge"), List.of())));
         assertThat(World.nowhere(others.getLast()).message()).startsWith("0/2 nodes are available: 1 Insufficient cpu,"
                 + " 1 node(s) didn't find available persistent volumes to bind.");
 
@@ -96,7 +96,7 @@ class VolumesTest {
         world.seen(bound("data", "right"));
         assertThat(world.verdicts()).filteredOn(done -> done.attempt().pod().name().name().equals("p"))
                 .singleElement()
-                .satisfies(done -> assertThat(done.choice()).isEqualTo(new Choice.Node("b", VolumePlan.NONE)));
+                .satisfies(done -> assertThat(done.choice()).isEqualTo(new ScheduleResult.Node("b", VolumePlan.NONE)));
     }
 
     @Test
@@ -125,14 +125,14 @@ class VolumesTest {
         world.pod("p", uses("data")).pod("q", uses("data"));
 
         assertThat(world.verdicts()).hasSize(2).allSatisfy(verdict -> assertThat(verdict.choice())
-                .isEqualTo(new Choice.Node("b", new VolumePlan(Map.of(), List.of("ns/data")))));
+                .isEqualTo(new ScheduleResult.Node("b", new VolumePlan(Map.of(), List.of("ns/data")))));
     }
 
     @Test
     void whenAVolumeCannotBeMadeThePodLooksAnew() {
         world.seen(storageClass("made", "x.io/p", "WaitForFirstConsumer")).seen(claim("data", "made").build());
         world.pod("p", uses("data"));
-        String node = ((Choice.Node) world.verdicts().getFirst().choice()).node();
+        String node = ((ScheduleResult.Node) world.verdicts().getFirst().choice()).node();
         world.seen(claim("data", "made").editMetadata()
                 .addToAnnotations("volume.kubernetes.io/selected-node", node).endMetadata().build());
         assertThat(world.verdicts()).isEmpty();
@@ -142,9 +142,9 @@ class VolumesTest {
                 + " provisioning failed for PVC \"ns/data\"");
         world.time.pass(Duration.ofSeconds(1));
         assertThat(world.verdicts()).singleElement()
-                .satisfies(verdict -> assertThat(verdict.choice()).isInstanceOf(Choice.Node.class));
+                .satisfies(verdict -> assertThat(verdict.choice()).isInstanceOf(ScheduleResult.Node.class));
 
-        // Nor does anybody wait for ever.
+        // The wait times out.
         world.time.pass(Duration.ofMinutes(10));
         assertThat(world.settle()).hasEntrySatisfying("p",
                 message -> assertThat(message).endsWith("timed out waiting for the condition"));

@@ -23,34 +23,37 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A collection as an API server has it, over a Kubernetes client's connections. */
+/** Lists and watches a resource over a Kubernetes client's HTTP connections. */
 final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, PartialListWatch.Source<T> {
-    /** As client-go's pager. */
+    /** The page size of client-go's pager. */
     private static final int PAGE = 500;
-    private static final int ANSWER_SECONDS = 60;
-    /** A watch lives five to ten minutes, as client-go's do, so that they spread over the servers there are. */
+    private static final int RESPONSE_TIMEOUT_SECONDS = 60;
+    /** A watch lasts five to ten minutes, as in client-go, so that watches rebalance across API servers. */
     private static final int WATCH_SECONDS = 300;
-    /** How much longer than agreed a watch may be there before its connection counts as dead. */
+    /** How long a watch may outlast its timeoutSeconds before its connection counts as dead. */
     private static final int OVERTIME_SECONDS = 30;
-    /** Over HTTP/1.1 a watch has a connection of its own, whose death no other request reveals. So it is short, and is cut at 1.5 times this. */
+    /**
+     * Over HTTP/1.1 each watch has its own connection, so no other request detects that it is dead. Such watches are
+     * short, and the client ends them after 1.5 times this value.
+     */
     private static final int HTTP_1_WATCH_SECONDS = 18;
     private static final int ERROR_LIMIT = 64 << 10;
 
     private final HttpClient http;
-    private final Address address;
+    private final ResourceQuery address;
     private final Class<T> type;
     private final Omissions omissions;
     private final int http1WatchSeconds;
     /** Whether the last watch was served over HTTP/1.1. */
     private volatile boolean http1;
-    /** Made by the thread that lists: preparing to read a type is most of what an informer costs at a start. */
-    private @Nullable Frames<T> frames;
+    /** Created lazily by the listing thread, because it is most of an informer's startup cost. */
+    private @Nullable ResponseDecoder<T> decoder;
 
-    HttpListWatch(KubernetesClient client, Address address, Class<T> type, Omissions omissions) {
+    HttpListWatch(KubernetesClient client, ResourceQuery address, Class<T> type, Omissions omissions) {
         this(client, address, type, omissions, HTTP_1_WATCH_SECONDS);
     }
 
-    HttpListWatch(KubernetesClient client, Address address, Class<T> type, Omissions omissions,
+    HttpListWatch(KubernetesClient client, ResourceQuery address, Class<T> type, Omissions omissions,
             int http1WatchSeconds) {
         this.http1WatchSeconds = http1WatchSeconds;
         this.http = client.getHttpClient();
@@ -59,11 +62,11 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
         this.omissions = omissions;
     }
 
-    private Frames<T> frames() {
-        Frames<T> made = frames;
+    private ResponseDecoder<T> decoder() {
+        ResponseDecoder<T> made = decoder;
         if (made == null) {
-            made = new Frames<>(type, omissions);
-            frames = made;
+            made = new ResponseDecoder<>(type, omissions);
+            decoder = made;
         }
         return made;
     }
@@ -87,20 +90,20 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
         return new Listed<>(listed.revision(), items, listed.isSelected(), listed.unreadable());
     }
 
-    /** The same, with the objects given to {@code sink} page by page, and not returned. */
+    /** Lists page by page, passing the objects to {@code sink} instead of returning them. */
     Listed<T> list(String selector, String exactly, Consumer<T> sink) throws IOException, InterruptedException {
-        Frames<T> reading = frames();
+        ResponseDecoder<T> reading = decoder();
         boolean selected = !selector.isEmpty();
         List<String> unreadable = new ArrayList<>();
         String next = "";
         while (true) {
             HttpRequest request = http.newHttpRequestBuilder().uri(address.page(PAGE, next, selector, exactly))
-                    .setHeader("Accept", address.accept()).timeout(ANSWER_SECONDS, TimeUnit.SECONDS).build();
-            HttpResponse<byte[]> answer = await(http.sendAsync(request, byte[].class), ANSWER_SECONDS);
-            if (!answer.isSuccessful()) {
-                throw Frames.refusal(answer.body(), answer.code(), answer.header("Retry-After"));
+                    .setHeader("Accept", address.accept()).timeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS).build();
+            HttpResponse<byte[]> response = await(http.sendAsync(request, byte[].class), RESPONSE_TIMEOUT_SECONDS);
+            if (!response.isSuccessful()) {
+                throw ResponseDecoder.refusal(response.body(), response.code(), response.header("Retry-After"));
             }
-            Frames.Page<T> page = reading.page(answer.body());
+            ResponseDecoder.Page<T> page = reading.page(response.body());
             page.items().forEach(sink);
             unreadable.addAll(page.unreadable());
             selected &= page.selector().equals(selector);
@@ -123,22 +126,22 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
         URI uri = address.watch(revision, seconds, selector);
         HttpRequest request = http.newHttpRequestBuilder().uri(uri).setHeader("Accept", address.accept())
                 .forStreaming().build();
-        Frames<T> reading = frames();
+        ResponseDecoder<T> reading = decoder();
         Incoming incoming = new Incoming(
-                new Lines((bytes, offset, length) -> sink.accept(reading.event(bytes, offset, length))));
+                new LineSplitter((bytes, offset, length) -> sink.accept(reading.event(bytes, offset, length))));
         CompletableFuture<HttpResponse<AsyncBody>> asked = http.consumeBytes(request, incoming);
         try {
-            HttpResponse<AsyncBody> answer = await(asked, http1 ? http1WatchSeconds : ANSWER_SECONDS);
-            incoming.begin(answer);
+            HttpResponse<AsyncBody> response = await(asked, http1 ? http1WatchSeconds : RESPONSE_TIMEOUT_SECONDS);
+            incoming.begin(response);
             // Only HTTP/1.1 has this header.
-            http1 = answer.isSuccessful() ? answer.header("Transfer-Encoding") != null : http1;
+            http1 = response.isSuccessful() ? response.header("Transfer-Encoding") != null : http1;
             try {
                 CompletableFuture<Object> over = CompletableFuture.anyOf(incoming.ended, enough);
-                await(http1 && answer.isSuccessful()
+                await(http1 && response.isSuccessful()
                         ? over.completeOnTimeout(true, http1WatchSeconds * 1500L, TimeUnit.MILLISECONDS)
                         : over, seconds + OVERTIME_SECONDS);
             } finally {
-                answer.body().cancel();
+                response.body().cancel();
             }
         } finally {
             asked.cancel(true);
@@ -157,38 +160,38 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
                 case null, default -> throw new DisconnectedException("the exchange failed: " + cause, cause);
             }
         } catch (TimeoutException ignored) {
-            throw new DisconnectedException("no answer within " + seconds + " s", null);
+            throw new DisconnectedException("no response within " + seconds + " s", null);
         } catch (CancellationException e) {
             throw new IOException("the client is closed", e);
         }
     }
 
-    /** What comes over a watch: events if it was granted, else why not. */
+    /** Consumes a watch's response body: events on success, otherwise the error. */
     private static final class Incoming implements AsyncBody.Consumer<List<ByteBuffer>> {
-        private final Lines lines;
+        private final LineSplitter lines;
         private final StringBuilder refusal = new StringBuilder();
-        /** Complete when nothing more comes. */
+        /** Completes when the stream ends. */
         final CompletableFuture<Void> ended = new CompletableFuture<>();
         private volatile boolean granted;
 
-        Incoming(Lines lines) {
+        Incoming(LineSplitter lines) {
             this.lines = lines;
         }
 
-        /** Nothing comes before this. */
-        void begin(HttpResponse<AsyncBody> answer) {
-            granted = answer.isSuccessful();
-            var ignored = answer.body().done().whenComplete((unused, failure) -> {
+        /** Starts consuming the body. No data arrives before this call. */
+        void begin(HttpResponse<AsyncBody> response) {
+            granted = response.isSuccessful();
+            var ignored = response.body().done().whenComplete((unused, failure) -> {
                 if (!granted) {
-                    reject(Frames.refusal(refusal.toString().getBytes(StandardCharsets.UTF_8), answer.code(),
-                            answer.header("Retry-After")));
+                    reject(ResponseDecoder.refusal(refusal.toString().getBytes(StandardCharsets.UTF_8), response.code(),
+                            response.header("Retry-After")));
                 } else if (failure != null) {
                     ended.completeExceptionally(failure);
                 } else {
                     ended.complete(null);
                 }
             });
-            answer.body().consume();
+            response.body().consume();
         }
 
         @Override
@@ -209,7 +212,7 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
             body.consume();
         }
 
-        /** Ends the watch for what the server has sent; wrapped, to tell it from a failure of the connection. */
+        /** Ends the watch because of what the server sent. The wrapper distinguishes this from a connection failure. */
         private void reject(IOException reason) {
             ended.completeExceptionally(new UncheckedIOException(reason));
         }

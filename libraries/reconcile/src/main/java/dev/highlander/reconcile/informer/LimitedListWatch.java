@@ -9,19 +9,22 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
-/** A collection without the objects that exceed its {@link Limits}. They are dropped page by page, so a list needs no more memory than its result. */
+/**
+ * A {@link ListWatch} that drops the objects that exceed its {@link Limits}. It does so page by page, so a list needs
+ * no more memory than its result.
+ */
 final class LimitedListWatch<T extends HasMetadata> implements ListWatch<T> {
     private final HttpListWatch<T> source;
-    private final LocalCopy<T> copy;
+    private final InformerCache<T> cache;
     private final Limits<T> limits;
-    /** Open when the limits can tell the objects apart. */
+    /** Released when the limits' predicates can be evaluated. */
     private final CountDownLatch ready;
     private final Consumer<? super T> dropped;
 
-    LimitedListWatch(HttpListWatch<T> source, LocalCopy<T> copy, Limits<T> limits, CountDownLatch ready,
+    LimitedListWatch(HttpListWatch<T> source, InformerCache<T> cache, Limits<T> limits, CountDownLatch ready,
             Consumer<? super T> dropped) {
         this.source = source;
-        this.copy = copy;
+        this.cache = cache;
         this.limits = limits;
         this.ready = ready;
         this.dropped = dropped;
@@ -45,12 +48,12 @@ final class LimitedListWatch<T extends HasMetadata> implements ListWatch<T> {
             sink.accept(change);
             switch (change.type()) {
                 case ADDED, MODIFIED -> limits.admit(change.object()).ifPresent(oldest -> {
-                    copy.forget(oldest);
+                    cache.forget(oldest);
                     dropped.accept(oldest);
                 });
                 case DELETED -> limits.remove(change.object());
                 case BOOKMARK -> {
-                    // It is no object.
+                    // A bookmark carries no object.
                 }
             }
         });

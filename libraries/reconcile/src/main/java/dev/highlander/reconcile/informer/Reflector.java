@@ -18,22 +18,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a local copy in step with its source: lists, watches from the list's revision, watches on from the last event when a watch
- * ends or its connection breaks, and lists again after any other error. Backs off, for at least as long as the source asks.
- * Tries for ever; only its thread's interruption ends it.
+ * Keeps an informer cache in sync, like client-go's reflector. It lists, watches from the list's resourceVersion,
+ * resumes a watch that ends or disconnects, and relists after other errors. It retries with backoff, honouring
+ * Retry-After, until its thread is interrupted.
  *
- * <p>A broken watch is resumed only once. A server that stays away may come back from a snapshot, and then accepts a revision that it
- * has not reached, or has reached by other changes, without an error. A restarted API server has forgotten earlier revisions anyway.
+ * <p>A disconnected watch is resumed only once. After a longer outage the server may have been restored from a
+ * snapshot, and would silently accept a resourceVersion that it has not reached, or has reached with a different
+ * history. A restarted API server has lost its watch history anyway.
  */
 final class Reflector<T extends HasMetadata> implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(Reflector.class);
-    /** From 50 ms, so that a server's restart costs little, to 10 s, so that an outage costs it little. */
+    /** Starts at 50 ms to recover quickly from a server restart, and grows to 10 s to limit load in an outage. */
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), 2, Duration.ofSeconds(10), 0.5);
 
     /** A longer {@code Retry-After} would leave the cache stale for too long. */
     private static final Duration LONGEST_RETRY_AFTER = Duration.ofMinutes(5);
 
-    /** Waits. */
+    /** Sleeps; replaceable in tests. */
     @FunctionalInterface
     interface Pause {
         void after(Duration delay) throws InterruptedException;
@@ -41,38 +42,41 @@ final class Reflector<T extends HasMetadata> implements Runnable {
 
     private final String name;
     private final ListWatch<T> source;
-    private final LocalCopy<T> copy;
+    private final InformerCache<T> cache;
     private final Pause pause;
     private final BooleanSupplier resyncDue;
     private final CompletableFuture<Void> synced = new CompletableFuture<>();
-    /** Failures in a row; zero again with the first event. Only the first list counts: its watch may fail every time. */
+    /**
+     * Consecutive failures. A watch event or the initial list resets the count. A relist does not, because the watch
+     * after it may fail every time.
+     */
     private int failures;
-    private boolean troubled;
+    private boolean failing;
     /** Whether the last attempt lost its connection, and no event has come since. */
     private boolean disconnected;
     /** Whether a watch has been tried yet. */
     private boolean watched;
     /** The denial that was logged last. */
     private Optional<MissingPermission> missing = Optional.empty();
-    /** Where the next watch begins; null before the first list and when only another one helps. */
+    /** The resourceVersion for the next watch; null if a list is needed first. */
     private @Nullable String revision;
     private volatile Optional<String> listFailure = Optional.empty();
 
     /**
-     * Wires one.
+     * Creates a reflector.
      *
-     * @param name what the log calls the collection
-     * @param resyncDue asked before each watch that resumes another; if it returns true, the collection is listed first
+     * @param name the informer's name in logs
+     * @param resyncDue checked before a watch is resumed; if it returns true, the reflector relists first
      */
-    Reflector(String name, ListWatch<T> source, LocalCopy<T> copy, Pause pause, BooleanSupplier resyncDue) {
+    Reflector(String name, ListWatch<T> source, InformerCache<T> cache, Pause pause, BooleanSupplier resyncDue) {
         this.name = name;
         this.source = source;
-        this.copy = copy;
+        this.cache = cache;
         this.pause = pause;
         this.resyncDue = resyncDue;
     }
 
-    /** Complete when the copy holds the first list and every handler has been shown it. */
+    /** Completes when the initial list is cached and has been delivered to every handler. */
     CompletableFuture<Void> synced() {
         return synced;
     }
@@ -86,36 +90,36 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     public void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                turn();
+                listAndWatch();
             }
         } catch (InterruptedException ignored) {
-            // That is how it ends.
+            // Interruption is the normal way to stop.
         }
     }
 
-    private void turn() throws InterruptedException {
+    private void listAndWatch() throws InterruptedException {
         try {
             String from = revision;
             if (from == null) {
                 from = replace(source.list());
             } else if (resyncDue.getAsBoolean()) {
-                from = replace(source.relist(copy::intern));
+                from = replace(source.relist(cache::intern));
             }
             watched = true;
             source.watch(from, this::take);
             disconnected = false;
             if (from.equals(revision)) {
-                // It ended before anything happened. If that comes again and again, something is wrong with the source.
-                rest(Duration.ZERO);
+                // The watch ended without an event. Back off, in case the server keeps doing that.
+                backOff(Duration.ZERO);
             }
         } catch (ListWatch.ExpiredException e) {
             log.debug("informer={} relists: {}", name, e.getMessage());
             if (revision == null) {
-                // Expired while it was listed, page by page.
+                // The continue token expired during a paginated list.
                 failed(e);
             } else {
                 revision = null;
-                rest(Duration.ZERO);
+                backOff(Duration.ZERO);
             }
         } catch (IOException | RuntimeException e) {
             boolean resumable = e instanceof ListWatch.DisconnectedException
@@ -133,13 +137,13 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     private String replace(ListWatch.Listed<T> listed) {
         // An unreadable object is not deleted, so its last readable version stays.
         List<T> items = new ArrayList<>(listed.items());
-        listed.unreadable().stream().map(copy::get).flatMap(Stream::ofNullable).forEach(items::add);
-        copy.replace(items, listed.revision());
+        listed.unreadable().stream().map(cache::get).flatMap(Stream::ofNullable).forEach(items::add);
+        cache.replace(items, listed.revision());
         revision = listed.revision();
         listFailure = Optional.empty();
         disconnected = false;
         if (!watched) {
-            works();
+            succeeded();
         }
         synced.complete(null);
         return listed.revision();
@@ -148,23 +152,23 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     private void take(ListWatch.Change<T> change) {
         T object = change.object();
         if (change.type() == ListWatch.Type.DELETED) {
-            copy.remove(object, change.readable());
+            cache.remove(object, change.readable());
         } else if (change.type() == ListWatch.Type.BOOKMARK || !change.readable()) {
-            copy.reached(object.getMetadata().getResourceVersion());
+            cache.reached(object.getMetadata().getResourceVersion());
         } else {
-            copy.put(object);
+            cache.put(object);
         }
         revision = object.getMetadata().getResourceVersion();
         disconnected = false;
-        works();
+        succeeded();
     }
 
-    private void works() {
+    private void succeeded() {
         failures = 0;
-        if (troubled) {
-            troubled = false;
+        if (failing) {
+            failing = false;
             missing = Optional.empty();
-            log.info("informer={} has the API server again", name);
+            log.info("informer={} reconnected to the API server", name);
         }
     }
 
@@ -181,21 +185,21 @@ final class Reflector<T extends HasMetadata> implements Runnable {
                 log.warn("informer={} {}", name, denied.get());
             }
             missing = denied;
-            troubled = true;
-        } else if (!troubled) {
-            troubled = true;
+            failing = true;
+        } else if (!failing) {
+            failing = true;
             if (failure instanceof ListWatch.UnknownKindException) {
-                log.info("informer={} waits until the API server knows what it looks at: {}", name,
+                log.info("informer={} is waiting for the API server to serve the resource: {}", name,
                         failure.getMessage());
             } else {
-                log.warn("informer={} lost the API server and keeps trying: {}", name, failure.toString());
+                log.warn("informer={} failed to list or watch; retrying: {}", name, failure.toString());
             }
         }
-        rest(failure instanceof ListWatch.RejectedException rejected ? rejected.retryAfter() : Duration.ZERO);
+        backOff(failure instanceof ListWatch.RejectedException rejected ? rejected.retryAfter() : Duration.ZERO);
     }
 
-    /** Waits before the next try, the longer the more tries in a row were in vain. */
-    private void rest(Duration retryAfter) throws InterruptedException {
+    /** Sleeps for the backoff, or for Retry-After if that is longer. */
+    private void backOff(Duration retryAfter) throws InterruptedException {
         failures++;
         Duration backoff = BACKOFF.delay(failures, ThreadLocalRandom.current().nextDouble());
         pause.after(Collections.max(List.of(backoff, Collections.min(List.of(retryAfter, LONGEST_RETRY_AFTER)))));

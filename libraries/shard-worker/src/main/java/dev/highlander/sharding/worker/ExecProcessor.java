@@ -11,13 +11,14 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Runs a command for each object, which it reads as JSON from its standard input. It has succeeded if it ends with exit code 0. In its environment
- * stand {@code HIGHLANDER_LEASE} and {@code HIGHLANDER_EPOCH}, and what it is about. Interrupted, it kills the command and all that came from it.
+ * Runs a command for each object, with the object as JSON on standard input. Exit code 0 means success. The environment
+ * has {@code HIGHLANDER_LEASE}, {@code HIGHLANDER_EPOCH} and the task's details. An interrupt kills the command and its
+ * descendants.
  */
 final class ExecProcessor implements Processor {
-    private static final int SHOWN = 500;
-    /** A process that the command has left behind may keep its output open. */
-    private static final Duration LAST_WORDS = Duration.ofSeconds(1);
+    private static final int MAX_ERROR_LENGTH = 500;
+    /** How long to wait for output after the exit: a leftover child process may keep the pipe open. */
+    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(1);
 
     private final ObjectMapper json = new ObjectMapper();
     private final List<String> command;
@@ -44,17 +45,17 @@ final class ExecProcessor implements Processor {
         builder.environment().putAll(variables);
         Process process = builder.start();
         try {
-            // An interrupt does not end a wait on a pipe, so each has a thread, and this one waits only for the exit.
-            AtomicReference<String> said = new AtomicReference<>("");
+            // Pipe I/O is not interruptible, so each pipe has its own thread and this one waits only for the exit.
+            AtomicReference<String> outputTail = new AtomicReference<>("");
             Thread reader = Thread.ofPlatform().daemon().name("exec-output")
-                    .start(() -> read(process.getInputStream(), said));
+                    .start(() -> read(process.getInputStream(), outputTail));
             Thread.ofPlatform().daemon().name("exec-input").start(() -> write(process.getOutputStream(), object));
             int code = process.waitFor();
             if (code != 0) {
-                reader.join(LAST_WORDS.toMillis());
+                reader.join(OUTPUT_TIMEOUT.toMillis());
                 throw new IOException(
                         command.getFirst() + " ended with exit code " + code + ": "
-                                + String.valueOf(said.get()).strip());
+                                + String.valueOf(outputTail.get()).strip());
             }
         } finally {
             if (process.isAlive()) {
@@ -67,26 +68,26 @@ final class ExecProcessor implements Processor {
         try (input) {
             input.write(object);
         } catch (IOException ignored) {
-            // It need not read what it does not want to know.
+            // The command need not read its input.
         }
     }
 
-    /** Keeps the last it said. */
-    private static void read(InputStream output, AtomicReference<String> said) {
+    /** Reads the output and keeps its tail. */
+    private static void read(InputStream output, AtomicReference<String> outputTail) {
         StringBuilder text = new StringBuilder();
         byte[] buffer = new byte[8192];
         try (output) {
             for (int read = output.read(buffer); read >= 0; read = output.read(buffer)) {
                 text.append(new String(buffer, 0, read, StandardCharsets.UTF_8));
-                text.delete(0, Math.max(0, text.length() - SHOWN));
-                said.set(text.toString());
+                text.delete(0, Math.max(0, text.length() - MAX_ERROR_LENGTH));
+                outputTail.set(text.toString());
             }
         } catch (IOException ignored) {
-            // It was killed.
+            // The command was killed.
         }
     }
 
-    /** Returns when it is gone: until then the object is not anybody else's. */
+    /** Kills the process tree and waits for the command to exit, because the object must not be handed over before. */
     private static void kill(Process process) {
         List<ProcessHandle> descendants = process.descendants().toList();
         // The parent first, or a shell would go on to its next command. By its handle, as Process would wait to close a full pipe.

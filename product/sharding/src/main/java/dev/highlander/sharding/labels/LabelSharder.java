@@ -33,32 +33,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Labels the objects that a config selects with the replica that is to look after them, and moves them when replicas come, go or die.
- *
+ * Labels each object that a config selects with its owning replica, and reassigns objects when replicas join, leave or
+ * die.
  * <ol>
- * <li>A replica is there as long as it keeps a Lease of its name, with the label {@code shard.io/config}, that it has created itself.
- * <li>An object of a living replica is moved by asking: the label {@code drain}, and the replica removes both labels when it has let go.
- * <li>A Lease that was not renewed is first taken from its replica, by a compare-and-swap on the version that was not renewed. Then nobody is asked.
- * <li>It is removed when no object names it any more. Only then can a replica of that name join again; so what was decided about it before is void.
+ * <li>A replica is a member while it renews a Lease that it created, with its own name and the label
+ *     {@code shard.io/config}.
+ * <li>To move an object from a live replica, the sharder sets the drain label. The replica removes both labels once it
+ *     has released the object.
+ * <li>An expired Lease is first revoked by a compare-and-swap on the expired version. Its objects are then reassigned
+ *     without draining.
+ * <li>The Lease is deleted when no object names the replica. Only then can a replica of that name rejoin, so no earlier
+ *     assignment applies to it.
  * </ol>
  *
- * <p>Every write names the version of the object that it was decided on. Start one at a time, as an elected part does; a second one that does not know
- * that it was replaced can do nothing that the first did not see.
+ * <p>Every write is conditional on the resourceVersion that it was based on. Run one instance, under leader election. A
+ * deposed instance cannot overwrite a version that it has not seen.
  */
 public final class LabelSharder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LabelSharder.class);
     private static final int CONFLICT = 409;
     private static final int GONE = 404;
-    private static final int AT_ONCE = 16;
+    private static final int CONCURRENCY = 16;
     private static final int LONGEST_LABEL = 63;
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+    private static final Duration REQUEUE_DELAY = Duration.ofSeconds(1);
     private static final String ALL = "replicas";
 
     private final LabelWrites writes;
     private final LabelNames names;
     private final Strategy strategy;
     private final KeyRule rule;
-    private final Duration patience;
+    private final Duration drainTimeout;
     private final TimeSource time;
     private final Informers informers = new Informers();
     private final Informer<Lease> leases;
@@ -67,13 +71,13 @@ public final class LabelSharder implements AutoCloseable {
     private final Controller<String> reviewing;
     private final Thread starter;
     private volatile Ring ring = Ring.EMPTY;
-    private volatile Map<String, Labelling.Standing> standings = Map.of();
-    /** Since when replicas are asked to let go of objects, of those that have not. */
+    private volatile Map<String, Labelling.ReplicaState> standings = Map.of();
+    /** When the wait began for each object that its owner has not released yet. */
     private final Map<Key, Long> asked = new ConcurrentHashMap<>();
 
-    // Of the reviewing controller's one worker alone.
-    private final Presence presence = new Presence();
-    /** Uids of Leases that were removed: the informer may show them a moment longer. */
+    // Used only by the single worker of {@link #reviewing}.
+    private final ReplicaLeases presence = new ReplicaLeases();
+    /** The UIDs of deleted Leases, which may still be in the informer cache. */
     private final Set<String> removed = new HashSet<>();
     private Set<String> members = Set.of();
 
@@ -83,9 +87,9 @@ public final class LabelSharder implements AutoCloseable {
         this.writes = new LabelWrites(client, namespace, names, spec);
         this.strategy = Strategy.of(spec);
         this.rule = KeyRule.parse(spec.keyBy());
-        this.patience = spec.migration().orElse(Migration.DEFAULT).timeout();
+        this.drainTimeout = spec.migration().orElse(Migration.DEFAULT).timeout();
         this.time = time;
-        this.labelling = Controller.named("labels").<Key>reconciler(this::label).workers(AT_ONCE).time(time).build();
+        this.labelling = Controller.named("labels").<Key>reconciler(this::label).workers(CONCURRENCY).time(time).build();
         this.reviewing = Controller.named(ALL).<String>reconciler(ignored -> review()).workers(1).time(time).build();
         this.objects = KeySource.informed(client, spec, namespace, labelling::enqueue, time);
         this.leases = informers.watch(client, Lease.class).inNamespace(namespace).withLabel(ShardNames.CONFIG, config)
@@ -94,13 +98,13 @@ public final class LabelSharder implements AutoCloseable {
     }
 
     /**
-     * Starts to label. Returns at once.
+     * Starts the sharder in the background.
      *
-     * @param client reaches the API server; stays the caller's
-     * @param namespace of the config, where the replicas' Leases are
-     * @param config its name
-     * @param spec what it says; read once
-     * @throws IllegalArgumentException it selects nothing, or a kind that is not there
+     * @param client the caller closes it
+     * @param namespace the namespace of the config and of the replicas' Leases
+     * @param config the config's name
+     * @param spec the config's spec, read only once
+     * @throws IllegalArgumentException if the spec selects nothing, or an unknown kind
      */
     public static LabelSharder start(KubernetesClient client, String namespace, String config, ShardConfigSpec spec,
             TimeSource time) {
@@ -115,49 +119,49 @@ public final class LabelSharder implements AutoCloseable {
     private void begin() {
         try {
             while (!informers.awaitSync(Duration.ofSeconds(10))) {
-                log.warn("waits for the first list of leases; may it list them?");
+                log.warn("waiting for the first list of Leases; may this account list them?");
             }
             reviewing.enqueue(ALL);
             reviewing.start();
             labelling.start();
         } catch (InterruptedException | IllegalStateException ignored) {
-            Thread.currentThread().interrupt(); // closed before it began
+            Thread.currentThread().interrupt(); // closed during startup
         }
     }
 
-    /** Which replica an object belongs to that is about to be created; nothing if that is not known. */
+    /** Returns the replica for an object that is about to be created, or empty if that is not known yet. */
     public Optional<String> ownerOf(HasMetadata object) {
         boolean placed = !(rule instanceof KeyRule.Uid) || object.getMetadata().getUid() != null;
         return placed ? ring.shardAt(rule.position(object)) : Optional.empty();
     }
 
-    /** What the labels are called. */
+    /** Returns the label keys of this config. */
     public LabelNames names() {
         return names;
     }
 
-    /** Looks at the replicas: who is there, and who is no more. */
+    /** Reconciles the replicas' Leases, and rebuilds the ring if membership has changed. */
     private Outcome review() {
         List<Lease> shown = leases.list();
         removed.retainAll(shown.stream().map(lease -> lease.getMetadata().getUid()).toList());
         List<Lease> present = shown.stream().filter(lease -> !removed.contains(lease.getMetadata().getUid())).toList();
-        Map<String, Labelling.Standing> next = new HashMap<>();
+        Map<String, Labelling.ReplicaState> next = new HashMap<>();
         Set<String> staying = new TreeSet<>();
         for (Lease lease : present) {
             String replica = lease.getMetadata().getName();
             if (replica.length() > LONGEST_LABEL) {
-                log.warn("replica={} takes no part: its name is longer than a label, {} letters", replica,
+                log.warn("replica={} is ignored: its name exceeds the {} characters of a label value", replica,
                         LONGEST_LABEL);
                 continue;
             }
-            Presence.State state = presence.of(lease, time.nanos());
-            if (state == Presence.State.LAPSED) {
-                log.warn("replica={} has not renewed its lease: others get its objects", replica);
+            ReplicaLeases.State state = presence.of(lease, time.nanos());
+            if (state == ReplicaLeases.State.LAPSED) {
+                log.warn("replica={} has not renewed its Lease; reassigning its objects", replica);
                 writes.end(lease);
             }
-            // One that has lapsed counts when the write is back from the server.
-            next.put(replica, state == Presence.State.ENDED ? Labelling.Standing.ENDED : Labelling.Standing.ACTING);
-            if (state == Presence.State.HELD && !Presence.isDrained(lease)) {
+            // An expired replica counts as ended only once the informer shows the revocation.
+            next.put(replica, state == ReplicaLeases.State.ENDED ? Labelling.ReplicaState.ENDED : Labelling.ReplicaState.ACTING);
+            if (state == ReplicaLeases.State.HELD && !ReplicaLeases.isDrained(lease)) {
                 staying.add(replica);
             }
         }
@@ -167,15 +171,15 @@ public final class LabelSharder implements AutoCloseable {
             members = staying;
             ring = strategy.assign(ring, members.stream().map(Member::of).toList());
             log.info("config={} replicas={}", names.config(), members);
-            lookAtAll();
+            requeueAll();
         }
-        present.stream().filter(lease -> next.get(lease.getMetadata().getName()) == Labelling.Standing.ENDED)
+        present.stream().filter(lease -> next.get(lease.getMetadata().getName()) == Labelling.ReplicaState.ENDED)
                 .forEach(this::remove);
-        return Outcome.again(LOOK_AGAIN);
+        return Outcome.again(REQUEUE_DELAY);
     }
 
-    private void lookAtAll() {
-        // Still expected, so that a source that reads only what it is to follow keeps them.
+    private void requeueAll() {
+        // Dropping and regaining all slots requeues every key. Marking them as arriving keeps them cached.
         objects.follow(SlotSet.NONE, SlotSet.ALL);
         objects.follow(SlotSet.ALL, SlotSet.NONE);
     }
@@ -187,8 +191,8 @@ public final class LabelSharder implements AutoCloseable {
         }
     }
 
-    private Labelling.Standing standing(String replica) {
-        return standings.getOrDefault(replica, Labelling.Standing.UNKNOWN);
+    private Labelling.ReplicaState standing(String replica) {
+        return standings.getOrDefault(replica, Labelling.ReplicaState.UNKNOWN);
     }
 
     private Outcome label(Key key) {
@@ -200,16 +204,16 @@ public final class LabelSharder implements AutoCloseable {
         Optional<String> wanted = ring.shardOf(objects.slotOf(object));
         try {
             return switch (Labelling.next(object.getMetadata(), names, wanted, this::standing)) {
-                case Labelling.Fine(boolean waiting) when waiting -> await(key, object);
-                case Labelling.Fine ignored -> {
+                case Labelling.NoChange(boolean waiting) when waiting -> await(key, object);
+                case Labelling.NoChange ignored -> {
                     asked.remove(key);
                     yield Outcome.done();
                 }
                 case Labelling.Drain ignored -> {
                     writes.drain(object);
-                    yield Outcome.again(patience);
+                    yield Outcome.again(drainTimeout);
                 }
-                case Labelling.Give give -> {
+                case Labelling.Assign give -> {
                     writes.give(object, give);
                     asked.remove(key);
                     yield Outcome.done();
@@ -217,26 +221,29 @@ public final class LabelSharder implements AutoCloseable {
             };
         } catch (KubernetesClientException e) {
             if (e.getCode() == CONFLICT || e.getCode() == GONE) {
-                return Outcome.done(); // It has changed, and comes again as soon as that is heard.
+                return Outcome.done(); // The object changed; its watch event requeues it.
             }
             throw e;
         }
     }
 
-    /** An owner that nobody has heard of is given a Lease that has ended: so it can't come back while its objects are moved. */
+    /**
+     * Waits for the owner to release an object. After the timeout, an owner without a Lease gets a revoked one, so that
+     * it cannot join while its objects move.
+     */
     private Outcome await(Key key, GenericKubernetesResource object) {
         long since = asked.computeIfAbsent(key, ignored -> time.nanos());
         String owner = owner(object).orElse("");
-        if (time.since(since).compareTo(patience) < 0) {
-            return Outcome.again(LOOK_AGAIN);
+        if (time.since(since).compareTo(drainTimeout) < 0) {
+            return Outcome.again(REQUEUE_DELAY);
         }
         asked.put(key, time.nanos());
-        if (standing(owner) == Labelling.Standing.UNKNOWN) {
+        if (standing(owner) == Labelling.ReplicaState.UNKNOWN) {
             writes.createEnded(owner);
         } else {
             log.warn("replica={} has not released {}", owner, key.name());
         }
-        return Outcome.again(LOOK_AGAIN);
+        return Outcome.again(REQUEUE_DELAY);
     }
 
     private Optional<String> owner(GenericKubernetesResource object) {
@@ -244,7 +251,7 @@ public final class LabelSharder implements AutoCloseable {
         return labels == null ? Optional.empty() : Optional.ofNullable(labels.get(names.shard()));
     }
 
-    /** Labels no more. The labels stay, and the replicas go on with what they have. */
+    /** Stops the sharder. The labels remain, and the replicas keep their objects. */
     @Override
     public void close() {
         starter.interrupt();

@@ -17,27 +17,28 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides what the specs of a config's shards are to say next, from what they say now; the protocol of {@code docs/internals/shard-protocol.md}.
+ * Computes the next specs of a config's shards from their current state: the manager's side of
+ * {@code docs/internals/shard-protocol.md}.
  *
- * <p>Pure. What it concludes rests on what is written already, never on what this very turn writes, so the writes of a turn need no order and each
- * may fail. Three rules make it safe, and are all that safety rests on:
+ * <p>Pure. Decisions rest only on stored state, never on writes of the same turn, so those writes may happen in any
+ * order and may fail independently. Safety depends on just three rules:
  * <ol>
- * <li>A slot is added to what a shard owns only if it is {@linkplain #freeSlots free}.
- * <li>It is struck from {@code leaving} only when it stands in what a shard owns, or leaves another that owned it since.
- * <li>A process is replaced only when it {@linkplain Shard#isOver acts no more}.
+ * <li>A shard gains a slot only if the slot is {@linkplain #freeSlots free}.
+ * <li>A slot is removed from {@code leaving} only when a shard owns it, or it is leaving a later owner.
+ * <li>A holder is replaced only when it {@linkplain Shard#isOver has certainly stopped}.
  * </ol>
  */
 public final class Orchestrator {
     private final Situation situation;
-    private final Map<String, Draft> drafts;
-    /** What stands in the specs: who owns what. */
+    private final Map<String, SpecDraft> drafts;
+    /** The assignment in the stored specs. */
     private final Ring owned;
-    /** For each slot the epoch at which it last began to leave somebody; 0 for none. Who let go of it before has nothing to say about it any more. */
+    /** For each slot, the epoch of its latest move; 0 if none. Older {@code leaving} entries for it are stale. */
     private final long[] lastLeft = new long[SlotSet.SLOTS];
 
     private Orchestrator(Situation situation) {
         this.situation = situation;
-        this.drafts = Draft.of(situation.shards());
+        this.drafts = SpecDraft.of(situation.shards());
         Map<String, SlotSet> held = new TreeMap<>();
         drafts.forEach((name, draft) -> held.put(name, draft.held()));
         this.owned = Ring.of(held);
@@ -45,20 +46,22 @@ public final class Orchestrator {
                 .forEach(slot -> lastLeft[slot] = Math.max(lastLeft[slot], moving.epoch())));
     }
 
-    /** The next turn; without writes if all is as it is to be, or nothing can be done before a worker reports. */
+    /**
+     * Plans the next writes. There are none if the desired state is reached, or progress depends on a worker's report.
+     */
     public static Turn next(Situation situation) {
         Orchestrator orchestrator = new Orchestrator(situation);
         if (orchestrator.claim()) {
             return orchestrator.turn(Ring.EMPTY);
         }
-        orchestrator.drafts.values().forEach(Draft::clearRecovered);
+        orchestrator.drafts.values().forEach(SpecDraft::clearRecovered);
         orchestrator.appoint();
         return orchestrator.turn(orchestrator.move());
     }
 
     private Turn turn(Ring target) {
         Epochs epochs = new Epochs(situation.term(), situation.lastEpoch());
-        List<Turn.Write> writes = drafts.values().stream().filter(Draft::isChanged)
+        List<Turn.Write> writes = drafts.values().stream().filter(SpecDraft::isChanged)
                 .map(draft -> draft.write(epochs.next(), situation.now())).toList();
         return new Turn(writes, epochs.last(), target);
     }
@@ -66,7 +69,7 @@ public final class Orchestrator {
     /** Rule 1 of the protocol: nothing is decided before every shard bears an epoch of this term. */
     private boolean claim() {
         boolean claimed = false;
-        for (Draft draft : drafts.values()) {
+        for (SpecDraft draft : drafts.values()) {
             if (Epochs.term(draft.shard.spec().epoch()) != situation.term()) {
                 draft.touch("term " + situation.term() + " begins");
                 claimed = true;
@@ -75,13 +78,13 @@ public final class Orchestrator {
         return claimed;
     }
 
-    /** Rules 4 and 6: who is over is replaced by who waits, or by nobody. */
+    /** Rules 4 and 6: replaces a stopped holder with the candidate, or leaves the shard vacant. */
     private void appoint() {
         long silent = drafts.values().stream().filter(draft -> !draft.isVacant() && draft.shard.isSilent()).count();
         long present = drafts.values().stream().filter(draft -> !draft.isVacant()).count();
-        // So many do not die at once; more likely nobody is heard here.
+        // If so many leases expire at once, it is more likely that this manager is not seeing the heartbeats.
         boolean mass = silent > 1 && silent * 3 > present;
-        for (Draft draft : drafts.values()) {
+        for (SpecDraft draft : drafts.values()) {
             Shard shard = draft.shard;
             Optional<String> next = Optional.ofNullable(shard.status().candidate()).map(WorkerProcess::token)
                     .filter(token -> !token.equals(shard.spec().holder()));
@@ -94,7 +97,7 @@ public final class Orchestrator {
         }
     }
 
-    /** Returns where all is to be in the end. */
+    /** Advances all moves, and returns the target assignment. */
     private Ring move() {
         List<Member> members = members(false);
         if (members.isEmpty()) {
@@ -104,16 +107,16 @@ public final class Orchestrator {
         Ring planned = planned();
         Ring target = strategy.assign(planned, members);
         List<Member> ready = members(true);
-        // What is free now goes to who can take it now.
+        // Free slots go to the members that are ready now.
         Ring now = ready.size() == members.size() ? target : strategy.assign(planned, ready);
-        strikeWhatHasLeft();
-        giveWhatIsFree(now);
+        removeCompletedMoves();
+        assignFreeSlots(now);
         prepareAndTransfer(target);
-        setOut(target);
+        startMoves(target);
         return target;
     }
 
-    /** Who is to have something; or, of these, who can get more now. */
+    /** Returns the shards that may own slots or, if {@code ready}, only those that can accept more now. */
     private List<Member> members(boolean ready) {
         double usual = situation.shards().stream().mapToInt(shard -> shard.status().capacity()).filter(told -> told > 0)
                 .average().orElse(1);
@@ -122,16 +125,16 @@ public final class Orchestrator {
                 .map(draft -> draft.shard.member(usual)).toList();
     }
 
-    /** Who owns what when all that is under way has arrived. */
+    /** Returns the assignment after all moves in progress have completed. */
     private Ring planned() {
         Map<String, SlotSet> slots = new TreeMap<>();
         drafts.forEach((name, draft) -> slots.put(name, draft.held()));
-        for (Draft draft : drafts.values()) {
+        for (SpecDraft draft : drafts.values()) {
             draft.leaving().forEach(moving -> slots.computeIfPresent(moving.other(),
                     (ignored, some) -> some.plus(moving.slots().minus(arrived(moving)))));
         }
-        for (Draft draft : drafts.values()) {
-            for (Draft.Moving moving : draft.arriving()) {
+        for (SpecDraft draft : drafts.values()) {
+            for (SpecDraft.Moving moving : draft.arriving()) {
                 SlotSet still = slots.getOrDefault(moving.other(), SlotSet.NONE).and(moving.slots());
                 slots.computeIfPresent(moving.other(), (ignored, some) -> some.minus(still));
                 slots.merge(draft.name(), still, SlotSet::plus);
@@ -140,46 +143,49 @@ public final class Orchestrator {
         return Ring.of(slots);
     }
 
-    /** What of this is not under way any more: it has an owner, or had one and leaves that by now. */
-    private SlotSet arrived(Draft.Moving moving) {
+    /** Returns the completed part of a move: slots that have an owner, or are already in a later move. */
+    private SlotSet arrived(SpecDraft.Moving moving) {
         return SlotSet.of(moving.slots().stream()
                 .filter(slot -> owned.shardOf(slot).isPresent() || lastLeft[slot] != moving.epoch()));
     }
 
-    /** Rule 5, its end. */
-    private void strikeWhatHasLeft() {
-        for (Draft draft : drafts.values()) {
-            for (Draft.Moving moving : draft.leaving()) {
+    /** The last step of rule 5: removes completed moves from {@code leaving}. */
+    private void removeCompletedMoves() {
+        for (SpecDraft draft : drafts.values()) {
+            for (SpecDraft.Moving moving : draft.leaving()) {
                 SlotSet arrived = arrived(moving);
                 if (!arrived.isEmpty()) {
-                    draft.strikeLeaving(arrived);
+                    draft.removeLeaving(arrived);
                 }
             }
         }
     }
 
-    /** Rules 3 and 5: what nobody acts on goes to its new owner; a busy slot follows when its task ends; a move without a timely response is cancelled. */
-    private void giveWhatIsFree(Ring now) {
-        for (Draft draft : drafts.values()) {
-            for (Draft.Moving moving : draft.leaving()) {
+    /**
+     * Rules 3 and 5: assigns released slots to their new owners. A busy slot follows when its task ends. A move that is
+     * not acknowledged in time is cancelled.
+     */
+    private void assignFreeSlots(Ring now) {
+        for (SpecDraft draft : drafts.values()) {
+            for (SpecDraft.Moving moving : draft.leaving()) {
                 if (draft.shard.hasAcknowledged(moving.epoch())) {
                     give(draft.shard.released(moving), draft.recovering(), now,
-                            "from " + draft.name() + ", which let go of epoch " + moving.epoch());
+                            "from " + draft.name() + ", which released them in epoch " + moving.epoch());
                 } else if (draft.shard.overdue().contains(moving.epoch()) && !draft.isVacant()) {
-                    draft.strikeLeaving(moving.slots());
-                    draft.own(moving.slots(), "back, for it did not let go of them in time");
+                    draft.removeLeaving(moving.slots());
+                    draft.own(moving.slots(), "back, because it did not release them in time");
                 }
             }
         }
         if (situation.unownedAreFree()) {
-            give(freeSlots(), SlotSet.NONE, now, "that nobody had");
+            give(freeSlots(), SlotSet.NONE, now, "that were unassigned");
         }
     }
 
-    /** What stands nowhere. */
+    /** Returns the slots that no shard owns or is releasing. */
     private SlotSet freeSlots() {
         SlotSet free = owned.free();
-        for (Draft draft : drafts.values()) {
+        for (SpecDraft draft : drafts.values()) {
             for (var leaving : draft.shard.spec().leaving()) {
                 free = free.minus(SlotSet.of(leaving.hashRanges()));
             }
@@ -187,7 +193,7 @@ public final class Orchestrator {
         return free;
     }
 
-    private Draft draft(String name) {
+    private SpecDraft draft(String name) {
         return Objects.requireNonNull(drafts.get(name), name);
     }
 
@@ -198,21 +204,24 @@ public final class Orchestrator {
         });
     }
 
-    /** From preparation to transfer: who has been told and has said so is sent its slots. */
+    /**
+     * Starts the transfer of each move whose receiver has acknowledged the preparation, and cancels obsolete or overdue
+     * preparations.
+     */
     private void prepareAndTransfer(Ring target) {
-        for (Draft draft : drafts.values()) {
-            for (Draft.Moving moving : draft.arriving()) {
-                Draft source = drafts.get(moving.other());
+        for (SpecDraft draft : drafts.values()) {
+            for (SpecDraft.Moving moving : draft.arriving()) {
+                SpecDraft source = drafts.get(moving.other());
                 SlotSet there = source == null ? SlotSet.NONE : source.held().and(moving.slots());
                 SlotSet underWay = source == null ? SlotSet.NONE : onTheWay(source).and(moving.slots());
                 SlotSet wanted = target.split(there).getOrDefault(draft.name(), SlotSet.NONE);
                 SlotSet vain = moving.slots().minus(wanted).minus(underWay);
                 boolean late = draft.shard.overdue().contains(moving.epoch());
                 if (late || !draft.shard.isMember()) {
-                    draft.strikeArriving(moving.slots());
+                    draft.removeArriving(moving.slots());
                 } else {
                     if (!vain.isEmpty()) {
-                        draft.strikeArriving(vain);
+                        draft.removeArriving(vain);
                     }
                     if (!wanted.isEmpty() && source != null && !source.shard.isSilent() && draft.shard.isReady()
                             && draft.shard.hasAcknowledged(moving.epoch())) {
@@ -223,17 +232,20 @@ public final class Orchestrator {
         }
     }
 
-    private static SlotSet onTheWay(Draft source) {
-        return source.leaving().stream().map(Draft.Moving::slots).reduce(SlotSet.NONE, SlotSet::plus);
+    private static SlotSet onTheWay(SpecDraft source) {
+        return source.leaving().stream().map(SpecDraft.Moving::slots).reduce(SlotSet.NONE, SlotSet::plus);
     }
 
-    /** What is not where it is to be sets out: at once if nobody acts on it, else with its new owner's preparation. */
-    private void setOut(Ring target) {
+    /**
+     * Starts moves towards the target. Slots of a vacant shard leave at once; others begin with the receiver's
+     * preparation.
+     */
+    private void startMoves(Ring target) {
         int most = situation.config().migration().orElse(Migration.DEFAULT).maxConcurrent();
         Set<String> giving = giving();
         SlotSet expected = drafts.values().stream().flatMap(draft -> draft.arriving().stream())
-                .map(Draft.Moving::slots).reduce(SlotSet.NONE, SlotSet::plus);
-        for (Draft draft : new ArrayList<>(drafts.values())) {
+                .map(SpecDraft.Moving::slots).reduce(SlotSet.NONE, SlotSet::plus);
+        for (SpecDraft draft : new ArrayList<>(drafts.values())) {
             Map<String, SlotSet> parts = target.split(draft.held().minus(expected));
             parts.remove(draft.name());
             if (draft.isVacant()) {
@@ -242,7 +254,7 @@ public final class Orchestrator {
             } else if (!parts.isEmpty() && !draft.shard.isSilent() && draft.shard.worker().isPresent()
                     && (giving.contains(draft.name()) || giving.size() < most)) {
                 parts.forEach((name, part) -> {
-                    Draft receiver = draft(name);
+                    SpecDraft receiver = draft(name);
                     if (receiver.shard.isReady()) {
                         receiver.expect(part, draft.name());
                         giving.add(draft.name());
@@ -255,13 +267,13 @@ public final class Orchestrator {
     /** The sources that count against {@code migration.maxConcurrent}. One that only waits for a task does not, or it would delay other workers' moves. */
     private Set<String> giving() {
         Set<String> giving = new HashSet<>();
-        for (Draft draft : drafts.values()) {
+        for (SpecDraft draft : drafts.values()) {
             if (!draft.isVacant()
                     && draft.leaving().stream().anyMatch(moving -> !draft.shard.busy().containsAll(moving.slots()))) {
                 giving.add(draft.name());
             }
-            for (Draft.Moving moving : draft.arriving()) {
-                Draft source = drafts.get(moving.other());
+            for (SpecDraft.Moving moving : draft.arriving()) {
+                SpecDraft source = drafts.get(moving.other());
                 if (source == null || !source.shard.busy().containsAll(moving.slots())) {
                     giving.add(moving.other());
                 }

@@ -19,30 +19,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A user's own figure, asked for in the background now and then. {@link #read} never waits. What is older than a minute counts as unknown, and an unknown
- * figure prevents scaling down.
+ * Polls the Prometheus query of {@code spec.metric} in the background. {@link #read} never blocks. A value older than a
+ * minute counts as unknown, which prevents scaling down.
  */
 final class PrometheusMetric {
     private static final Logger log = LoggerFactory.getLogger(PrometheusMetric.class);
     private static final Duration INTERVAL = Duration.ofSeconds(15);
     private static final Duration STALE = Duration.ofMinutes(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final TimeSource time;
     private final ObjectMapper json = new ObjectMapper();
-    // All below is guarded by this.
+    // The fields below are guarded by this.
     private @Nullable HttpClient client;
     private @Nullable Metric asked;
     private long askedAt;
     private long knownAt;
     private OptionalDouble known = OptionalDouble.empty();
-    private boolean troubled;
+    private boolean failing;
 
     PrometheusMetric(TimeSource time) {
         this.time = time;
     }
 
-    /** The latest figure; nothing if there is none, or none that is new enough. */
+    /** Returns the latest value, or empty if it is missing or stale. */
     synchronized OptionalDouble read(Optional<Metric> wanted) {
         if (wanted.isEmpty()) {
             return OptionalDouble.empty();
@@ -61,34 +61,34 @@ final class PrometheusMetric {
 
     /** Whether the last query failed. */
     synchronized boolean isFailing() {
-        return troubled;
+        return failing;
     }
 
     private void ask(Metric metric) {
         if (client == null) {
-            client = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+            client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
         }
         URI address = URI.create(metric.url().replaceAll("/+$", "") + "/api/v1/query?query="
                 + URLEncoder.encode(metric.query(), StandardCharsets.UTF_8));
-        var ignored = client.sendAsync(HttpRequest.newBuilder(address).timeout(PATIENCE).build(),
+        var ignored = client.sendAsync(HttpRequest.newBuilder(address).timeout(TIMEOUT).build(),
                 HttpResponse.BodyHandlers.ofString()).thenApply(answer -> value(answer.body()))
                 .whenComplete((value, failure) -> answered(metric, value, failure));
     }
 
     private synchronized void answered(Metric metric, @Nullable Double value, @Nullable Throwable failure) {
         if (value == null) {
-            if (!troubled) {
-                log.warn("query=\"{}\" has no answer at {}: {}", metric.query(), metric.url(), String.valueOf(failure));
+            if (!failing) {
+                log.warn("query=\"{}\" failed at {}: {}", metric.query(), metric.url(), String.valueOf(failure));
             }
-            troubled = true;
+            failing = true;
         } else if (metric.equals(asked)) {
-            troubled = false;
+            failing = false;
             known = OptionalDouble.of(value);
             knownAt = time.nanos();
         }
     }
 
-    /** The one number of an answer: a scalar, or a vector with one element. */
+    /** Parses a query response, which must be a scalar or a vector with one element. */
     private double value(String body) {
         try {
             JsonNode data = json.readTree(body).path("data");

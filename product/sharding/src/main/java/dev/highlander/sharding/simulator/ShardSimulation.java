@@ -11,21 +11,24 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * One run: workers come, go, die, stand still and are cut off, managers replace each other and do not always hear of it, writes arrive late; then all is calm,
- * and everything must have exactly one owner again, soon, and stay with it. At last one worker joins and one leaves, and no more may move than must.
+ * One seeded simulation of the shard protocol. During the fault phase, workers join, leave, crash, pause and are
+ * partitioned, managers are replaced without always noticing, and writes arrive late. Once the faults stop, every slot
+ * must soon have exactly one stable owner. Then one worker joins and one leaves, with close to the minimal number of
+ * moves.
  *
- * <p>Tasks are slow, fail or kill their worker, and a third of the workers report as 0.5.0 does. A last move checks that a slow task delays only its slot.
+ * <p>Tasks are slow, fail or kill their worker, and a third of the workers report as 0.5.0 does. A last move checks
+ * that a slow task delays only its slot.
  */
 public final class ShardSimulation {
     private static final int MOST_WORKERS = 8;
-    /** How many moves there may be for each that cannot be avoided. */
+    /** The allowed ratio of actual to minimal moves. */
     private static final double MOST_MOVES = 1.1;
 
-    private final Events events = new Events();
-    private final Server server = new Server();
+    private final EventQueue events = new EventQueue();
+    private final SimulatedApiServer server = new SimulatedApiServer();
     private final List<SimulatedWorker> workers = new ArrayList<>();
     private final List<SimulatedManager> managers = new ArrayList<>();
-    private final Witness witness = new Witness(events, workers);
+    private final InvariantChecker checker = new InvariantChecker(events, workers);
     private final ShardConfigSpec config;
     private final Random chance;
     private int named;
@@ -33,13 +36,13 @@ public final class ShardSimulation {
     private boolean calm;
 
     /**
-     * What a run came to.
+     * The result of a run.
      *
-     * @param violations of the promises, with the instant of each; must be empty
-     * @param effects how many reached their target
-     * @param refused how many of them came too late and were refused
-     * @param recovered how long after the last fault everything was owned again
-     * @param writes to the shards' objects, of managers and workers together
+     * @param violations the violated invariants, each with its time; must be empty
+     * @param effects the number of side effects that reached the fenced resource
+     * @param refused how many of those were rejected for a stale epoch
+     * @param recovered the time from the last fault until all slots were owned again
+     * @param writes the writes to ShardInstances by managers and workers
      */
     public record Result(long seed, List<String> violations, long effects, long refused, Duration recovered,
             long writes) {}
@@ -50,10 +53,10 @@ public final class ShardSimulation {
     }
 
     /**
-     * Runs one.
+     * Runs a simulation.
      *
-     * @param seed the same gives the same run
-     * @param trouble for how long things go wrong, in virtual time
+     * @param seed determines the run completely
+     * @param trouble the length of the fault phase, in virtual time
      */
     public static Result run(long seed, ShardConfigSpec config, Duration trouble) {
         ShardSimulation simulation = new ShardSimulation(seed, config);
@@ -74,7 +77,7 @@ public final class ShardSimulation {
         long end = events.now() + length.toNanos();
         while (events.next(end)) {
             if (watching) {
-                witness.look();
+                checker.look();
             }
         }
     }
@@ -84,7 +87,7 @@ public final class ShardSimulation {
     }
 
     private void start(String name, String pod) {
-        SimulatedWorker worker = new SimulatedWorker(events, server, chance, witness, name, pod,
+        SimulatedWorker worker = new SimulatedWorker(events, server, chance, checker, name, pod,
                 config.healthCheckInterval());
         if (!calm && chance.nextInt(3) == 0) {
             worker.machine.writeLegacyStatus();
@@ -101,7 +104,7 @@ public final class ShardSimulation {
         return Duration.ofNanos(chance.nextLong(most.toNanos()));
     }
 
-    /** Something goes wrong, and soon something else. */
+    /** Injects a random fault and schedules the next. */
     private void disturb() {
         if (calm) {
             return;
@@ -140,7 +143,7 @@ public final class ShardSimulation {
         events.after(upTo(lease.dividedBy(2)), this::disturb);
     }
 
-    private void cut(Machine machine, Duration length, Runnable afterwards) {
+    private void cut(SimulatedMachine machine, Duration length, Runnable afterwards) {
         machine.cut(true);
         events.after(length, () -> {
             machine.cut(false);
@@ -148,7 +151,7 @@ public final class ShardSimulation {
         });
     }
 
-    /** In its pod, or in another one while the old process may live on unseen. */
+    /** Restarts a worker in the same pod, or in a new pod while the old process keeps running. */
     private void restart(SimulatedWorker worker) {
         boolean inPlace = chance.nextBoolean();
         if (inPlace) {
@@ -157,7 +160,7 @@ public final class ShardSimulation {
         start(worker.name, inPlace ? worker.pod : "pod-" + ++pods);
     }
 
-    /** The old one hears of it at some time, or never. */
+    /** Starts a new manager. The old one notices late or never. */
     private void replaceManager() {
         SimulatedManager old = managers.getLast();
         if (chance.nextBoolean()) {
@@ -168,7 +171,7 @@ public final class ShardSimulation {
         managers.add(next);
     }
 
-    /** Everything goes well from now on: soon all is owned, and then nothing moves any more. */
+    /** Stops the faults, and checks that the assignment converges and stays stable. */
     private Result settle(long seed) {
         calm = true;
         workers.forEach(worker -> worker.machine.stray(0));
@@ -182,41 +185,42 @@ public final class ShardSimulation {
         Duration recovered = bound;
         while (events.now() - begin < bound.toNanos()) {
             pass(Duration.ofMillis(100), true);
-            if (witness.served().equals(SlotSet.ALL)) {
+            if (checker.served().equals(SlotSet.ALL)) {
                 recovered = Duration.ofNanos(events.now() - begin);
                 break;
             }
         }
         if (recovered.equals(bound)) {
-            witness.violate("only " + witness.served() + " are served " + bound + " after all went well; "
+            checker.violate("only " + checker.served() + " are served " + bound + " after all went well; "
                     + managers.getLast().shards());
         }
-        // By load a tenth of the ring moves in a round, which takes a lease of measuring and up to two of preparing.
+        // Load balancing moves a tenth of the ring per round, which takes one lease to measure and up to two to
+        // prepare.
         boolean inRounds = config.loadBalanceStrategy() == LoadBalanceStrategy.LEAST_LOADED;
         pass(config.healthCheckInterval().multipliedBy(inRounds ? 30 : 6), true);
         List<Long> epochs = epochs();
         pass(config.healthCheckInterval().multipliedBy(4), true);
         if (!epochs.equals(epochs())) {
-            witness.violate("keys move still, long after all went well: " + epochs + " " + epochs());
+            checker.violate("keys move still, long after all went well: " + epochs + " " + epochs());
         }
         List<Shard> moving = managers.getLast().shards().stream().filter(Shard::isMoving).toList();
         if (!moving.isEmpty()) {
-            witness.violate("hand-overs do not end: " + moving);
+            checker.violate("hand-overs do not end: " + moving);
         }
         joinAndLeave();
         leaveWithSlowTask();
-        return new Result(seed, witness.violations(), witness.effects(), witness.refused(), recovered,
+        return new Result(seed, checker.violations(), checker.effects(), checker.refused(), recovered,
                 server.revision());
     }
 
-    /** What a newcomer has in the end must move, and what somebody had who leaves; all else, and every detour, is needless. */
+    /** Checks that a join or a leave moves little more than that worker's own slots. */
     private void joinAndLeave() {
         join();
         long moves = movesUntilRest();
         judge("joins", moves, workers.getLast().tenure.owned().size());
 
-        // Not one for whose place another process waits: that would be a leave and a join.
-        SimulatedWorker eldest = workers.stream().filter(Witness::acts)
+        // Skip workers whose shard has another candidate: that would be both a leave and a join.
+        SimulatedWorker eldest = workers.stream().filter(InvariantChecker::acts)
                 .filter(this::isUnrivalled)
                 .findFirst().orElseThrow();
         int had = eldest.tenure.owned().size();
@@ -235,13 +239,13 @@ public final class ShardSimulation {
         slow.forEach(slot -> leaver.run(slot, enough.plus(config.healthCheckInterval()), () -> {}));
         leaver.end();
         pass(enough, true);
-        if (slow.isEmpty() || !witness.served().equals(SlotSet.ALL.minus(slow))) {
-            witness.violate(
-                    "a slow task in " + slow + " pauses " + SlotSet.ALL.minus(witness.served()).size() + " slots");
+        if (slow.isEmpty() || !checker.served().equals(SlotSet.ALL.minus(slow))) {
+            checker.violate(
+                    "a slow task in " + slow + " pauses " + SlotSet.ALL.minus(checker.served()).size() + " slots");
         }
         pass(config.healthCheckInterval().multipliedBy(2), true);
-        if (!witness.served().equals(SlotSet.ALL)) {
-            witness.violate("the slot of a slow task does not follow the others");
+        if (!checker.served().equals(SlotSet.ALL)) {
+            checker.violate("the slot of a slow task does not follow the others");
         }
     }
 
@@ -251,14 +255,14 @@ public final class ShardSimulation {
     }
 
     private long movesUntilRest() {
-        long before = witness.moves();
+        long before = checker.moves();
         pass(config.healthCheckInterval().multipliedBy(6), true);
-        return witness.moves() - before;
+        return checker.moves() - before;
     }
 
     private void judge(String change, long moves, int fewest) {
         if (fewest == 0 || moves < fewest || moves > fewest * MOST_MOVES) {
-            witness.violate("a worker " + change + " with " + fewest + " slots, and " + moves + " move");
+            checker.violate("a worker " + change + " with " + fewest + " slots, and " + moves + " move");
         }
     }
 

@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** A manager that was told that it leads, and believes it until it is told otherwise, which may be late. */
+/** A simulated shard manager, which may keep acting for a while after it has lost leadership. */
 final class SimulatedManager {
     private static final Duration AGAIN = Duration.ofMillis(200);
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+    private static final Duration REQUEUE_DELAY = Duration.ofSeconds(1);
 
-    private final Events events;
-    private final Server server;
+    private final EventQueue events;
+    private final SimulatedApiServer server;
     private final ShardConfigSpec config;
-    final Machine machine;
+    final SimulatedMachine machine;
     private final InstantSource clock = () -> Instant.EPOCH;
     private final TreeMap<String, ShardInstance> copy = new TreeMap<>();
     private long revision;
@@ -29,11 +29,11 @@ final class SimulatedManager {
     private boolean retired;
     private List<Shard> shards = List.of();
 
-    SimulatedManager(Events events, Server server, Random chance, ShardConfigSpec config) {
+    SimulatedManager(EventQueue events, SimulatedApiServer server, Random chance, ShardConfigSpec config) {
         this.events = events;
         this.server = server;
         this.config = config;
-        this.machine = new Machine(events, server, chance, this::hear);
+        this.machine = new SimulatedMachine(events, server, chance, this::hear);
         server.list().forEach(shard -> copy.put(shard.getMetadata().getName(), shard));
         this.revision = server.revision();
         this.term = new Term(machine, 1, server.nextTerm(), config.healthCheckInterval(), ManagerListener.NONE,
@@ -42,7 +42,7 @@ final class SimulatedManager {
         events.after(Duration.ZERO, () -> machine.run(this::turn));
     }
 
-    private void hear(Server.Change change) {
+    private void hear(SimulatedApiServer.Change change) {
         if (change.gone()) {
             copy.remove(change.shard().getMetadata().getName());
         } else {
@@ -51,19 +51,19 @@ final class SimulatedManager {
         revision = change.revision();
     }
 
-    /** What was missed while the way was cut. */
+    /** Relists after a partition. */
     void catchUp() {
         copy.clear();
         server.list().forEach(shard -> copy.put(shard.getMetadata().getName(), shard));
         revision = server.revision();
     }
 
-    /** Leads no more. */
+    /** Notifies the manager that it has lost leadership. */
     void retire() {
         retired = true;
     }
 
-    /** As it last saw them. */
+    /** Returns the shards as of the last reconciliation. */
     List<Shard> shards() {
         return shards;
     }
@@ -85,18 +85,18 @@ final class SimulatedManager {
             if (done.wrote()) {
                 next = Duration.ofMillis(1);
             } else {
-                next = term.next(LOOK_AGAIN).compareTo(AGAIN) < 0 ? term.next(LOOK_AGAIN) : AGAIN;
-                removeTheEmpty(done.shards());
+                next = term.next(REQUEUE_DELAY).compareTo(AGAIN) < 0 ? term.next(REQUEUE_DELAY) : AGAIN;
+                removeEmptyShards(done.shards());
             }
         } catch (KubernetesClientException ignored) {
-            // Tried again.
+            // Retried below.
         } catch (InterruptedException e) {
             throw new IllegalStateException("nobody interrupts a simulation", e);
         }
         events.after(next, () -> machine.run(this::turn));
     }
 
-    private void removeTheEmpty(List<Shard> all) {
+    private void removeEmptyShards(List<Shard> all) {
         for (Shard shard : all) {
             if (shard.isVacant() && shard.isEmpty() && shard.status().candidate() == null) {
                 term.remove(shard.name());

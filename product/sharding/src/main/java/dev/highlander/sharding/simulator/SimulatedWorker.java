@@ -18,7 +18,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** A worker that works on keys by chance, and whose effects may come late. */
+/** A simulated worker that processes random keys. Its side effects may arrive late. */
 final class SimulatedWorker {
     private static final Duration AGAIN = Duration.ofMillis(100);
     private static final int BUSY_SLOTS = 64;
@@ -26,29 +26,29 @@ final class SimulatedWorker {
     private static final Duration LONGEST_PREPARATION = Duration.ofSeconds(10);
     private static final Duration LATEST_EFFECT = Duration.ofSeconds(30);
 
-    private final Events events;
+    private final EventQueue events;
     private final Random chance;
-    private final Witness witness;
+    private final InvariantChecker checker;
     final String name;
     final String pod;
-    final Machine machine;
+    final SimulatedMachine machine;
     final Tenure tenure;
     private final Membership membership;
-    /** What is in work, and under which name it began. */
+    /** The tasks in flight, with the holder token under which each started. */
     final Map<Permit, String> working = new HashMap<>();
     /** The slots that came marked as recovering. */
     SlotSet inheritedRecovering = SlotSet.NONE;
     private long turnAt = Long.MAX_VALUE;
     private boolean ending;
 
-    SimulatedWorker(Events events, Server server, Random chance, Witness witness, String name, String pod,
+    SimulatedWorker(EventQueue events, SimulatedApiServer server, Random chance, InvariantChecker checker, String name, String pod,
             Duration lease) {
         this.events = events;
         this.chance = chance;
-        this.witness = witness;
+        this.checker = checker;
         this.name = name;
         this.pod = pod;
-        this.machine = new Machine(events, server, chance, this::hear);
+        this.machine = new SimulatedMachine(events, server, chance, this::hear);
         this.tenure = new Tenure("", machine::nanos, () -> turnSoon(Duration.ZERO));
         ShardInstance joining = new ShardInstance();
         joining.setMetadata(new ObjectMetaBuilder().withName(name).build());
@@ -60,7 +60,7 @@ final class SimulatedWorker {
         work();
     }
 
-    /** Is told to end in good order. */
+    /** Starts a graceful shutdown. */
     void end() {
         ending = true;
         membership.stop();
@@ -70,7 +70,7 @@ final class SimulatedWorker {
         return ending;
     }
 
-    private void hear(Server.Change change) {
+    private void hear(SimulatedApiServer.Change change) {
         if (change.shard().getMetadata().getName().equals(name)) {
             if (change.gone()) {
                 membership.gone(change.shard());
@@ -91,7 +91,7 @@ final class SimulatedWorker {
 
     private void turn(long due) {
         if (due != turnAt || membership.isFinished()) {
-            return; // An earlier turn has taken its place.
+            return; // Superseded by an earlier turn.
         }
         turnAt = Long.MAX_VALUE;
         try {
@@ -104,7 +104,9 @@ final class SimulatedWorker {
         }
     }
 
-    /** Now and then a key comes along, of one of a few slots all over the ring: so the same ones are met again by others. */
+    /**
+     * Starts tasks at random times, on a few slots spread over the ring, so that successive owners contend for them.
+     */
     private void work() {
         if (machine.isDead()) {
             return;
@@ -135,10 +137,10 @@ final class SimulatedWorker {
     void runFatalTask() {
         anyBusySlot().ifPresent(slot -> tenure.enter(slot).ifPresent(permit -> {
             working.put(permit, tenure.token());
-            witness.begins(this, permit);
+            checker.begins(this, permit);
             events.after(some(LONGEST_WORK), () -> machine.run(() -> {
-                if (Witness.acts(this)) {
-                    witness.killedBy(slot);
+                if (InvariantChecker.acts(this)) {
+                    checker.killedBy(slot);
                 }
                 machine.die();
             }));
@@ -156,7 +158,7 @@ final class SimulatedWorker {
         tenure.enter(slot).ifPresent(permit -> {
             String token = tenure.token();
             working.put(permit, token);
-            witness.begins(this, permit);
+            checker.begins(this, permit);
             events.after(length, () -> machine.run(() -> {
                 finish(permit, token);
                 afterwards.run();
@@ -166,9 +168,9 @@ final class SimulatedWorker {
 
     private void finish(Permit permit, String token) {
         working.remove(permit);
-        // One in ten is on the wire for long, whatever becomes of its sender.
+        // One effect in ten is delayed in the network, and may outlive its sender.
         Duration way = chance.nextInt(10) == 0 ? some(LATEST_EFFECT) : Duration.ZERO;
-        events.after(way, () -> witness.effect(permit.slot(), permit.epoch().value(), token));
+        events.after(way, () -> checker.effect(permit.slot(), permit.epoch().value(), token));
         permit.close();
     }
 
@@ -176,13 +178,13 @@ final class SimulatedWorker {
         return Duration.ofNanos(chance.nextLong(most.toNanos()));
     }
 
-    /** What comes is worked on at once, as it is by real workers: so whoever let go of it too early is found out. */
+    /** Processes gained slots immediately, as real workers do, which exposes a premature handover. */
     private final class Keys implements Membership.Following {
         private SlotSet told = SlotSet.NONE;
         private SlotSet expected = SlotSet.NONE;
         private long preparedAt;
 
-        /** Reading what arrives takes a while, now and then a long one. */
+        /** Simulates prefetching, which is occasionally slow. */
         @Override
         public boolean isPrepared(SlotSet arriving) {
             if (!arriving.equals(expected)) {
@@ -198,10 +200,10 @@ final class SimulatedWorker {
             inheritedRecovering = inheritedRecovering.minus(gained).plus(recovering);
         }
 
-        /** Until it has begun a task in them. */
+        /** A slot is recovering until a task has started in it. */
         @Override
         public SlotSet recovering() {
-            return witness.fatalSlots();
+            return checker.fatalSlots();
         }
 
         @Override
@@ -209,13 +211,13 @@ final class SimulatedWorker {
             SlotSet gained = owned.minus(told);
             told = owned;
             if (!gained.isEmpty()) {
-                witness.gains(gained);
+                checker.gains(gained);
                 IntStream.range(0, BUSY_SLOTS).filter(busy -> gained.contains(slot(busy)))
                         .forEach(SimulatedWorker.this::begin);
             }
         }
 
-        /** The whole ring is as much as one worker can do. */
+        /** Reports a load of 1 for the whole ring. */
         @Override
         public Membership.Figures figures() {
             return new Membership.Figures((double) told.size() / SlotSet.SLOTS, 16, 0, 0, List.of(), 0, 0, List.of());

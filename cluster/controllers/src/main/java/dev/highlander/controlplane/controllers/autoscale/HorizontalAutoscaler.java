@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.controlplane.controllers.autoscale.Measure.Result;
-import dev.highlander.controlplane.controllers.autoscale.Measure.Target;
+import dev.highlander.controlplane.controllers.autoscale.MetricEvaluator.Result;
+import dev.highlander.controlplane.controllers.autoscale.MetricEvaluator.Target;
 import dev.highlander.controlplane.controllers.autoscale.PodMetrics.UnavailableException;
 import dev.highlander.controlplane.controllers.autoscale.ScalingHistory.Allowed;
 import dev.highlander.controlplane.controllers.discovery.ApiResource;
@@ -37,7 +37,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at every horizontal pod autoscaler each 15 s and scales its target. */
+/** The HorizontalPodAutoscaler controller: evaluates each autoscaler every 15 s and scales its target. */
 public final class HorizontalAutoscaler implements ControlLoop {
     private static final Duration PERIOD = Duration.ofSeconds(15);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -45,23 +45,23 @@ public final class HorizontalAutoscaler implements ControlLoop {
     private final ClusterView view;
     private final Informer<HorizontalPodAutoscaler> autoscalers;
     private final Discovery discovery;
-    private final Measure measure;
+    private final MetricEvaluator evaluator;
     private final Events events;
     private final Map<NamespacedName, ScalingHistory> histories = new ConcurrentHashMap<>();
     private final Map<String, ApiResource> resources = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public HorizontalAutoscaler(ClusterView view) {
         this.view = view;
         this.autoscalers = view.all(HorizontalPodAutoscaler.class);
         this.discovery = new Discovery(view.client());
-        this.measure = new Measure(new PodMetrics(view.client()));
+        this.evaluator = new MetricEvaluator(new PodMetrics(view.client()));
         this.events = view.events("horizontal-pod-autoscaler");
         this.controller = Controller.named("horizontal-autoscalers").reconciler(this::reconcile).time(view.time())
                 .build();
         autoscalers.feed(autoscaler -> List.of(NamespacedName.of(autoscaler)), name -> {
-            // Its own status makes news, too, which is no reason to look again before it is time.
+            // Ignore updates, including our own status writes, until the next period.
             if (!histories.containsKey(name) || autoscalers.get(name.toString()) == null) {
                 controller.enqueue(name);
             }
@@ -84,12 +84,12 @@ public final class HorizontalAutoscaler implements ControlLoop {
             histories.remove(name);
             return Outcome.done();
         }
-        new Turn(autoscaler, histories.computeIfAbsent(name, _ -> new ScalingHistory())).run();
+        new Reconciliation(autoscaler, histories.computeIfAbsent(name, _ -> new ScalingHistory())).run();
         return Outcome.again(PERIOD);
     }
 
-    /** One look at one autoscaler. */
-    private final class Turn {
+    /** One reconciliation of one autoscaler. */
+    private final class Reconciliation {
         private final HorizontalPodAutoscaler autoscaler;
         private final ScalingHistory history;
         private final Instant now = view.clock().instant();
@@ -100,7 +100,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
         private int desired;
         private boolean scaled;
 
-        Turn(HorizontalPodAutoscaler autoscaler, ScalingHistory history) {
+        Reconciliation(HorizontalPodAutoscaler autoscaler, ScalingHistory history) {
             this.autoscaler = autoscaler;
             this.history = history;
             this.conditions = new Conditions(autoscaler, now);
@@ -131,7 +131,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
             writeStatus();
         }
 
-        /** The scale at a path, or null if there is none. */
+        /** Reads a scale subresource; null if it does not exist. */
         private @Nullable ObjectNode read(String path) {
             try {
                 String said = view.client().raw(path);
@@ -142,7 +142,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
                 }
                 throw e;
             } catch (IOException e) {
-                throw new UncheckedIOException("the scale at " + path, e);
+                throw new UncheckedIOException("cannot parse the scale at " + path, e);
             }
         }
 
@@ -154,7 +154,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
             return resource == null ? null : resource.path(namespace) + "/" + target.getName() + "/scale";
         }
 
-        /** Works out the number that is wanted; returns why it is another one, or null if it is not. */
+        /** Computes the desired replicas. Returns the reason to rescale, or null if there is no change. */
         private @Nullable String decide(ObjectNode scale) {
             int least = requireNonNullElse(autoscaler.getSpec().getMinReplicas(), 1);
             int most = autoscaler.getSpec().getMaxReplicas();
@@ -185,7 +185,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
                     : desired > current ? highest.name() + " above target" : "All metrics below target";
         }
 
-        /** What the metric says that asks for most; null if that cannot be relied on. */
+        /** Returns the metric that proposes the most replicas, or null if the result is unreliable. */
         private @Nullable Result highest(ObjectNode scale) {
             String selector = scale.path("status").path("selector").asText("");
             List<Pod> pods = view.client().pods().inNamespace(namespace).withLabelSelector(selector).list().getItems();
@@ -197,7 +197,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
             int failures = 0;
             for (MetricSpec spec : specs) {
                 try {
-                    Result result = measure.take(spec, target, now);
+                    Result result = evaluator.take(spec, target, now);
                     statuses.add(result.status());
                     highest = highest == null || result.replicas() > highest.replicas() ? result : highest;
                 } catch (UnavailableException e) {
@@ -207,7 +207,7 @@ public final class HorizontalAutoscaler implements ControlLoop {
                 }
             }
             metrics = statuses;
-            // Half the truth is enough for more replicas, but not for fewer.
+            // If some metrics are missing, scaling up is allowed but scaling down is not.
             if (failure != null && (highest == null || highest.replicas() < current)) {
                 conditions.set(Conditions.ACTIVE, false, reason(specs.getFirst()),
                         "the HPA was unable to compute the replica count: " + failure);

@@ -12,13 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was recommended and done about one target lately, which bounds what may be done next: a number goes down only to the highest that was
- * recommended within the window, and changes no faster than the policies of its {@code behavior} allow. For one thread; the time is passed in.
+ * One target's recent recommendations and scale events, used to apply the stabilization windows and the rate limits of
+ * its {@code behavior}. Not thread-safe; the time is passed in.
  */
 final class ScalingHistory {
     private static final int USUAL_WINDOW = 300;
     private static final Duration LONGEST = Duration.ofHours(1);
-    /** Without rules of its own a target at most doubles at once, or grows to four. */
+    /** Without a {@code behavior}, one step at most doubles the replicas or raises them to four. */
     private static final int FACTOR = 2;
     private static final int LEAST_LIMIT = 4;
 
@@ -29,23 +29,22 @@ final class ScalingHistory {
     private record At(Instant time, int number) {}
 
     /**
-     * A number that is allowed.
+     * A stabilized and rate-limited replica count.
      *
-     * @param replicas the number
-     * @param able reason and words of the condition {@code AbleToScale}
-     * @param limited whether the number was held back
-     * @param limit reason and words of the condition {@code ScalingLimited}
+     * @param able the reason and message of the {@code AbleToScale} condition
+     * @param limited whether a limit applied
+     * @param limit the reason and message of the {@code ScalingLimited} condition
      */
-    record Allowed(int replicas, Words able, boolean limited, Words limit) {}
+    record Allowed(int replicas, ConditionText able, boolean limited, ConditionText limit) {}
 
-    /** A condition's reason, and what it says. */
-    record Words(String reason, String message) {}
+    /** A condition's reason and message. */
+    record ConditionText(String reason, String message) {}
 
-    private static final Words READY = new Words("ReadyForNewScale", "recommended size matches current size");
-    private static final Words WITHIN = new Words("DesiredWithinRange",
+    private static final ConditionText READY = new ConditionText("ReadyForNewScale", "recommended size matches current size");
+    private static final ConditionText WITHIN = new ConditionText("DesiredWithinRange",
             "the desired count is within the acceptable range");
 
-    /** Notes a recommendation, and says what may be done now. */
+    /** Records a recommendation and returns the replica count that is allowed now. */
     Allowed allow(@Nullable HorizontalPodAutoscalerBehavior behavior, int current, int wanted, int least, int most,
             Instant now) {
         forget(now);
@@ -53,12 +52,12 @@ final class ScalingHistory {
         HPAScalingRules down = behavior == null ? null : behavior.getScaleDown();
         int calm = stabilize(window(up, 0), window(down, USUAL_WINDOW), current, wanted, now);
         recommendations.add(new At(now, wanted));
-        Words able = calm == wanted
+        ConditionText able = calm == wanted
                 ? READY
                 : wanted >= current
-                        ? new Words("ScaleUpStabilized",
+                        ? new ConditionText("ScaleUpStabilized",
                                 "recent recommendations were lower than current one, applying the lowest recent recommendation")
-                        : new Words("ScaleDownStabilized",
+                        : new ConditionText("ScaleDownStabilized",
                                 "recent recommendations were higher than current one, applying the highest recent recommendation");
         return limit(behavior, current, calm, least, most, now, able);
     }
@@ -83,7 +82,7 @@ final class ScalingHistory {
 
     private Allowed limit(@Nullable HorizontalPodAutoscalerBehavior behavior, int current, int wanted, int least,
             int most,
-            Instant now, Words able) {
+            Instant now, ConditionText able) {
         int fastest = behavior == null
                 ? Math.max(FACTOR * current, LEAST_LIMIT)
                 : Math.max(current, upTo(behavior.getScaleUp(), current, now));
@@ -92,18 +91,18 @@ final class ScalingHistory {
             int bound = Math.min(most, fastest);
             if (wanted > bound) {
                 return new Allowed(bound, able, true, most > fastest
-                        ? new Words("ScaleUpLimit",
+                        ? new ConditionText("ScaleUpLimit",
                                 "the desired replica count is increasing faster than the maximum scale rate")
-                        : new Words("TooManyReplicas",
+                        : new ConditionText("TooManyReplicas",
                                 "the desired replica count is more than the maximum replica count"));
             }
         }
         int bound = Math.max(least, slowest);
         if (wanted < bound && (wanted < current || behavior == null)) {
             return new Allowed(bound, able, true, least < slowest
-                    ? new Words("ScaleDownLimit",
+                    ? new ConditionText("ScaleDownLimit",
                             "the desired replica count is decreasing faster than the maximum scale rate")
-                    : new Words("TooFewReplicas", "the desired replica count is less than the minimum replica count"));
+                    : new ConditionText("TooFewReplicas", "the desired replica count is less than the minimum replica count"));
         }
         return new Allowed(wanted, able, false, WITHIN);
     }
@@ -156,7 +155,7 @@ final class ScalingHistory {
         return changes.stream().filter(change -> change.time.isAfter(begin)).mapToInt(At::number).sum();
     }
 
-    /** Notes that the number was changed. */
+    /** Records a scale event. */
     void changed(int from, int to, Instant now) {
         (to > from ? added : removed).add(new At(now, Math.abs(to - from)));
     }

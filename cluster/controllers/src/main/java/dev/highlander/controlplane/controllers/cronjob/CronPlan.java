@@ -2,7 +2,7 @@ package dev.highlander.controlplane.controllers.cronjob;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.controlplane.controllers.cronjob.CronNews.Reason;
+import dev.highlander.controlplane.controllers.cronjob.CronEvent.Reason;
 import dev.highlander.controlplane.controllers.job.JobConditions;
 import dev.highlander.controlplane.controllers.loop.ClusterView;
 import dev.highlander.cron.CronSchedule;
@@ -29,31 +29,31 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one turn does for a cron job, in this order: jobs are deleted, one is created, the status is written.
+ * The plan of one CronJob reconciliation, applied in this order: delete Jobs, create one, write the status.
  *
- * @param deleted jobs that are over and too many, or in the way of the new one
- * @param due the time that a job is to be created for, or null
- * @param status the status then, but for what the new job adds ({@link #with})
- * @param news what to tell
- * @param next when the next job is due, or null if none will be
+ * @param deleted Jobs that exceed the history limits or are being replaced
+ * @param due the scheduled time to create a Job for, or null
+ * @param status the new status, before {@link #with} adds the new Job
+ * @param news the events to record
+ * @param next the next scheduled time, or null if there is none
  */
-record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, List<CronNews> news,
+record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, List<CronEvent> news,
         @Nullable Instant next) {
-    /** So many missed times are counted; who has missed more may have a clock that is wrong, and is told. */
+    /** More missed start times than this suggest clock skew, and cause a warning. */
     private static final int MANY = 100;
 
-    /** When a cron job is due: the last time that has come, and whether it has missed many before. */
+    /** The most recent unmet scheduled time, as {@code time} or, past the starting deadline, as {@code tooLate}. */
     private record Due(@Nullable Instant time, boolean manyMissed, @Nullable Instant tooLate, @Nullable Instant next) {}
 
     /**
-     * Decides.
+     * Computes the plan.
      *
-     * @param jobs all that the cron job controls
-     * @param zone the time zone of a cron job that names none
+     * @param jobs all Jobs that the CronJob controls
+     * @param zone the default time zone
      */
     static CronPlan of(CronJob cronJob, Collection<Job> jobs, Instant now, ZoneId zone) {
         CronJobSpec spec = cronJob.getSpec();
-        List<CronNews> news = new ArrayList<>();
+        List<CronEvent> news = new ArrayList<>();
         List<Job> deleted = new ArrayList<>(oldest(cronJob, jobs, "Complete", spec.getSuccessfulJobsHistoryLimit()));
         deleted.addAll(oldest(cronJob, jobs, "Failed", spec.getFailedJobsHistoryLimit()));
         CronJobStatus status = status(cronJob, jobs, deleted, news);
@@ -61,17 +61,17 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
                 ? new Due(null, false, null, null)
                 : due(cronJob, status.getLastScheduleTime(), now, zone, news);
         if (due.tooLate != null) {
-            news.add(CronNews.of(Reason.MISS_SCHEDULE, CronNews.time(due.tooLate), due.tooLate));
+            news.add(CronEvent.of(Reason.MISS_SCHEDULE, CronEvent.time(due.tooLate), due.tooLate));
         }
         if (due.time == null) {
             return new CronPlan(deleted, null, status, news, due.next);
         }
         if (!status.getActive().isEmpty() && "Forbid".equals(spec.getConcurrencyPolicy())) {
-            news.add(CronNews.of(Reason.JOB_ALREADY_ACTIVE, "", due.time));
+            news.add(CronEvent.of(Reason.JOB_ALREADY_ACTIVE, "", due.time));
             return new CronPlan(deleted, null, status, news, due.next);
         }
         if (due.manyMissed) {
-            news.add(CronNews.of(Reason.TOO_MANY_MISSED_TIMES, "", due.time));
+            news.add(CronEvent.of(Reason.TOO_MANY_MISSED_TIMES, "", due.time));
         }
         CronJobStatus after = status;
         if ("Replace".equals(spec.getConcurrencyPolicy())) {
@@ -81,28 +81,28 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
         return new CronPlan(deleted, due.time, after, news, due.next);
     }
 
-    /** The status once a job for that time is there. */
+    /** Adds a newly created Job to the status. */
     static CronJobStatus with(CronJobStatus status, Job job, Instant time) {
         CronJobStatusBuilder after = new CronJobStatusBuilder(status).withLastScheduleTime(time.toString());
         return after.addToActive(Events.reference(job)).build();
     }
 
     /**
-     * Who runs still, what was scheduled last, and when one succeeded last. A job that a turn made before it could write so is found by its
-     * time: else it would be in nobody's way, and made again.
+     * Computes the active Jobs and the last schedule and success times. A Job whose status write was lost is recognised
+     * by its scheduled time. Otherwise it would escape the concurrency policy and be created again.
      */
-    private static CronJobStatus status(CronJob cronJob, Collection<Job> jobs, List<Job> deleted, List<CronNews> news) {
+    private static CronJobStatus status(CronJob cronJob, Collection<Job> jobs, List<Job> deleted, List<CronEvent> news) {
         CronJobStatus before = requireNonNullElse(cronJob.getStatus(), new CronJobStatus());
         List<ObjectReference> active = new ArrayList<>();
         for (ObjectReference reference : requireNonNullElse(before.getActive(), List.<ObjectReference>of())) {
             Job job = find(jobs, one -> one.getMetadata().getUid().equals(reference.getUid()));
             JobCondition conclusion = job == null ? null : JobConditions.conclusion(job);
             if (job == null) {
-                news.add(CronNews.of(Reason.MISSING_JOB, reference.getName(), null));
+                news.add(CronEvent.of(Reason.MISSING_JOB, reference.getName(), null));
             } else if (conclusion == null) {
                 active.add(reference);
             } else if (!deleted.contains(job)) {
-                news.add(CronNews.of(Reason.SAW_COMPLETED_JOB,
+                news.add(CronEvent.of(Reason.SAW_COMPLETED_JOB,
                         reference.getName() + ", condition: " + conclusion.getType(), null));
             }
         }
@@ -111,11 +111,11 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
                 if (CronJobs.scheduled(cronJob, job) != null) {
                     active.add(Events.reference(job));
                 } else {
-                    news.add(CronNews.of(Reason.UNEXPECTED_JOB, nameOf(job), null));
+                    news.add(CronEvent.of(Reason.UNEXPECTED_JOB, nameOf(job), null));
                 }
             }
         }
-        // Times of whole seconds in one form: the later text is the later time.
+        // These timestamps have a uniform format, so they sort chronologically as strings.
         String last = jobs.stream().filter(job -> job.getStatus() != null)
                 .map(job -> requireNonNullElse(job.getStatus().getCompletionTime(), "")).max(String::compareTo)
                 .orElse("");
@@ -130,14 +130,14 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
                 .withLastSuccessfulTime(latest.isEmpty() ? null : latest).build();
     }
 
-    /** Whether the status does not know of a scheduled time yet. */
+    /** Whether a scheduled time is later than the status's lastScheduleTime. */
     private static boolean unwritten(CronJob cronJob, @Nullable Instant scheduled) {
         String last = cronJob.getStatus() == null ? null : cronJob.getStatus().getLastScheduleTime();
         return scheduled != null && (last == null || scheduled.isAfter(Instant.parse(last)));
     }
 
     private static Due due(CronJob cronJob, @Nullable String scheduled, Instant now, ZoneId standard,
-            List<CronNews> news) {
+            List<CronEvent> news) {
         CronJobSpec spec = cronJob.getSpec();
         String named = spec.getTimeZone();
         ZoneId zone;
@@ -146,10 +146,10 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
             zone = named == null ? standard : ZoneId.of(named, ZoneId.SHORT_IDS);
             schedule = CronSchedule.parse(spec.getSchedule());
         } catch (DateTimeException e) {
-            news.add(CronNews.of(Reason.UNKNOWN_TIME_ZONE, named + ": " + e.getMessage(), null));
+            news.add(CronEvent.of(Reason.UNKNOWN_TIME_ZONE, named + ": " + e.getMessage(), null));
             return new Due(null, false, null, null);
         } catch (IllegalArgumentException e) {
-            news.add(CronNews.of(Reason.UNPARSEABLE_SCHEDULE, spec.getSchedule() + ": " + e.getMessage(), null));
+            news.add(CronEvent.of(Reason.UNPARSEABLE_SCHEDULE, spec.getSchedule() + ": " + e.getMessage(), null));
             return new Due(null, false, null, null);
         }
         Instant from = Instant.parse(scheduled != null ? scheduled : cronJob.getMetadata().getCreationTimestamp());
@@ -158,20 +158,20 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
         if (last.isEmpty()) {
             return new Due(null, false, null, next);
         }
-        Long patience = spec.getStartingDeadlineSeconds();
-        Instant oldest = patience == null ? from : now.minusSeconds(patience);
-        if (patience != null && !last.get().isAfter(oldest)) {
+        Long deadline = spec.getStartingDeadlineSeconds();
+        Instant oldest = deadline == null ? from : now.minusSeconds(deadline);
+        if (deadline != null && !last.get().isAfter(oldest)) {
             return new Due(null, false, last.get(), next);
         }
         boolean many = schedule.count(oldest.isAfter(from) ? oldest : from, now, zone, MANY + 1) > MANY;
         return new Due(last.get(), many, null, next);
     }
 
-    /** The oldest jobs that ended so, if there are more than the limit; a limit that is left open has none go. */
+    /** Returns the oldest Jobs with this terminal condition beyond the history limit. A null limit keeps all. */
     private static List<Job> oldest(CronJob cronJob, Collection<Job> jobs, String conclusion, @Nullable Integer limit) {
         List<Job> ended = jobs.stream().filter(job -> {
             JobCondition found = JobConditions.conclusion(job);
-            // The status may name a job of somebody else, who keeps its history.
+            // The status may name a Job without a controller, which is not ours to delete.
             return found != null && found.getType().equals(conclusion) && ClusterView.controllerOf(job) != null
                     && job.getMetadata().getDeletionTimestamp() == null
                     && !unwritten(cronJob, CronJobs.scheduled(cronJob, job));
@@ -192,7 +192,7 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
         return job.getMetadata().getName();
     }
 
-    /** How long until the next job is due; a little more, as a clock that is read too early finds nothing to do. */
+    /** Returns the time until the next Job is due, plus a margin so that the controller does not wake too early. */
     @Nullable
     Duration left(Instant now) {
         return next == null ? null : Duration.between(now, next).plus(100, ChronoUnit.MILLIS);

@@ -11,14 +11,14 @@ import io.fabric8.kubernetes.api.model.apps.DaemonSetStatusBuilder;
 import java.util.List;
 import java.util.Map;
 
-/** Works out what the status of a daemon set says: it counts nodes, each by its eldest pod. */
+/** Computes a DaemonSet's status. It counts nodes, each by its oldest pod. */
 final class DaemonStatus {
     private DaemonStatus() {}
 
     /**
-     * The status.
+     * Computes the status.
      *
-     * @param collisions how many names of revisions were found taken
+     * @param collisions the collisionCount of revision names
      */
     static DaemonSetStatus of(DaemonView view, int collisions) {
         int current = 0;
@@ -26,20 +26,20 @@ final class DaemonStatus {
         int ready = 0;
         int available = 0;
         int updated = 0;
-        for (Map.Entry<String, Fit.Verdict> node : view.verdicts().entrySet()) {
+        for (Map.Entry<String, NodeEligibility.Verdict> node : view.verdicts().entrySet()) {
             List<Pod> pods = view.on(node.getKey());
             if (pods.isEmpty()) {
                 continue;
             }
-            if (node.getValue() != Fit.Verdict.RUN) {
+            if (node.getValue() != NodeEligibility.Verdict.RUN) {
                 misscheduled++;
                 continue;
             }
-            Pod eldest = pods.getFirst();
+            Pod oldest = pods.getFirst();
             current++;
-            ready += PodStates.ready(eldest) ? 1 : 0;
-            available += view.isAvailable(eldest) ? 1 : 0;
-            updated += view.isCurrent(eldest) ? 1 : 0;
+            ready += PodStates.ready(oldest) ? 1 : 0;
+            available += view.isAvailable(oldest) ? 1 : 0;
+            updated += view.isCurrent(oldest) ? 1 : 0;
         }
         int desired = view.desired();
         return new DaemonSetStatusBuilder(known(view.set()))
@@ -55,7 +55,7 @@ final class DaemonStatus {
                 .build();
     }
 
-    /** What was last written. */
+    /** Returns the stored status, never null. */
     static DaemonSetStatus known(DaemonSet set) {
         return requireNonNullElse(set.getStatus(), new DaemonSetStatus());
     }

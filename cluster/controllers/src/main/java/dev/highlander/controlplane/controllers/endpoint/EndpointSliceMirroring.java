@@ -28,9 +28,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies endpoints that somebody writes for a service without a selector into slices, which is all that others look at.
+ * Mirrors the manually managed Endpoints of Services without a selector into EndpointSlices, which are all that
+ * consumers read.
  *
- * <p>Endpoints with the label {@code endpointslice.kubernetes.io/skip-mirror=true} are left out: who writes them writes slices, too.
+ * <p>Skips Endpoints labelled {@code endpointslice.kubernetes.io/skip-mirror=true}, whose author also writes the
+ * slices.
  */
 public final class EndpointSliceMirroring implements ControlLoop {
     private static final String MANAGER = "endpointslicemirroring-controller.k8s.io";
@@ -44,7 +46,7 @@ public final class EndpointSliceMirroring implements ControlLoop {
     private final SliceWriter slices;
     private final Controller<NamespacedName> controller;
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public EndpointSliceMirroring(ClusterView view) {
         this.services = view.all(Service.class);
         this.endpoints = view.all(Endpoints.class);
@@ -73,7 +75,7 @@ public final class EndpointSliceMirroring implements ControlLoop {
         }
         List<EndpointSlice> found = slices.of(name);
         if (written != null && isCopied(service, written)) {
-            slices.carryOut(name, written, SlicePlan.of(byShape(written), found, like(written), null, false));
+            slices.apply(name, written, SlicePlan.of(byShape(written), found, template(written), null, false));
         } else if (!found.isEmpty()) {
             slices.delete(name, found);
         }
@@ -115,7 +117,7 @@ public final class EndpointSliceMirroring implements ControlLoop {
                 .withTargetRef(address.getTargetRef()).build();
     }
 
-    private static ObjectMeta like(Endpoints written) {
+    private static ObjectMeta template(Endpoints written) {
         Map<String, String> labels = new HashMap<>(
                 requireNonNullElse(written.getMetadata().getLabels(), Map.<String, String>of()));
         labels.put(SliceWriter.SERVICE, written.getMetadata().getName());

@@ -20,18 +20,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the slices of a service hold: its endpoints, grouped by the ports that they offer. Pods that are leaving stay in, marked.
+ * The desired endpoints of a Service's EndpointSlices. Terminating pods are included and marked as such.
  *
- * @param byShape endpoints by what those of one slice have in common
- * @param homeless whether a pod was left out because its node is not known (yet)
+ * @param byShape the endpoints, grouped by address type and ports
+ * @param nodeUnknown whether a pod was skipped because its node is not known yet
  */
-record SliceEndpoints(Map<SliceShape, List<Endpoint>> byShape, boolean homeless) {
+record SliceEndpoints(Map<SliceShape, List<Endpoint>> byShape, boolean nodeUnknown) {
     private static final String ZONE = "topology.kubernetes.io/zone";
 
-    /** The endpoints of a service whose pods are these. */
     static SliceEndpoints of(Service service, List<Pod> pods, ClusterView view) {
         boolean publish = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
-        boolean homeless = false;
+        boolean nodeUnknown = false;
         Map<SliceShape, List<Endpoint>> byShape = new LinkedHashMap<>();
         for (Pod pod : pods) {
             Node node = pod.getSpec().getNodeName() == null
@@ -39,13 +38,13 @@ record SliceEndpoints(Map<SliceShape, List<Endpoint>> byShape, boolean homeless)
                     : view.all(Node.class).get(pod.getSpec().getNodeName());
             List<EndpointPort> ports = ports(service, pod);
             if (node == null && !publish) {
-                homeless = true;
+                nodeUnknown = true;
             } else if (!ports.isEmpty() || service.getSpec().getPorts().isEmpty()) {
                 byShape.computeIfAbsent(new SliceShape(SliceShape.IPV4, ports), _ -> new ArrayList<>())
                         .add(endpoint(service, pod, node, publish));
             }
         }
-        return new SliceEndpoints(byShape, homeless);
+        return new SliceEndpoints(byShape, nodeUnknown);
     }
 
     private static List<EndpointPort> ports(Service service, Pod pod) {
@@ -83,7 +82,7 @@ record SliceEndpoints(Map<SliceShape, List<Endpoint>> byShape, boolean homeless)
                 : node.getMetadata().getLabels().get(ZONE);
     }
 
-    /** Traffic that is to stay close is for the endpoint's own zone. */
+    /** Returns a hint for the endpoint's own zone if trafficDistribution is PreferClose. */
     private static @Nullable EndpointHints hints(Service service, @Nullable String zone) {
         return zone != null && "PreferClose".equals(service.getSpec().getTrafficDistribution())
                 ? new EndpointHintsBuilder().addNewForZone().withName(zone).endForZone().build()

@@ -18,35 +18,35 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How slices get from what they hold to what they should hold with few writes. Pure.
+ * Plans the changes to a Service's EndpointSlices, with few writes. Pure.
  *
- * <p>All endpoints of a slice offer the same ports. An endpoint stays in its slice as long as it is wanted. New ones go first into slices
- * that are written anyway, then into the fullest one that has room for all of them, then into new ones; slices are never emptied just to
- * fill others. A slice that is to go and one that is to come become one update.
+ * <p>All endpoints of a slice have the same ports, and an endpoint never moves between slices. New endpoints go first
+ * into slices that are updated anyway, then into the fullest one with room for all of them, then into new slices. A
+ * delete and a create are merged into one update.
  *
- * @param created slices to create
- * @param updated slices to write, under the names and versions that they have
- * @param deleted slices to delete
+ * @param created the slices to create
+ * @param updated the slices to update, with their existing names and resourceVersions
+ * @param deleted the slices to delete
  */
 record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<EndpointSlice> deleted) {
     /** How many endpoints a slice holds at most, as in Kubernetes. */
     static final int MOST_ENDPOINTS = 100;
 
     /**
-     * Plans.
+     * Computes the plan.
      *
-     * @param wanted endpoints by what those of one slice have in common
-     * @param found the slices that there are
-     * @param like the metadata of every slice, without a name
-     * @param changed what the slices that are written say of when their content changed, or null
-     * @param placeholder whether there shall be an empty slice rather than none
+     * @param wanted the desired endpoints, grouped by address type and ports
+     * @param found the existing slices
+     * @param template the metadata template, without a name
+     * @param changed the last-change-trigger-time for written slices, or null
+     * @param placeholder whether to keep an empty slice if there are no endpoints
      */
-    static SlicePlan of(Map<SliceShape, List<Endpoint>> wanted, List<EndpointSlice> found, ObjectMeta like,
+    static SlicePlan of(Map<SliceShape, List<Endpoint>> wanted, List<EndpointSlice> found, ObjectMeta template,
             @Nullable String changed, boolean placeholder) {
-        Draft draft = new Draft(like, changed);
+        Draft draft = new Draft(template, changed);
         Map<SliceShape, List<EndpointSlice>> byShape = new LinkedHashMap<>();
         for (EndpointSlice slice : found) {
-            if (isOurs(slice, like) && wanted.containsKey(SliceShape.of(slice))) {
+            if (isOurs(slice, template) && wanted.containsKey(SliceShape.of(slice))) {
                 byShape.computeIfAbsent(SliceShape.of(slice), _ -> new ArrayList<>()).add(slice);
             } else {
                 draft.deleted.add(slice);
@@ -59,39 +59,39 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
         return draft.finish();
     }
 
-    /** Whether a slice belongs to the same owner; one of an earlier owner by that name is on its way out. */
-    private static boolean isOurs(EndpointSlice slice, ObjectMeta like) {
+    /** Whether a slice has the current owner and is not being deleted. */
+    private static boolean isOurs(EndpointSlice slice, ObjectMeta template) {
         return slice.getMetadata().getDeletionTimestamp() == null
-                && like.getOwnerReferences().equals(slice.getMetadata().getOwnerReferences());
+                && template.getOwnerReferences().equals(slice.getMetadata().getOwnerReferences());
     }
 
     private static List<Endpoint> endpoints(EndpointSlice slice) {
         return requireNonNullElse(slice.getEndpoints(), List.of());
     }
 
-    /** By what an endpoint is known again when its state has changed. */
+    /** Returns a key that identifies an endpoint across changes of its conditions. */
     private static String identity(Endpoint endpoint) {
         return endpoint.getAddresses() + (endpoint.getTargetRef() == null ? "" : endpoint.getTargetRef().getUid());
     }
 
-    /** The plan while it is made. */
+    /** A plan under construction. */
     private static final class Draft {
         private static final Comparator<Filling> FULLEST_FIRST = Comparator
                 .comparingInt((Filling filling) -> filling.endpoints().size()).reversed();
 
-        private final ObjectMeta like;
+        private final ObjectMeta template;
         private final @Nullable String changed;
         private final List<EndpointSlice> created = new ArrayList<>();
         private final List<EndpointSlice> updated = new ArrayList<>();
         private final List<EndpointSlice> deleted = new ArrayList<>();
-        /** How many of the slices that there are will hold endpoints. */
+        /** The number of existing slices that keep endpoints. */
         private int kept;
 
         /** A slice and the endpoints that it will hold. */
         private record Filling(EndpointSlice slice, List<Endpoint> endpoints, boolean written) {}
 
-        Draft(ObjectMeta like, @Nullable String changed) {
-            this.like = like;
+        Draft(ObjectMeta template, @Nullable String changed) {
+            this.template = template;
             this.changed = changed;
         }
 
@@ -135,22 +135,22 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
         }
 
         private boolean isLabelled(EndpointSlice slice) {
-            return Objects.equals(like.getLabels(), slice.getMetadata().getLabels())
+            return Objects.equals(template.getLabels(), slice.getMetadata().getLabels())
                     && requireNonNullElse(slice.getMetadata().getAnnotations(), Map.<String, String>of()).entrySet()
                             .containsAll(
-                                    requireNonNullElse(like.getAnnotations(), Map.<String, String>of()).entrySet());
+                                    requireNonNullElse(template.getAnnotations(), Map.<String, String>of()).entrySet());
         }
 
         EndpointSlice slice(SliceShape shape, List<Endpoint> endpoints) {
             return new EndpointSliceBuilder()
-                    .withMetadata(new ObjectMetaBuilder(like).withAnnotations(annotations(like))
+                    .withMetadata(new ObjectMetaBuilder(template).withAnnotations(annotations(template))
                             .build())
                     .withAddressType(shape.addressType()).withEndpoints(List.copyOf(endpoints)).withPorts(shape.ports())
                     .build();
         }
 
         private EndpointSlice rewritten(EndpointSlice slice, List<EndpointPort> ports, List<Endpoint> endpoints) {
-            return new EndpointSliceBuilder(slice).editMetadata().withLabels(like.getLabels())
+            return new EndpointSliceBuilder(slice).editMetadata().withLabels(template.getLabels())
                     .withAnnotations(annotations(slice.getMetadata())).endMetadata().withEndpoints(endpoints)
                     .withPorts(ports).build();
         }
@@ -158,25 +158,25 @@ record SlicePlan(List<EndpointSlice> created, List<EndpointSlice> updated, List<
         private Map<String, String> annotations(ObjectMeta given) {
             Map<String, String> annotations = new HashMap<>(
                     requireNonNullElse(given.getAnnotations(), Map.<String, String>of()));
-            annotations.putAll(requireNonNullElse(like.getAnnotations(), Map.<String, String>of()));
-            annotations.remove(ChangeTimes.ANNOTATION);
+            annotations.putAll(requireNonNullElse(template.getAnnotations(), Map.<String, String>of()));
+            annotations.remove(TriggerTimeTracker.ANNOTATION);
             if (changed != null) {
-                annotations.put(ChangeTimes.ANNOTATION, changed);
+                annotations.put(TriggerTimeTracker.ANNOTATION, changed);
             }
             return annotations;
         }
 
-        /** What would be deleted is used again for what would be created. */
+        /** Completes the plan, reusing slices that would be deleted for those that would be created. */
         SlicePlan finish() {
             List<EndpointSlice> gone = new ArrayList<>();
             for (EndpointSlice slice : deleted) {
-                EndpointSlice next = created.isEmpty() || !isOurs(slice, like) ? null : created.getLast();
-                // The type of a slice's addresses can't change.
+                EndpointSlice next = created.isEmpty() || !isOurs(slice, template) ? null : created.getLast();
+                // A slice's addressType is immutable.
                 if (next == null || !next.getAddressType().equals(slice.getAddressType())) {
                     gone.add(slice);
                 } else {
                     created.removeLast();
-                    // An empty slice where there is one already: nothing to write.
+                    // Skip the write if an empty placeholder would replace an identical one.
                     if (!(next.getEndpoints().isEmpty() && endpoints(slice).isEmpty()
                             && SliceShape.of(slice).ports().isEmpty()
                             && isLabelled(slice))) {

@@ -29,16 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches every resource that can be deleted and carries out the fate of each object.
+ * The garbage collector: watches every deletable resource and acts on owner references.
  *
- * <p>Custom resources come and go with their definitions. An owner that is not in view is asked of the API server before anything is
- * deleted for its absence; decisions that need <em>all</em> dependents of an object wait until every resource is in view.
+ * <p>Informers for custom resources follow their CRDs. An owner that is missing from the cache is looked up on the API
+ * server before its dependents are deleted. Orphaning and foreground deletion need <em>all</em> dependents, so they
+ * wait until every informer has synced.
  */
 public final class GarbageCollector implements ControlLoop {
     private static final Logger log = LoggerFactory.getLogger(GarbageCollector.class);
-    /** Events own nothing and belong to nobody, and there are many. */
+    /** Events are numerous and take no part in ownership. */
     private static final Set<String> IGNORED = Set.of("events");
-    /** Nothing of these says anything about ownership. */
+    /** Fields that are irrelevant to ownership. */
     private static final Omissions UNREAD = Omissions.NONE.and(ObjectMeta.class, "labels", "annotations")
             .and(GenericKubernetesResource.class, "spec", "status", "data", "stringData", "binaryData");
     private static final Duration REDISCOVER = Duration.ofSeconds(30);
@@ -48,27 +49,27 @@ public final class GarbageCollector implements ControlLoop {
 
     private final KubernetesClient client;
     private final Discovery discovery;
-    private final Collector collector;
+    private final GarbageClient collector;
     private final OwnerGraph graph = new OwnerGraph();
     private final Informers informers;
-    private final Controller<String> fates;
+    private final Controller<String> controller;
     private final Controller<String> resources;
-    /** Touched by the resources controller alone, whose one key is never in two hands. */
+    /** Used only by the {@link #resources} controller, whose single key is never processed concurrently. */
     private final Map<ApiResource, Informer<?>> watched = new HashMap<>();
-    /** What the API server serves; replaced as a whole. */
+    /** The latest discovery result. */
     private volatile Discovery.Found served = new Discovery.Found(List.of(), Map.of());
-    /** Whether every served resource was in view once. */
+    /** Whether the latest discovery succeeded for every API group. */
     private volatile boolean complete;
 
-    /** Wires the collector; nothing happens before {@link #start}. */
+    /** Creates the collector without starting it. */
     public GarbageCollector(KubernetesClient client, MetadataClient metadata,
             Informer<CustomResourceDefinition> definitions,
             TimeSource time, int workers) {
         this.informers = Informers.withResync(time);
         this.client = client;
         this.discovery = new Discovery(client);
-        this.collector = new Collector(metadata);
-        this.fates = Controller.named("garbage-collector").reconciler(this::reconcile).workers(workers).backoff(BACKOFF)
+        this.collector = new GarbageClient(metadata);
+        this.controller = Controller.named("garbage-collector").reconciler(this::reconcile).workers(workers).backoff(BACKOFF)
                 .time(time)
                 .build();
         this.resources = Controller.named("garbage-collector-resources").reconciler(this::discover).backoff(BACKOFF)
@@ -79,17 +80,17 @@ public final class GarbageCollector implements ControlLoop {
     /** Starts to watch and to collect. */
     @Override
     public void start() {
-        fates.start();
+        controller.start();
         resources.start();
         resources.enqueue(DISCOVER);
     }
 
-    /** How many objects are in view. */
+    /** Returns the number of objects in the owner graph. */
     public int size() {
         return graph.size();
     }
 
-    /** Whether every resource that the API server serves is in view. */
+    /** Whether discovery succeeded and every informer has synced. */
     public boolean complete() {
         return complete && informers.synced();
     }
@@ -97,11 +98,11 @@ public final class GarbageCollector implements ControlLoop {
     @Override
     public void close() {
         resources.close();
-        fates.close();
+        controller.close();
         informers.close();
     }
 
-    /** Follows what the API server serves: begins to watch what came, stops watching what went. */
+    /** Runs discovery, and starts or stops informers to match. */
     private Outcome discover(String once) {
         Discovery.Found found = discovery.ask();
         Set<ApiResource> wanted = new HashSet<>();
@@ -113,7 +114,7 @@ public final class GarbageCollector implements ControlLoop {
         }
         Set<ApiResource> obsolete = new HashSet<>(watched.keySet());
         obsolete.removeAll(wanted);
-        // A group that did not answer keeps its informers: its objects are not gone.
+        // Keep the informers of a group whose discovery failed: its objects still exist.
         obsolete.removeIf(resource -> found.failures().containsKey(resource.apiVersion()));
         for (ApiResource resource : obsolete) {
             Informer<?> informer = watched.remove(resource);
@@ -136,7 +137,7 @@ public final class GarbageCollector implements ControlLoop {
     }
 
     private Outcome reconcile(String uid) {
-        Item item = graph.find(uid);
+        GraphNode item = graph.find(uid);
         if (item == null) {
             return Outcome.done();
         }
@@ -144,87 +145,87 @@ public final class GarbageCollector implements ControlLoop {
             return Outcome.again(NOT_SYNCED);
         }
         try {
-            carryOut(Fate.decide(item, graph.dependents(uid), one -> graph.waitsFor(one, uid),
-                    owner -> standing(item, owner)));
+            apply(GarbageAction.decide(item, graph.dependents(uid), one -> graph.waitsFor(one, uid),
+                    owner -> ownerState(item, owner)));
             return Outcome.done();
         } catch (KubernetesClientException e) {
             if (e.getCode() == 409) {
-                // Decided on an old picture; the newer one is on its way here.
+                // The cache was stale; retry once it has caught up.
                 return Outcome.again(NOT_SYNCED);
             }
             throw e;
         }
     }
 
-    private Fate.Standing standing(Item item, Item.Owner reference) {
+    private GarbageAction.OwnerState ownerState(GraphNode item, GraphNode.Owner reference) {
         if (graph.isGone(reference.uid())) {
-            return Fate.Standing.ABSENT;
+            return GarbageAction.OwnerState.ABSENT;
         }
-        Item owner = graph.find(reference.uid());
+        GraphNode owner = graph.find(reference.uid());
         if (owner == null) {
             ApiResource resource = served.find(reference.apiVersion(), reference.kind()).orElse(null);
             if (resource == null) {
-                // Its definition may come back, or may not have come yet: never a reason to delete.
+                // The CRD may be installed later, so an unknown kind never justifies a deletion.
                 throw new IllegalStateException("owner " + reference.kind() + " " + reference.name() + " of "
                         + item.resource().kind() + " "
                         + item.name() + " has the unknown kind " + reference.apiVersion() + " " + reference.kind());
             }
             if (resource.namespaced() && item.name().namespace().isEmpty()) {
-                return Fate.Standing.IMPOSSIBLE;
+                return GarbageAction.OwnerState.INVALID;
             }
             String namespace = resource.namespaced() ? item.name().namespace() : "";
             owner = collector.read(resource, NamespacedName.of(namespace, reference.name()));
             if (owner == null || !owner.uid().equals(reference.uid())) {
                 graph.markGone(reference.uid());
-                return Fate.Standing.ABSENT;
+                return GarbageAction.OwnerState.ABSENT;
             }
         }
         if (!owner.name().namespace().isEmpty() && !owner.name().namespace().equals(item.name().namespace())) {
-            return Fate.Standing.IMPOSSIBLE;
+            return GarbageAction.OwnerState.INVALID;
         }
-        return owner.waitsForDependents() ? Fate.Standing.WAITING : Fate.Standing.SOLID;
+        return owner.waitsForDependents() ? GarbageAction.OwnerState.WAITING : GarbageAction.OwnerState.EXISTS;
     }
 
-    private void carryOut(Fate fate) {
-        switch (fate) {
-            case Fate.Keep _ -> {
+    private void apply(GarbageAction action) {
+        switch (action) {
+            case GarbageAction.Keep _ -> {
             }
-            case Fate.Reown(Item item, List<Item.Owner> owners) -> collector.setOwners(item, owners);
-            case Fate.Delete(Item item, String policy, List<Item> unblock) -> {
+            case GarbageAction.SetOwners(GraphNode item, List<GraphNode.Owner> owners) -> collector.setOwners(item, owners);
+            case GarbageAction.Delete(GraphNode item, String policy, List<GraphNode> unblock) -> {
                 unblock.forEach(dependent -> unblock(dependent, item.uid()));
                 collector.delete(item, policy);
                 log.debug("kind={} name={} uid={} deleted policy={}: its owners are gone", item.resource().kind(),
                         item.name(),
                         item.uid(), policy);
             }
-            case Fate.LetGo(Item item, List<Item> dependents) -> {
-                for (Item dependent : dependents) {
+            case GarbageAction.OrphanDependents(GraphNode item, List<GraphNode> dependents) -> {
+                for (GraphNode dependent : dependents) {
                     collector.setOwners(dependent,
                             dependent.owners().stream().filter(owner -> !owner.uid().equals(item.uid())).toList());
                 }
-                collector.dropFinalizer(item, Item.ORPHAN);
+                collector.dropFinalizer(item, GraphNode.ORPHAN);
             }
-            case Fate.Release(Item item) -> collector.dropFinalizer(item, Item.FOREGROUND);
-            case Fate.Await(_, List<Item> blocking) -> blocking.stream().filter(one -> !one.deleting())
-                    .forEach(one -> fates.enqueue(one.uid()));
+            case GarbageAction.Release(GraphNode item) -> collector.dropFinalizer(item, GraphNode.FOREGROUND);
+            case GarbageAction.Await(_, List<GraphNode> blocking) -> blocking.stream().filter(one -> !one.deleting())
+                    .forEach(one -> controller.enqueue(one.uid()));
         }
     }
 
-    private void unblock(Item dependent, String ownerUid) {
+    private void unblock(GraphNode dependent, String ownerUid) {
         collector.setOwners(dependent,
                 dependent.owners().stream()
                         .map(owner -> owner.uid().equals(ownerUid)
-                                ? new Item.Owner(owner.apiVersion(), owner.kind(), owner.name(), owner.uid(),
+                                ? new GraphNode.Owner(owner.apiVersion(), owner.kind(), owner.name(), owner.uid(),
                                         owner.controller(), false)
                                 : owner)
                         .toList());
     }
 
     private void enqueue(Collection<String> uids) {
-        uids.forEach(fates::enqueue);
+        uids.forEach(controller::enqueue);
     }
 
-    /** Tells the graph of one resource's objects. */
+    /** Applies one resource's watch events to the owner graph. */
     private final class View implements ResourceEventHandler<GenericKubernetesResource> {
         private final ApiResource resource;
 
@@ -234,16 +235,16 @@ public final class GarbageCollector implements ControlLoop {
 
         @Override
         public void onAdd(GenericKubernetesResource added) {
-            enqueue(graph.put(Item.of(resource, added)));
+            enqueue(graph.put(GraphNode.of(resource, added)));
         }
 
         @Override
         public void onUpdate(GenericKubernetesResource before, GenericKubernetesResource after) {
             if (!before.getMetadata().getUid().equals(after.getMetadata().getUid())) {
-                // Deleted and made anew between two lists: two different objects by one name.
+                // The object was deleted and recreated between two lists.
                 enqueue(graph.remove(before.getMetadata().getUid()));
             }
-            enqueue(graph.put(Item.of(resource, after)));
+            enqueue(graph.put(GraphNode.of(resource, after)));
         }
 
         @Override

@@ -11,28 +11,29 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All items by uid, and who depends on whom. Every change returns the uids whose fate it may decide. Thread-safe: each call is one step.
+ * The graph of objects and their owner references, by UID. Each update returns the UIDs to requeue. Thread-safe; each
+ * call is atomic.
  *
- * <p>A uid is never given twice, so one that was seen to go is remembered as gone, which spares asking the API server for it.
+ * <p>UIDs are never reused, so deleted ones are cached to save lookups on the API server.
  */
 final class OwnerGraph {
     private static final int REMEMBERED = 10_000;
 
-    // All guarded by this.
-    private final Map<String, Item> items = new HashMap<>();
+    // The fields below are guarded by this.
+    private final Map<String, GraphNode> items = new HashMap<>();
     private final Map<String, Set<String>> dependents = new HashMap<>();
-    /** Those that wait for their dependents. */
+    /** The objects in foreground deletion. */
     private final Set<String> waiting = new HashSet<>();
     private final Map<String, Boolean> gone = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Boolean> oldest) {
             return size() > REMEMBERED;
         }
     };
 
-    /** An item is there, or has changed. */
-    synchronized Set<String> put(Item item) {
-        Item before = items.put(item.uid(), item);
+    /** Adds or updates an object. */
+    synchronized Set<String> put(GraphNode item) {
+        GraphNode before = items.put(item.uid(), item);
         if (item.waitsForDependents()) {
             waiting.add(item.uid());
         } else {
@@ -43,7 +44,7 @@ final class OwnerGraph {
         }
         Set<String> concerned = new HashSet<>();
         unlink(before);
-        for (Item.Owner owner : item.owners()) {
+        for (GraphNode.Owner owner : item.owners()) {
             dependents.computeIfAbsent(owner.uid(), _ -> new HashSet<>()).add(item.uid());
         }
         addWaitingOwners(before, concerned);
@@ -53,15 +54,15 @@ final class OwnerGraph {
         }
         if (item.waitsForDependents() && (before == null || !before.waitsForDependents())) {
             concerned.addAll(dependents.getOrDefault(item.uid(), Set.of()));
-            // It may have closed a circle of such, any of which may now go.
+            // This may have closed a cycle of foreground deletions, so recheck them all.
             concerned.addAll(waiting);
         }
         return concerned;
     }
 
-    /** An item is no more. */
+    /** Removes a deleted object. */
     synchronized Set<String> remove(String uid) {
-        Item before = items.remove(uid);
+        GraphNode before = items.remove(uid);
         waiting.remove(uid);
         gone.put(uid, true);
         Set<String> concerned = new HashSet<>(dependents.getOrDefault(uid, Set.of()));
@@ -70,21 +71,21 @@ final class OwnerGraph {
         return concerned;
     }
 
-    /** All items of a resource are out of sight, which does not mean that they are gone. */
+    /** Drops the objects of a resource that is no longer watched, without marking them as deleted. */
     synchronized void forget(ApiResource resource) {
-        List<Item> forgotten = items.values().stream().filter(item -> item.resource().equals(resource)).toList();
-        for (Item item : forgotten) {
+        List<GraphNode> forgotten = items.values().stream().filter(item -> item.resource().equals(resource)).toList();
+        for (GraphNode item : forgotten) {
             items.remove(item.uid());
             waiting.remove(item.uid());
             unlink(item);
         }
     }
 
-    synchronized @Nullable Item find(String uid) {
+    synchronized @Nullable GraphNode find(String uid) {
         return items.get(uid);
     }
 
-    /** Whether the uid was seen to go, or was found to be gone. */
+    /** Whether the UID is known to be deleted. */
     synchronized boolean isGone(String uid) {
         return gone.containsKey(uid);
     }
@@ -96,20 +97,20 @@ final class OwnerGraph {
         }
     }
 
-    synchronized List<Item> dependents(String uid) {
+    synchronized List<GraphNode> dependents(String uid) {
         return dependents.getOrDefault(uid, Set.of()).stream().map(items::get).filter(item -> item != null).toList();
     }
 
-    /** Whether an item waits, if through others that wait as well, for the dependents of which {@code uid} is one. */
-    synchronized boolean waitsFor(Item item, String uid) {
+    /** Whether {@code item}'s foreground deletion is blocked, directly or transitively, by the object {@code uid}. */
+    synchronized boolean waitsFor(GraphNode item, String uid) {
         Set<String> visited = new HashSet<>();
-        ArrayDeque<Item> open = new ArrayDeque<>(List.of(item));
+        ArrayDeque<GraphNode> open = new ArrayDeque<>(List.of(item));
         while (!open.isEmpty()) {
-            Item next = open.remove();
+            GraphNode next = open.remove();
             if (!next.waitsForDependents() || !visited.add(next.uid())) {
                 continue;
             }
-            for (Item dependent : dependents(next.uid())) {
+            for (GraphNode dependent : dependents(next.uid())) {
                 if (dependent.blocks(next.uid())) {
                     if (dependent.uid().equals(uid)) {
                         return true;
@@ -125,11 +126,11 @@ final class OwnerGraph {
         return items.size();
     }
 
-    private void unlink(@Nullable Item item) {
+    private void unlink(@Nullable GraphNode item) {
         if (item == null) {
             return;
         }
-        for (Item.Owner owner : item.owners()) {
+        for (GraphNode.Owner owner : item.owners()) {
             dependents.computeIfPresent(owner.uid(), (_, of) -> {
                 of.remove(item.uid());
                 return of.isEmpty() ? null : of;
@@ -137,12 +138,12 @@ final class OwnerGraph {
         }
     }
 
-    private void addWaitingOwners(@Nullable Item item, Set<String> concerned) {
+    private void addWaitingOwners(@Nullable GraphNode item, Set<String> concerned) {
         if (item == null) {
             return;
         }
-        for (Item.Owner reference : item.owners()) {
-            Item owner = items.get(reference.uid());
+        for (GraphNode.Owner reference : item.owners()) {
+            GraphNode owner = items.get(reference.uid());
             if (owner != null && (owner.waitsForDependents() || owner.orphansDependents())) {
                 concerned.add(owner.uid());
             }

@@ -28,16 +28,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the pods of jobs until these are complete or have failed.
+ * The Job controller: runs a Job's pods until it completes or fails.
  *
- * <p>A turn sees everything that the turns before have written, and does what {@link JobPlan} says. Its local copies must have been made after
- * whoever ran jobs before had stopped: what that one wrote last is not known otherwise.
+ * <p>A reconciliation waits until the caches reflect all earlier writes, then applies a {@link JobPlan}. The informers
+ * must be started after any previous Job controller has stopped, or they could miss its last writes.
  */
 public final class JobController implements ControlLoop {
     private static final int WORKERS = 16;
     /** How long nodes get after a restart to report what happened meanwhile. */
     private static final Duration NODE_REPORTS = Duration.ofSeconds(20);
-    /** When events for what was written do not come, which nobody has seen yet. */
+    /** Waits for the watch events of our own writes. The requeue is only a fallback in case they are lost. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
 
     private final ClusterView view;
@@ -49,19 +49,19 @@ public final class JobController implements ControlLoop {
     private final Expectations<NamespacedName> statuses;
     private final Pace pace;
     private final Instant startedAt;
-    /** Of jobs that are not over. */
+    /** The in-memory state of unfinished Jobs. */
     private final ConcurrentHashMap<NamespacedName, Remembered> memories = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
 
     private record Remembered(String uid, JobMemory memory) {}
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public JobController(ClusterView view) {
         this.view = view;
         this.startedAt = view.clock().instant();
         this.jobs = view.all(Job.class);
         this.events = view.events("job-controller");
-        this.claims = new Claims(view.client(), List.of(JobMarks.TRACKING));
+        this.claims = new Claims(view.client(), List.of(JobPodMetadata.TRACKING));
         this.pods = new PodWriter(view, events);
         this.finalizer = new TrackingFinalizer(view.client());
         this.statuses = new Expectations<>(name -> jobs.get(name.toString()), jobs::revision, view.time(),
@@ -83,7 +83,7 @@ public final class JobController implements ControlLoop {
         controller.close();
     }
 
-    /** Whether a job is left to a controller of somebody else's, who keeps its status as well. */
+    /** Whether {@code spec.managedBy} delegates the Job, including its status, to another controller. */
     static boolean managedElsewhere(Job job) {
         String manager = job.getSpec().getManagedBy();
         return manager != null && !manager.equals("kubernetes.io/job-controller");
@@ -112,24 +112,24 @@ public final class JobController implements ControlLoop {
     private Outcome turn(NamespacedName name, Job job) throws InterruptedException {
         List<Pod> own = claims.claim(job, selector(job), view.candidates(Pod.class, job));
         JobMemory memory = memory(name, job);
-        JobPicture picture = new JobPicture(job, own, memory, view.clock().instant());
-        if (awaitsNodes(picture)) {
-            return Outcome.again(Duration.between(picture.now(), startedAt.plus(NODE_REPORTS)));
+        JobSnapshot snapshot = new JobSnapshot(job, own, memory, view.clock().instant());
+        if (awaitsNodes(snapshot)) {
+            return Outcome.again(Duration.between(snapshot.now(), startedAt.plus(NODE_REPORTS)));
         }
-        JobPlan plan = JobPlan.of(picture);
-        KubernetesClientException refusal = staff(picture, plan.staffing());
+        JobPlan plan = JobPlan.of(snapshot);
+        KubernetesClientException refusal = changePods(snapshot, plan.podChanges());
         if (refusal != null) {
-            plan = JobPlan.withoutStaffing(picture);
+            plan = JobPlan.withoutPodChanges(snapshot);
         }
         List<JobPod> released = plan.released();
         SlowStart.together(released.size(), number -> finalizer.remove(released.get(number).pod()));
-        // Before the status says so: whether that write arrives is not certain.
-        memory = memory.released(picture, plan);
+        // Remember this before the status write, whose outcome may be unknown.
+        memory = memory.released(snapshot, plan);
         remember(name, job, memory);
-        report(name, picture, plan.status());
-        remember(name, job, memory.reported(picture));
+        report(name, snapshot, plan.status());
+        remember(name, job, memory.reported(snapshot));
         if (refusal != null && !PodWriter.isLeaving(refusal)) {
-            // Tried again after a back-off.
+            // Retried with backoff.
             throw refusal;
         }
         pace.looked(name, own.size());
@@ -137,46 +137,46 @@ public final class JobController implements ControlLoop {
     }
 
     /** If a deadline passed while this controller was down, a pod that looks active may have ended in time. Deleting it now would lose its result and log. */
-    private boolean awaitsNodes(JobPicture picture) {
-        Duration left = JobEnding.timeLeft(picture);
-        return left != null && !left.isPositive() && !picture.active().isEmpty()
-                && picture.now().isBefore(startedAt.plus(NODE_REPORTS))
-                && picture.status().getStartTime() != null
-                && Instant.parse(picture.status().getStartTime()).plusSeconds(1).isBefore(startedAt);
+    private boolean awaitsNodes(JobSnapshot snapshot) {
+        Duration left = JobOutcome.timeLeft(snapshot);
+        return left != null && !left.isPositive() && !snapshot.active().isEmpty()
+                && snapshot.now().isBefore(startedAt.plus(NODE_REPORTS))
+                && snapshot.status().getStartTime() != null
+                && Instant.parse(snapshot.status().getStartTime()).plusSeconds(1).isBefore(startedAt);
     }
 
-    /** Returns what the API server refused, or null. */
-    private @Nullable KubernetesClientException staff(JobPicture picture, Staffing staffing)
+    /** Creates and deletes pods. Returns the API error, or null. */
+    private @Nullable KubernetesClientException changePods(JobSnapshot snapshot, PodChanges podChanges)
             throws InterruptedException {
-        Job job = picture.job();
+        Job job = snapshot.job();
         try {
-            pods.deleteAll(job, staffing.dismissed().stream().map(JobPod::pod).toList());
-            List<JobPod> surplus = staffing.surplus();
+            pods.deleteAll(job, podChanges.dismissed().stream().map(JobPod::pod).toList());
+            List<JobPod> surplus = podChanges.surplus();
             SlowStart.together(surplus.size(), number -> {
                 Pod pod = surplus.get(number).pod();
-                // One that has just ended is not surplus: its end counts.
+                // Conflicts if the pod has just finished, because its result must then be counted.
                 finalizer.removeIfUnchanged(pod);
                 pods.delete(job, pod);
             });
-            List<Integer> created = staffing.created();
-            pods.createAll(job, created.size(), number -> JobPods.create(picture, created.get(number)));
+            List<Integer> created = podChanges.created();
+            pods.createAll(job, created.size(), number -> JobPods.create(snapshot, created.get(number)));
             return null;
         } catch (KubernetesClientException e) {
             return e;
         }
     }
 
-    private void report(NamespacedName name, JobPicture picture, JobStatus status) {
-        if (status.equals(picture.status())) {
+    private void report(NamespacedName name, JobSnapshot snapshot, JobStatus status) {
+        if (status.equals(snapshot.status())) {
             return;
         }
-        Job job = picture.job();
+        Job job = snapshot.job();
         statuses.written(name, view.client().resource(new JobBuilder(job).withStatus(status).build()).updateStatus());
-        JobNews.between(picture.status(), status, picture.terms())
+        JobEvent.between(snapshot.status(), status, snapshot.settings())
                 .forEach(news -> events.record(Events.reference(job), news.type(), news.reason(), news.message()));
     }
 
-    /** Another job by that name begins anew. */
+    /** Returns the Job's in-memory state. A recreated Job starts with none. */
     private JobMemory memory(NamespacedName name, Job job) {
         Remembered known = memories.get(name);
         return known == null || !known.uid.equals(job.getMetadata().getUid()) ? JobMemory.NONE : known.memory;

@@ -11,19 +11,19 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Words what is left of a terminating namespace as Kubernetes does. */
+/** Builds a terminating namespace's conditions, with Kubernetes' reasons and messages. */
 final class TerminationConditions {
     private TerminationConditions() {}
 
     private record Wanted(String type, boolean status, String reason, String message) {}
 
     /**
-     * The conditions that a namespace should have.
+     * Returns the desired conditions.
      *
-     * @param before its status so far, null when it has none
-     * @param now the time of day, for conditions that change
+     * @param before the current status, or null
+     * @param now the timestamp for changed conditions
      */
-    static List<NamespaceCondition> of(Remains remains, @Nullable NamespaceStatus before, String now) {
+    static List<NamespaceCondition> of(RemainingContent remains, @Nullable NamespaceStatus before, String now) {
         List<NamespaceCondition> known = before == null
                 ? List.of()
                 : requireNonNullElse(before.getConditions(), List.<NamespaceCondition>of());
@@ -37,7 +37,7 @@ final class TerminationConditions {
         return conditions;
     }
 
-    private static List<Wanted> wanted(Remains remains) {
+    private static List<Wanted> wanted(RemainingContent remains) {
         return List.of(
                 either("NamespaceDeletionDiscoveryFailure", remains.undiscovered(), "DiscoveryFailed",
                         "Discovery failed for some groups, " + remains.undiscovered().size() + " failing: "

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.controlplane.controllers.loop.ClusterView;
 import dev.highlander.controlplane.controllers.loop.ControlLoop;
-import dev.highlander.controlplane.controllers.node.NodeTaints.Clearing;
+import dev.highlander.controlplane.controllers.node.NodeTaints.EvictionDecision;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Events;
@@ -34,14 +34,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches over nodes.
+ * The node lifecycle controller.
  *
- * <p>A turn for one node: (1) note whether it has moved; (2) if it has been silent past its grace, write its conditions as unknown; (3)
- * bring its taints in line with its conditions; (4) if it is not ready, mark its pods as not ready. Each is a write of its own that is
- * left out when the node already says so, and a crash between any two is mended by the next turn.
+ * <p>For each node it (1) checks for a new heartbeat, (2) sets the conditions to Unknown once the grace period has
+ * passed, (3) syncs the taints with the conditions, and (4) marks the pods of an unready node as not ready. Each write
+ * is separate and skipped if already applied, so the next reconciliation recovers from a crash in between.
  */
 public final class NodeController implements ControlLoop {
-    /** The namespace of the leases by which nodes show that they live. */
+    /** The namespace of the nodes' heartbeat Leases. */
     public static final String LEASES = "kube-node-lease";
 
     private static final Logger log = LoggerFactory.getLogger(NodeController.class);
@@ -54,15 +54,15 @@ public final class NodeController implements ControlLoop {
     private final TimeSource time;
     private final InstantSource clock;
     private final Events events;
-    private final ClearingPace pace = new ClearingPace();
-    private final ConcurrentHashMap<String, NodeVitals> vitals = new ConcurrentHashMap<>();
+    private final EvictionRateLimiter rateLimiter = new EvictionRateLimiter();
+    private final ConcurrentHashMap<String, NodeHeartbeat> heartbeats = new ConcurrentHashMap<>();
     private final Controller<String> controller;
 
     /**
-     * Wires the controller; nothing happens before {@link #start}.
+     * Creates the controller without starting it.
      *
-     * @param leases those in {@link #LEASES}
-     * @param pods with the index {@link ClusterView#BY_NODE}
+     * @param leases the Leases in {@link #LEASES}
+     * @param pods must have the index {@link ClusterView#BY_NODE}
      */
     public NodeController(KubernetesClient client, Informer<Node> nodes, Informer<Lease> leases,
             Informer<Pod> pods, TimeSource time, InstantSource clock) {
@@ -90,7 +90,7 @@ public final class NodeController implements ControlLoop {
         events.close();
     }
 
-    /** The node of a pod that says it is ready: a claim to be doubted if the node is not. */
+    /** Returns the node of a ready pod, which must be marked as not ready if the node is unready. */
     private static List<String> readyOn(Pod pod) {
         String node = pod.getSpec().getNodeName();
         return node != null && isReady(pod) ? List.of(node) : List.of();
@@ -98,7 +98,7 @@ public final class NodeController implements ControlLoop {
 
     private void podSeen(String nodeName) {
         Node node = nodes.get(nodeName);
-        if (node != null && !NodeVitals.isReady(node)) {
+        if (node != null && !NodeHeartbeat.isReady(node)) {
             controller.enqueue(nodeName);
         }
     }
@@ -106,29 +106,29 @@ public final class NodeController implements ControlLoop {
     private Outcome reconcile(String name) {
         Node node = nodes.get(name);
         if (node == null) {
-            vitals.remove(name);
+            heartbeats.remove(name);
             return Outcome.done();
         }
         long now = time.nanos();
         Lease lease = leases.get(LEASES + "/" + name);
-        NodeVitals seen = NodeVitals.observe(vitals.get(name), node, lease, now);
-        if (vitals.put(name, seen) == null) {
+        NodeHeartbeat seen = NodeHeartbeat.observe(heartbeats.get(name), node, lease, now);
+        if (heartbeats.put(name, seen) == null) {
             events.normal(node, "RegisteredNode",
                     "Node " + name + " event: Registered Node " + name + " in Controller");
         }
         Duration left = seen.left(node, now);
-        List<NodeCondition> conditions = NodeVitals.conditions(node);
-        boolean wasReady = NodeVitals.isReady(node);
+        List<NodeCondition> conditions = NodeHeartbeat.conditions(node);
+        boolean wasReady = NodeHeartbeat.isReady(node);
         if (!left.isPositive()) {
-            conditions = SilentConditions.of(node, today());
-            if (!conditions.equals(NodeVitals.conditions(node))) {
+            conditions = UnknownConditions.of(node, timestamp());
+            if (!conditions.equals(NodeHeartbeat.conditions(node))) {
                 writeConditions(node, conditions);
-                log.warn("node={} has been silent for {} s: its conditions are unknown", name,
+                log.warn("node={} has sent no heartbeat for {} s; its conditions are set to Unknown", name,
                         seen.sign().age(now).toSeconds());
             }
         }
         boolean ready = wasReady && left.isPositive();
-        boolean again = bringTaintsInLine(node, conditions, ready, now);
+        boolean again = syncTaints(node, conditions, ready, now);
         if (!ready) {
             markPodsNotReady(node);
         }
@@ -142,7 +142,7 @@ public final class NodeController implements ControlLoop {
     }
 
     private void writeConditions(Node node, List<NodeCondition> conditions) {
-        // The version: a heartbeat written at this very moment must win.
+        // The resourceVersion precondition lets a concurrent heartbeat win.
         Map<String, Object> meta = Map.of("uid", node.getMetadata().getUid(), "resourceVersion",
                 node.getMetadata().getResourceVersion());
         client.nodes().withName(node.getMetadata().getName()).subresource("status").patch(
@@ -150,33 +150,33 @@ public final class NodeController implements ControlLoop {
                 Serialization.asJson(Map.of("metadata", meta, "status", Map.of("conditions", conditions))));
     }
 
-    /** Returns whether clearing the node has to be asked for again. */
-    private boolean bringTaintsInLine(Node node, List<NodeCondition> conditions, boolean ready, long now) {
+    /** Syncs the taints. Returns whether the NoExecute taint was rate-limited and must be retried. */
+    private boolean syncTaints(Node node, List<NodeCondition> conditions, boolean ready, long now) {
         List<Taint> current = node.getSpec() == null
                 ? List.of()
                 : requireNonNullElse(node.getSpec().getTaints(), List.<Taint>of());
         boolean cordoned = node.getSpec() != null && Boolean.TRUE.equals(node.getSpec().getUnschedulable());
         boolean reported = conditions.stream().anyMatch(one -> "Ready".equals(one.getType()));
         boolean cleared = current.stream().anyMatch(NodeController::clears);
-        Clearing clearing = !ready && reported ? clearing(node, cleared, now) : Clearing.HOLD;
-        List<Taint> taints = NodeTaints.of(conditions, cordoned, current, clearing, today());
+        EvictionDecision clearing = !ready && reported ? clearing(node, cleared, now) : EvictionDecision.HOLD;
+        List<Taint> taints = NodeTaints.of(conditions, cordoned, current, clearing, timestamp());
         if (!taints.equals(current)) {
             writeTaints(node, taints);
         }
         return !ready && reported && taints.stream().noneMatch(NodeController::clears);
     }
 
-    private Clearing clearing(Node node, boolean begun, long now) {
-        Map<String, ClearingPace.Zone> zones = zones(node, false);
+    private EvictionDecision clearing(Node node, boolean begun, long now) {
+        Map<String, EvictionRateLimiter.Zone> zones = zones(node, false);
         if (!begun) {
-            return pace.ask(zone(node), zones, now);
+            return rateLimiter.ask(zone(node), zones, now);
         }
-        // A node that is being cleared does not use up the pace again.
-        return zones.values().stream().allMatch(ClearingPace.Zone::dark) ? Clearing.STOP : Clearing.HOLD;
+        // A node that is already tainted does not count against the rate limit again.
+        return zones.values().stream().allMatch(EvictionRateLimiter.Zone::fullyDisrupted) ? EvictionDecision.STOP : EvictionDecision.HOLD;
     }
 
     private void writeTaints(Node node, List<Taint> taints) {
-        // Read and written as a whole, so the version must be that of the read. A status written just now makes this 409: next turn.
+        // The list is replaced as a whole, so patch at the version just read. A concurrent status write causes a retry.
         Map<String, @Nullable Object> spec = new LinkedHashMap<>();
         spec.put("taints", taints.isEmpty() ? null : taints);
         Node live = client.nodes().withName(node.getMetadata().getName()).get();
@@ -198,13 +198,13 @@ public final class NodeController implements ControlLoop {
                 && (NodeTaints.NOT_READY.equals(taint.getKey()) || NodeTaints.UNREACHABLE.equals(taint.getKey()));
     }
 
-    /** How the zones stand, this node counted as it is now. */
-    private Map<String, ClearingPace.Zone> zones(Node node, boolean ready) {
-        Map<String, ClearingPace.Zone> zones = new HashMap<>();
+    /** Returns each zone's health, using the given readiness for this node. */
+    private Map<String, EvictionRateLimiter.Zone> zones(Node node, boolean ready) {
+        Map<String, EvictionRateLimiter.Zone> zones = new HashMap<>();
         for (Node one : nodes.list()) {
             boolean same = one.getMetadata().getName().equals(node.getMetadata().getName());
-            boolean oneReady = same ? ready : NodeVitals.isReady(one);
-            zones.merge(zone(one), new ClearingPace.Zone(0, 0).plus(oneReady), (known, _) -> known.plus(oneReady));
+            boolean oneReady = same ? ready : NodeHeartbeat.isReady(one);
+            zones.merge(zone(one), new EvictionRateLimiter.Zone(0, 0).plus(oneReady), (known, _) -> known.plus(oneReady));
         }
         return zones;
     }
@@ -220,7 +220,7 @@ public final class NodeController implements ControlLoop {
             if (!isReady(pod)) {
                 continue;
             }
-            Map<String, Object> ready = Map.of("type", "Ready", "status", "False", "lastTransitionTime", today());
+            Map<String, Object> ready = Map.of("type", "Ready", "status", "False", "lastTransitionTime", timestamp());
             String patch = Serialization.asJson(Map.of("metadata", Map.of("uid", pod.getMetadata().getUid()), "status",
                     Map.of("conditions", List.of(ready))));
             try {
@@ -242,7 +242,7 @@ public final class NodeController implements ControlLoop {
                         .anyMatch(one -> "Ready".equals(one.getType()) && "True".equals(one.getStatus()));
     }
 
-    private String today() {
+    private String timestamp() {
         return clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 }

@@ -7,9 +7,9 @@ import dev.highlander.controlplane.controllers.loop.ControlLoop;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Events;
-import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
+import dev.highlander.reconcile.informer.Informer;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the pods that do not, or no longer, bear the taints of their node that drive pods out.
+ * Evicts pods that do not, or no longer, tolerate their node's NoExecute taints.
  *
- * <p>The time a pod bears them runs from when this controller first saw them together, by its own clock; after a restart it runs anew,
- * which can only make a pod stay longer.
+ * <p>tolerationSeconds counts from when this controller first saw the pod on the tainted node, on its own clock. A
+ * restart resets the timer, which can only delay an eviction.
  */
 public final class TaintEvictionController implements ControlLoop {
     private static final Logger log = LoggerFactory.getLogger(TaintEvictionController.class);
@@ -45,16 +45,16 @@ public final class TaintEvictionController implements ControlLoop {
     private final TimeSource time;
     private final InstantSource clock;
     private final Events events;
-    /** Since when each pod has borne taints. */
-    private final ConcurrentHashMap<NamespacedName, Bearing> bearing = new ConcurrentHashMap<>();
+    /** When each pod's toleration timer started. */
+    private final ConcurrentHashMap<NamespacedName, TolerationTimer> tolerating = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
 
-    private record Bearing(String uid, long since) {}
+    private record TolerationTimer(String uid, long since) {}
 
     /**
-     * Wires the controller; nothing happens before {@link #start}.
+     * Creates the controller without starting it.
      *
-     * @param pods with the index {@link ClusterView#BY_NODE}
+     * @param pods must have the index {@link ClusterView#BY_NODE}
      */
     public TaintEvictionController(KubernetesClient client, Informer<Node> nodes,
             Informer<Pod> pods,
@@ -81,9 +81,9 @@ public final class TaintEvictionController implements ControlLoop {
         events.close();
     }
 
-    /** A node's pods if it drives any out, or did and some wait for their time. */
+    /** Returns the node's pods if it has NoExecute taints, or if pending evictions may need to be cancelled. */
     private List<NamespacedName> podsToCheck(Node node) {
-        if (driving(node).isEmpty() && bearing.isEmpty()) {
+        if (noExecuteTaints(node).isEmpty() && tolerating.isEmpty()) {
             return List.of();
         }
         List<NamespacedName> names = new ArrayList<>();
@@ -92,12 +92,12 @@ public final class TaintEvictionController implements ControlLoop {
         return names;
     }
 
-    /** Pods change often and nodes are seldom tainted: most are not worth a turn. */
+    /** Filters pod events, which are frequent, while tainted nodes are rare. */
     private void podSeen(NamespacedName name) {
         Pod pod = pods.get(name.toString());
         String on = pod == null ? null : pod.getSpec().getNodeName();
         Node node = on == null ? null : nodes.get(on);
-        if (bearing.containsKey(name) || (node != null && !driving(node).isEmpty())) {
+        if (tolerating.containsKey(name) || (node != null && !noExecuteTaints(node).isEmpty())) {
             controller.enqueue(name);
         }
     }
@@ -107,27 +107,27 @@ public final class TaintEvictionController implements ControlLoop {
         String on = pod == null ? null : pod.getSpec().getNodeName();
         Node node = on == null ? null : nodes.get(on);
         if (pod == null || node == null || pod.getMetadata().getDeletionTimestamp() != null) {
-            bearing.remove(name);
+            tolerating.remove(name);
             return Outcome.done();
         }
-        List<Taint> driving = driving(node);
-        Optional<Duration> stay = Eviction.stay(pod, driving);
-        if (driving.isEmpty() || stay.isEmpty()) {
-            if (bearing.remove(name) != null) {
+        List<Taint> noExecuteTaints = noExecuteTaints(node);
+        Optional<Duration> stay = TolerationTime.stay(pod, noExecuteTaints);
+        if (noExecuteTaints.isEmpty() || stay.isEmpty()) {
+            if (tolerating.remove(name) != null) {
                 events.normal(pod, "TaintManagerEviction", "Cancelling deletion of Pod " + name);
             }
             return Outcome.done();
         }
         long now = time.nanos();
         String uid = pod.getMetadata().getUid();
-        Bearing since = bearing.merge(name, new Bearing(uid, now),
+        TolerationTimer since = tolerating.merge(name, new TolerationTimer(uid, now),
                 (known, fresh) -> known.uid.equals(uid) ? known : fresh);
         Duration left = stay.get().minusNanos(now - since.since);
         if (left.isPositive()) {
             return Outcome.again(left);
         }
         evict(pod, name);
-        bearing.remove(name);
+        tolerating.remove(name);
         return Outcome.done();
     }
 
@@ -148,14 +148,14 @@ public final class TaintEvictionController implements ControlLoop {
             log.info("pod={} uid={} node={} evicted: it no longer tolerates the node's taints", name, uid,
                     pod.getSpec().getNodeName());
         } catch (KubernetesClientException e) {
-            // Gone, or another pod by that name.
+            // The pod was deleted or recreated.
             if (e.getCode() != 404 && e.getCode() != 409) {
                 throw e;
             }
         }
     }
 
-    private static List<Taint> driving(Node node) {
+    private static List<Taint> noExecuteTaints(Node node) {
         return node.getSpec() == null
                 ? List.of()
                 : requireNonNullElse(node.getSpec().getTaints(), List.<Taint>of()).stream()

@@ -20,47 +20,47 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which pods go first when there are too many, in Kubernetes' order: those that are of least use, and among equals those whose node has most
- * of their like, then the younger.
+ * Ranks pods for a scale-down in Kubernetes' order: the least useful first, then those on nodes with the most replicas,
+ * then the newest.
  *
- * <p>Times count by their magnitude only (the logarithm of the age): among pods of about the same age chance decides, here the uid, so that
- * pods of one roll-out do not all go from the nodes that started them last.
+ * <p>Ages are compared on a logarithmic scale, with the UID as a pseudo-random tie-breaker. This avoids always removing
+ * a rollout's pods from the nodes that started them last.
  */
 final class DeletionOrder {
-    /** The annotation by which users say what a pod is worth: a whole number, 0 unless told. */
+    /** The annotation with a pod's deletion cost: an integer that defaults to 0. */
     static final String COST = "controller.kubernetes.io/pod-deletion-cost";
 
     private static final List<String> PHASES = List.of("Pending", "Unknown", "Running");
 
-    private static final Comparator<Standing> FIRST_TO_GO = Comparator.comparing(Standing::assigned)
-            .thenComparingInt(Standing::phase)
-            .thenComparing(Standing::ready)
-            .thenComparingInt(Standing::cost)
-            .thenComparing(Comparator.comparingInt(Standing::neighbours).reversed())
-            .thenComparingInt(Standing::readyFor)
-            .thenComparing(Comparator.comparingInt(Standing::restarts).reversed())
-            .thenComparing(Comparator.comparingInt(Standing::sidecarRestarts).reversed())
-            .thenComparingInt(Standing::age)
-            .thenComparing(Standing::uid);
+    private static final Comparator<SortKeys> FIRST_TO_GO = Comparator.comparing(SortKeys::assigned)
+            .thenComparingInt(SortKeys::phase)
+            .thenComparing(SortKeys::ready)
+            .thenComparingInt(SortKeys::cost)
+            .thenComparing(Comparator.comparingInt(SortKeys::neighbours).reversed())
+            .thenComparingInt(SortKeys::readyFor)
+            .thenComparing(Comparator.comparingInt(SortKeys::restarts).reversed())
+            .thenComparing(Comparator.comparingInt(SortKeys::sidecarRestarts).reversed())
+            .thenComparingInt(SortKeys::age)
+            .thenComparing(SortKeys::uid);
 
     private DeletionOrder() {}
 
     /**
-     * What the order looks at, read once a pod.
+     * A pod's precomputed sort keys.
      *
-     * @param neighbours how many related pods its node has
-     * @param readyFor the magnitude of the time that it has been ready
-     * @param age the magnitude of its age
+     * @param neighbours the number of related pods on its node
+     * @param readyFor the log₂ of the time that it has been ready
+     * @param age the log₂ of its age
      */
-    private record Standing(Pod pod, boolean assigned, int phase, boolean ready, int cost, int neighbours, int readyFor,
+    private record SortKeys(Pod pod, boolean assigned, int phase, boolean ready, int cost, int neighbours, int readyFor,
             int restarts, int sidecarRestarts, int age, String uid) {}
 
     /**
-     * The pods to delete.
+     * Selects the pods to delete.
      *
-     * @param pods active ones of one owner
-     * @param related active pods that do the same work, these among them: those of all replica sets of a deployment
-     * @param count how many shall go, at most as many as there are
+     * @param pods one owner's active pods
+     * @param related the active pods of all ReplicaSets of the same Deployment, including {@code pods}
+     * @param count how many to delete
      */
     static List<Pod> first(List<Pod> pods, Collection<Pod> related, int count, Instant now) {
         if (count >= pods.size()) {
@@ -68,11 +68,11 @@ final class DeletionOrder {
         }
         Map<String, Integer> onNode = new HashMap<>();
         related.forEach(pod -> onNode.merge(node(pod), 1, Integer::sum));
-        return pods.stream().map(pod -> standing(pod, onNode.getOrDefault(node(pod), 0), now)).sorted(FIRST_TO_GO)
-                .limit(count).map(Standing::pod).toList();
+        return pods.stream().map(pod -> sortKeys(pod, onNode.getOrDefault(node(pod), 0), now)).sorted(FIRST_TO_GO)
+                .limit(count).map(SortKeys::pod).toList();
     }
 
-    private static Standing standing(Pod pod, int neighbours, Instant now) {
+    private static SortKeys sortKeys(Pod pod, int neighbours, Instant now) {
         PodCondition ready = PodStates.condition(pod, "Ready");
         boolean isReady = PodStates.ready(pod);
         Set<String> sidecars = new HashSet<>();
@@ -82,7 +82,7 @@ final class DeletionOrder {
             }
         }
         var status = pod.getStatus();
-        return new Standing(pod, !node(pod).isEmpty(), phase(pod), isReady, cost(pod), neighbours,
+        return new SortKeys(pod, !node(pod).isEmpty(), phase(pod), isReady, cost(pod), neighbours,
                 isReady && ready != null ? magnitude(ready.getLastTransitionTime(), now) : 0,
                 restarts(status == null ? null : status.getContainerStatuses(), null),
                 restarts(status == null ? null : status.getInitContainerStatuses(), sidecars),
@@ -107,7 +107,7 @@ final class DeletionOrder {
         }
     }
 
-    /** The most restarts of one container, among those named if names are given. */
+    /** Returns the highest restart count among the containers, optionally restricted by name. */
     private static int restarts(@Nullable List<ContainerStatus> statuses, @Nullable Set<String> names) {
         int most = 0;
         for (ContainerStatus status : requireNonNullElse(statuses, List.<ContainerStatus>of())) {
@@ -118,7 +118,7 @@ final class DeletionOrder {
         return most;
     }
 
-    /** The binary logarithm of the nanoseconds since then, whole; -1 when there are none, or when it is not known. */
+    /** Returns ⌊log₂⌋ of the age in nanoseconds, or -1 if the age is unknown or not positive. */
     private static int magnitude(@Nullable String since, Instant now) {
         if (since == null) {
             return -1;

@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetStatus;
 import java.time.Duration;
 
-/** Replica sets of {@code apps/v1}. */
+/** The adapter for {@code apps/v1} ReplicaSets. */
 final class ReplicaSets implements ReplicaKind<ReplicaSet> {
     @Override
     public Class<ReplicaSet> type() {
@@ -27,10 +27,10 @@ final class ReplicaSets implements ReplicaKind<ReplicaSet> {
     }
 
     @Override
-    public WantedReplicas read(ReplicaSet owner) {
+    public DesiredReplicas read(ReplicaSet owner) {
         var spec = owner.getSpec();
         ReplicaSetStatus status = requireNonNullElse(owner.getStatus(), new ReplicaSetStatus());
-        return new WantedReplicas(owner, requireNonNullElse(spec.getReplicas(), 1),
+        return new DesiredReplicas(owner, requireNonNullElse(spec.getReplicas(), 1),
                 Duration.ofSeconds(Counts.of(spec.getMinReadySeconds())), selector(owner), spec.getTemplate(),
                 new ReplicaStatus(Counts.of(status.getReplicas()), Counts.of(status.getFullyLabeledReplicas()),
                         Counts.of(status.getReadyReplicas()), Counts.of(status.getAvailableReplicas()),

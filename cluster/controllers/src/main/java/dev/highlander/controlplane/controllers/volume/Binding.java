@@ -7,17 +7,17 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 
 /**
- * The four writes that bind a claim to a volume, in this order. The first decides: it is refused when another claim has taken the volume, and
- * whoever finds the others undone later, after a crash, goes on.
+ * The four writes that bind a PVC to a PV, in order. The first is the commit point: it conflicts if another claim has
+ * taken the volume. After a crash, the next reconciliation completes the rest.
  */
 enum Binding {
-    /** The volume names the claim. */
+    /** Set the volume's claimRef. */
     RESERVE,
-    /** The volume's status says so. */
+    /** Set the volume's phase to Bound. */
     MARK,
-    /** The claim names the volume. */
-    FASTEN,
-    /** The claim's status says so, and what it got. */
+    /** Set the claim's volumeName. */
+    SET_VOLUME_NAME,
+    /** Set the claim's phase, capacity and access modes. */
     SETTLE,
     /** Nothing is left to write. */
     DONE;
@@ -32,8 +32,8 @@ enum Binding {
             return MARK;
         }
         if (!volume.getMetadata().getName().equals(claim.getSpec().getVolumeName())
-                || Marks.of(claim, Marks.BOUND) == null) {
-            return FASTEN;
+                || VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null) {
+            return SET_VOLUME_NAME;
         }
         var status = claim.getStatus();
         boolean settled = status != null && "Bound".equals(status.getPhase())
@@ -42,7 +42,7 @@ enum Binding {
         return settled ? DONE : SETTLE;
     }
 
-    /** Where a volume is in its life; a new one is {@code Pending}. */
+    /** Returns a volume's phase, which defaults to {@code Pending}. */
     static String phase(PersistentVolume volume) {
         return volume.getStatus() == null ? "Pending" : requireNonNullElse(volume.getStatus().getPhase(), "Pending");
     }

@@ -24,12 +24,15 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Binds claims to volumes, asks for volumes that have to be made, and looks after volumes whose claim is gone. */
+/**
+ * The PersistentVolume controller: binds claims to volumes, requests dynamic provisioning, and reclaims released
+ * volumes.
+ */
 public final class VolumeController implements ControlLoop {
     private static final int WORKERS = 4;
     private static final String COMPONENT = "persistentvolume-controller";
-    private static final String NOBODY = "kubernetes.io/no-provisioner";
-    /** When events for what was written do not come, which nobody has seen yet. */
+    private static final String NO_PROVISIONER = "kubernetes.io/no-provisioner";
+    /** Waits for the watch events of our own writes. The requeue is only a fallback in case they are lost. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
 
     private final ClusterView view;
@@ -44,14 +47,14 @@ public final class VolumeController implements ControlLoop {
     private final Expectations<Key> volumesSeen;
     private final Controller<Key> controller;
 
-    /** What a turn is about. */
+    /** A work queue key: a claim or a volume. */
     private sealed interface Key {
         record Claim(NamespacedName name) implements Key {}
 
         record Volume(String name) implements Key {}
     }
 
-    /** Wires the controller; nothing happens before {@link #start}. */
+    /** Creates the controller without starting it. */
     public VolumeController(ClusterView view) {
         this.view = view;
         this.client = view.client();
@@ -100,19 +103,19 @@ public final class VolumeController implements ControlLoop {
         return keys;
     }
 
-    /** A pod that has a node tells where its claims are needed. */
+    /** Returns the unbound claims of a scheduled pod, whose node is now known. */
     private List<Key> ofPod(Pod pod) {
         if (requireNonNullElse(pod.getSpec().getNodeName(), "").isEmpty()) {
             return List.of();
         }
         return ClusterView.claimsOf(pod).stream().filter(name -> {
             PersistentVolumeClaim claim = claims.get(name.toString());
-            return claim != null && Marks.of(claim, Marks.BOUND) == null;
+            return claim != null && VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null;
         }).<Key>map(Key.Claim::new).toList();
     }
 
     private List<Key> waiting() {
-        return claims.list().stream().filter(claim -> Marks.of(claim, Marks.BOUND) == null)
+        return claims.list().stream().filter(claim -> VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null)
                 .<Key>map(claim -> new Key.Claim(NamespacedName.of(claim))).toList();
     }
 
@@ -139,9 +142,9 @@ public final class VolumeController implements ControlLoop {
 
     private void claim(Key key, PersistentVolumeClaim claim) {
         Node place = place(claim);
-        if (place == null && Marks.of(claim, Marks.BOUND) == null && isGone(Marks.of(claim, Marks.NODE))) {
+        if (place == null && VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null && isGone(VolumeAnnotations.of(claim, VolumeAnnotations.NODE))) {
             // The scheduler need not wait for a volume on a node that is gone.
-            claimsSeen.written(key, writes.unplace(claim));
+            claimsSeen.written(key, writes.clearSelectedNode(claim));
             return;
         }
         switch (ClaimPlan.of(new ClaimPlan.View(claim, volumes::get, () -> candidates(claim), classes.list(), place))) {
@@ -171,7 +174,7 @@ public final class VolumeController implements ControlLoop {
     private void bind(Key key, PersistentVolume free, PersistentVolumeClaim unbound) {
         PersistentVolume volume = free;
         PersistentVolumeClaim claim = unbound;
-        // Once through the order is enough; what a write did not achieve is tried again when its event comes.
+        // One pass is enough: a watch event triggers a retry of any incomplete step.
         for (Binding step : Binding.values()) {
             if (step != Binding.next(volume, claim)) {
                 continue;
@@ -179,7 +182,7 @@ public final class VolumeController implements ControlLoop {
             switch (step) {
                 case RESERVE -> volume = writes.reserve(volume, claim);
                 case MARK -> volume = writes.phase(volume, "Bound", "");
-                case FASTEN -> claim = writes.fasten(claim, volume);
+                case SET_VOLUME_NAME -> claim = writes.setVolumeName(claim, volume);
                 case SETTLE -> claim = writes.settle(claim, volume);
                 case DONE -> {
                 }
@@ -193,22 +196,22 @@ public final class VolumeController implements ControlLoop {
         }
     }
 
-    /** Asks whoever makes volumes of that class for one, at the node where it is needed if that is known. */
+    /** Requests a volume from the class's provisioner, on the selected node if there is one. */
     private void ask(Key key, PersistentVolumeClaim claim, StorageClass storageClass, @Nullable Node place) {
         String provisioner = storageClass.getProvisioner();
-        if (provisioner.equals(NOBODY)) {
+        if (provisioner.equals(NO_PROVISIONER)) {
             events.normal(claim, "FailedBinding",
-                    "no persistent volumes available for this claim and its storage class makes none");
+                    "no persistent volumes available for this claim and its storage class has no provisioner");
             return;
         }
-        if (provisioner.equals(LocalVolumes.PROVISIONER) && !Marks.waits(storageClass)) {
+        if (provisioner.equals(LocalVolumes.PROVISIONER) && !VolumeAnnotations.waits(storageClass)) {
             events.warning(claim, "ProvisioningFailed", "a directory is on one node, so the storage class \""
                     + storageClass.getMetadata().getName() + "\" needs volumeBindingMode: WaitForFirstConsumer");
             return;
         }
-        // Asked once: whoever cannot make it takes the node back, and only the scheduler may choose another.
-        if (!provisioner.equals(Marks.of(claim, Marks.MAKER))) {
-            String node = place != null && Marks.waits(storageClass) ? place.getMetadata().getName() : null;
+        // Annotate only once: a failing provisioner clears the node, and only the scheduler may select another.
+        if (!provisioner.equals(VolumeAnnotations.of(claim, VolumeAnnotations.STORAGE_PROVISIONER))) {
+            String node = place != null && VolumeAnnotations.waits(storageClass) ? place.getMetadata().getName() : null;
             claimsSeen.written(key, writes.ask(claim, provisioner, node));
         }
         events.normal(claim, "ExternalProvisioning", "Waiting for a volume to be created either by the external "
@@ -216,7 +219,10 @@ public final class VolumeController implements ControlLoop {
                 + "delayed, please verify that the provisioner is running and correctly registered.");
     }
 
-    /** A volume may be missing only here, where claims and volumes are followed one by one: the API server has the last word. */
+    /**
+     * Marks a claim as Lost, after confirming with the API server, because the volume cache may lag behind the claim
+     * cache.
+     */
     private void lose(Key key, PersistentVolumeClaim claim, String reason, String message) {
         String name = requireNonNullElse(claim.getSpec().getVolumeName(), "");
         PersistentVolume volume = name.isEmpty() ? null : client.persistentVolumes().withName(name).get();
@@ -233,7 +239,7 @@ public final class VolumeController implements ControlLoop {
         PersistentVolume volume = followed;
         VolumePlan plan = VolumePlan.of(volume, claimOf(volume));
         if (plan == VolumePlan.RELEASED || plan == VolumePlan.DELETE) {
-            // Data hangs on this: what is missing here, or was changed a moment ago, must not cost it.
+            // This can destroy data, so decide again from live objects instead of the cache.
             volume = client.resource(volume).get();
             if (volume == null) {
                 return;
@@ -255,9 +261,11 @@ public final class VolumeController implements ControlLoop {
         }
     }
 
-    /** Whoever made a volume deletes it; what an administrator made, nobody here knows how to. */
+    /**
+     * Provisioners delete their own volumes. A statically provisioned volume cannot be deleted, so it becomes Failed.
+     */
     private void delete(Key key, PersistentVolume volume) {
-        if (Marks.of(volume, Marks.MADE_BY) == null && !Binding.phase(volume).equals("Failed")) {
+        if (VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY) == null && !Binding.phase(volume).equals("Failed")) {
             String message = "no deletable volume plugin matched";
             events.warning(volume, "VolumeFailedDelete", message);
             volumesSeen.written(key, writes.phase(volume, "Failed", message));
@@ -268,14 +276,14 @@ public final class VolumeController implements ControlLoop {
         return ClusterView.claimOf(volume).stream().findFirst().map(name -> claims.get(name.toString())).orElse(null);
     }
 
-    /** Asks the API server itself: a node may be missing only here. */
+    /** Checks with the API server, because the cache may be stale. */
     private boolean isGone(@Nullable String node) {
         return node != null && client.nodes().withName(node).get() == null;
     }
 
-    /** Where a claim is needed: where the scheduler said, or where a pod is already that uses it. */
+    /** Returns the node that the scheduler selected for a claim, or else that of a pod that uses it. */
     private @Nullable Node place(PersistentVolumeClaim claim) {
-        String chosen = Marks.of(claim, Marks.NODE);
+        String chosen = VolumeAnnotations.of(claim, VolumeAnnotations.NODE);
         if (chosen != null) {
             return nodes.get(chosen);
         }

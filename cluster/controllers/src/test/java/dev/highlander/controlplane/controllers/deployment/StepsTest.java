@@ -83,7 +83,7 @@ class StepsTest {
         Deployment deployment = deployment(1, "a", 1, 1);
         String hash = Templates.hash(deployment.getSpec().getTemplate(), null);
 
-        // It must not change from version to version: after a crash the same name is looked for.
+        // The hash must be stable across releases, because a restarted controller looks for the same name.
         assertThat(hash).isEqualTo("79cjxg76kg").isEqualTo(Templates.hash(Samples.template("a"), 0));
         assertThat(Templates.hash(Samples.template("a"), 1)).isNotEqualTo(hash);
         assertThat(Templates.hash(Samples.template("b"), null)).isNotEqualTo(hash);
@@ -110,10 +110,10 @@ class StepsTest {
     }
 
     private static Map<String, Integer> step(Limits limits, ReplicaSet current, ReplicaSet... old) {
-        return RollingUpdate.sizes(limits, new Lineage(current, List.of(old)), current);
+        return RollingUpdate.sizes(limits, new DeploymentReplicaSets(current, List.of(old)), current);
     }
 
     private static Map<String, Integer> scaled(Limits limits, ReplicaSet current, ReplicaSet... old) {
-        return Scaling.sizes(limits, new Lineage(current, List.of(old)), 0, _ -> true);
+        return Scaling.sizes(limits, new DeploymentReplicaSets(current, List.of(old)), 0, _ -> true);
     }
 }

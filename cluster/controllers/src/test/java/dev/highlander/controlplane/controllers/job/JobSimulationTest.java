@@ -28,8 +28,8 @@ import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random jobs whose pods succeed, fail and are deleted by chance, over an API server in a map. The controller's copies lag behind as far as its
- * expectations let them, and it crashes between any two writes.
+ * Simulates Jobs whose pods randomly succeed, fail and are deleted, against a fake API server. The controller's caches
+ * lag as far as its expectations allow, and it can crash between any two writes.
  */
 class JobSimulationTest {
     @Property(seed = "1", tries = 300)
@@ -53,15 +53,15 @@ class JobSimulationTest {
         private final TreeMap<Long, Job> jobs = new TreeMap<>();
         private final Map<String, TreeMap<Long, @Nullable Pod>> pods = new LinkedHashMap<>();
 
-        // The controller: what it remembers, and how far its copies are.
+        // The controller's memory and cache revisions.
         private JobMemory memory = JobMemory.NONE;
         private long jobsSeen = revision;
         private long podsSeen = revision;
         private int writesUntilCrash = Integer.MAX_VALUE;
 
-        // The witness.
+        // The invariant checker's state.
         private final Set<String> everBooked = new HashSet<>();
-        /** Pods that were let go before they had ended: nobody will ask how they did. */
+        /** Pods whose finalizer was removed before they finished; their outcome is not counted. */
         private final Set<String> excused = new HashSet<>();
 
         Simulation(Random random) {
@@ -112,7 +112,7 @@ class JobSimulationTest {
             }
         }
 
-        /** No more accidents: pods run to their end, time passes, and the controller sees everything. */
+        /** Stops injecting faults and runs to convergence. */
         void settle() {
             put(new JobBuilder(job()).editSpec().withSuspend(false).endSpec().build());
             for (int round = 0; round < 400 && JobConditions.conclusion(job()) == null; round++) {
@@ -128,7 +128,7 @@ class JobSimulationTest {
             assertThat(Counts.of(status.getActive()) + Counts.of(status.getTerminating())).isZero();
             for (TreeMap<Long, @Nullable Pod> versions : pods.values()) {
                 Pod last = last(versions);
-                assertThat(JobMarks.tracked(last)).as("still tracked: %s", last).isFalse();
+                assertThat(JobPodMetadata.tracked(last)).as("still tracked: %s", last).isFalse();
                 if (!everBooked.contains(uid(last)) && !excused.contains(uid(last))) {
                     boolean counted = IndexSet.parse(status.getCompletedIndexes(), 99).contains(index(last));
                     boolean ignored = PodStates.condition(last, "DisruptionTarget") != null
@@ -156,7 +156,7 @@ class JobSimulationTest {
         }
 
         private static int index(Pod pod) {
-            return JobMarks.number(pod, JobMarks.INDEX);
+            return JobPodMetadata.number(pod, JobPodMetadata.INDEX);
         }
 
         /** The last state that a pod was seen in. */
@@ -176,7 +176,7 @@ class JobSimulationTest {
             return present;
         }
 
-        /** Every pod may go one step on; somebody may delete one. */
+        /** Randomly advances or deletes pods. */
         private void nodeActs(boolean deletes) {
             for (Pod pod : present(revision)) {
                 if (deletes && random.nextInt(4) == 0) {
@@ -210,7 +210,7 @@ class JobSimulationTest {
                     .build());
         }
 
-        /** A pod that is told to go is gone once it has ended and nothing holds it. */
+        /** A terminating pod is removed once it has finished and has no finalizer. */
         private void store(Pod pod) {
             TreeMap<Long, @Nullable Pod> versions = requireNonNull(pods.get(uid(pod)));
             if (versions.lastEntry().getValue() == null) {
@@ -227,7 +227,7 @@ class JobSimulationTest {
             return new PodBuilder(pod).editMetadata().withResourceVersion("" + revision).endMetadata().build();
         }
 
-        /** All memory is lost; a new controller lists what there is. */
+        /** Restarts the controller, which relists. */
         private void crash() {
             memory = JobMemory.NONE;
             jobsSeen = revision;
@@ -236,7 +236,7 @@ class JobSimulationTest {
 
         private void turn(int crashAfter) {
             writesUntilCrash = crashAfter;
-            // The copies go on by chance, but are never behind what the controller waits for.
+            // The caches advance randomly, but at least to the controller's expectations.
             jobsSeen += (long) (random.nextDouble() * (revision - jobsSeen + 1));
             podsSeen += (long) (random.nextDouble() * (revision - podsSeen + 1));
             Job seen = jobs.floorEntry(jobsSeen).getValue();
@@ -245,11 +245,11 @@ class JobSimulationTest {
             }
             long seenAt = jobs.floorKey(jobsSeen);
             try {
-                JobPicture picture = new JobPicture(seen, present(podsSeen), memory, now);
-                JobPlan plan = JobPlan.of(picture);
-                assertThat(idle(picture, plan)).as("nothing is done, and nothing will ever be: %s", plan).isFalse();
-                if (!staff(picture, plan.staffing())) {
-                    plan = JobPlan.withoutStaffing(picture);
+                JobSnapshot snapshot = new JobSnapshot(seen, present(podsSeen), memory, now);
+                JobPlan plan = JobPlan.of(snapshot);
+                assertThat(idle(snapshot, plan)).as("nothing is done, and nothing will ever be: %s", plan).isFalse();
+                if (!staff(snapshot, plan.podChanges())) {
+                    plan = JobPlan.withoutPodChanges(snapshot);
                 }
                 for (JobPod pod : plan.released()) {
                     write();
@@ -258,9 +258,9 @@ class JobSimulationTest {
                     }
                     untrack(pod.uid());
                 }
-                memory = memory.released(picture, plan);
-                if (!plan.status().equals(picture.status()) && report(seenAt, picture.status(), plan.status())) {
-                    memory = memory.reported(picture);
+                memory = memory.released(snapshot, plan);
+                if (!plan.status().equals(snapshot.status()) && report(seenAt, snapshot.status(), plan.status())) {
+                    memory = memory.reported(snapshot);
                 }
             } catch (Crash _) {
                 crash();
@@ -268,10 +268,10 @@ class JobSimulationTest {
         }
 
         /** Whether a job that should run has no pods whose events could wake it, and no time at which it wakes. */
-        private static boolean idle(JobPicture picture, JobPlan plan) {
-            return plan.staffing().created().isEmpty() && plan.released().isEmpty()
-                    && plan.status().equals(picture.status()) && plan.again() == null
-                    && picture.active().isEmpty() && picture.terminating() == 0 && !picture.terms().suspended();
+        private static boolean idle(JobSnapshot snapshot, JobPlan plan) {
+            return plan.podChanges().created().isEmpty() && plan.released().isEmpty()
+                    && plan.status().equals(snapshot.status()) && plan.again() == null
+                    && snapshot.active().isEmpty() && snapshot.terminating() == 0 && !snapshot.settings().suspended();
         }
 
         private void write() {
@@ -280,14 +280,14 @@ class JobSimulationTest {
             }
         }
 
-        /** Whether all was done; a pod that has changed since it was seen is not surplus. */
-        private boolean staff(JobPicture picture, Staffing staffing) {
-            for (JobPod pod : staffing.dismissed()) {
+        /** Returns whether all writes succeeded. A pod that has changed since it was read is not deleted as surplus. */
+        private boolean staff(JobSnapshot snapshot, PodChanges podChanges) {
+            for (JobPod pod : podChanges.dismissed()) {
                 write();
                 delete(pod.uid());
                 podsSeen = revision;
             }
-            for (JobPod pod : staffing.surplus()) {
+            for (JobPod pod : podChanges.surplus()) {
                 write();
                 Pod newest = requireNonNull(pods.get(pod.uid())).lastEntry().getValue();
                 if (newest != null && !newest.getMetadata().getResourceVersion()
@@ -300,21 +300,21 @@ class JobSimulationTest {
                 delete(pod.uid());
                 podsSeen = revision;
             }
-            for (int index : staffing.created()) {
+            for (int index : podChanges.created()) {
                 write();
-                create(picture, index);
+                create(snapshot, index);
                 podsSeen = revision;
             }
             return true;
         }
 
-        private void create(JobPicture picture, int index) {
+        private void create(JobSnapshot snapshot, int index) {
             String uid = "p" + pods.size();
-            Pod pod = new PodBuilder(JobPods.create(picture, index)).editMetadata().withName(uid).withUid(uid)
+            Pod pod = new PodBuilder(JobPods.create(snapshot, index)).editMetadata().withName(uid).withUid(uid)
                     .withCreationTimestamp(JobConditions.time(now)).endMetadata().build();
             List<Pod> active = present(revision).stream().filter(PodStates::active).toList();
             assertThat(active.size()).as("active pods before one more").isLessThan(job().getSpec().getParallelism());
-            if (index != JobMarks.NONE) {
+            if (index != JobPodMetadata.NONE) {
                 assertThat(active).as("pods of index %s", index).noneMatch(other -> index(other) == index);
                 String completed = job().getStatus() == null ? null : job().getStatus().getCompletedIndexes();
                 assertThat(IndexSet.parse(completed, 99).contains(index)).as("index %s is done", index).isFalse();
@@ -327,22 +327,22 @@ class JobSimulationTest {
         private void untrack(String uid) {
             TreeMap<Long, @Nullable Pod> versions = requireNonNull(pods.get(uid));
             Pod newest = versions.lastEntry().getValue();
-            if (newest != null && JobMarks.tracked(newest)) {
+            if (newest != null && JobPodMetadata.tracked(newest)) {
                 store(new PodBuilder(newest).editMetadata().withFinalizers(List.of()).endMetadata().build());
             }
         }
 
-        /** A status is written over the version that was seen, or not at all. */
+        /** Writes the status with optimistic locking. */
         private boolean report(long seenAt, JobStatus before, JobStatus after) {
             write();
             if (jobs.lastKey() != seenAt) {
                 return false;
             }
-            Set<String> booked = booked(after);
-            booked.removeAll(booked(before));
-            booked.forEach(uid -> assertThat(everBooked.add(uid)).as("%s is counted again", uid).isTrue());
-            Set<String> counted = booked(before);
-            counted.removeAll(booked(after));
+            Set<String> recorded = recorded(after);
+            recorded.removeAll(recorded(before));
+            recorded.forEach(uid -> assertThat(everBooked.add(uid)).as("%s is counted again", uid).isTrue());
+            Set<String> counted = recorded(before);
+            counted.removeAll(recorded(after));
             boolean indexed = after.getCompletedIndexes() != null
                     || "Indexed".equals(job().getSpec().getCompletionMode());
             int sum = Counts.of(after.getFailed()) - Counts.of(before.getFailed())
@@ -353,7 +353,7 @@ class JobSimulationTest {
             return true;
         }
 
-        private static Set<String> booked(JobStatus status) {
+        private static Set<String> recorded(JobStatus status) {
             Set<String> uids = new HashSet<>();
             var uncounted = status.getUncountedTerminatedPods();
             if (uncounted != null) {

@@ -2,7 +2,7 @@ package dev.highlander.controlplane.node.network;
 
 import java.io.IOException;
 
-/** Listens at a front and passes on what comes. */
+/** A userspace proxy for one address and port. */
 interface Forwarder extends AutoCloseable {
     /**
      * Opens the listener.
@@ -10,14 +10,14 @@ interface Forwarder extends AutoCloseable {
      * @throws java.net.BindException if the address is not this machine's, or its port is taken
      * @throws IOException if it cannot be opened for another reason
      */
-    static Forwarder open(Front.Listen listen, Backends backends) throws IOException {
+    static Forwarder open(Frontend.Listen listen, Backends backends) throws IOException {
         return switch (listen.protocol()) {
             case TCP -> TcpForwarder.open(listen, backends);
             case UDP -> UdpForwarder.open(listen, backends);
         };
     }
 
-    /** Listens no more: the port is free when this returns. Streams that are open go on to their end. Idempotent. */
+    /** Stops listening, and frees the port before returning. Open connections continue. Idempotent. */
     @Override
     void close();
 }

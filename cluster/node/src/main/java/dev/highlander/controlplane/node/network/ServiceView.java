@@ -2,9 +2,9 @@ package dev.highlander.controlplane.node.network;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.controlplane.node.network.Front.Backend;
-import dev.highlander.controlplane.node.network.Front.Listen;
-import dev.highlander.controlplane.node.network.Front.Protocol;
+import dev.highlander.controlplane.node.network.Frontend.Backend;
+import dev.highlander.controlplane.node.network.Frontend.Listen;
+import dev.highlander.controlplane.node.network.Frontend.Protocol;
 import dev.highlander.controlplane.node.network.dns.ClusterZone;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.informer.Informer;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Local copies of services, their endpoint slices and the namespaces. Thread-safe. */
+/** The informer caches of Services, EndpointSlices and Namespaces. Thread-safe. */
 final class ServiceView implements ClusterZone.Directory {
     private static final String OWNER = "kubernetes.io/service-name";
     private static final String BY_SERVICE = "service";
@@ -33,13 +33,13 @@ final class ServiceView implements ClusterZone.Directory {
 
     ServiceView(KubernetesClient client, Informers informers) {
         this.services = informers.watch(client, Service.class).index(BY_ADDRESS,
-                service -> Front.hasAddress(service) ? List.of(service.getSpec().getClusterIP()) : List.of()).start();
+                service -> Frontend.hasAddress(service) ? List.of(service.getSpec().getClusterIP()) : List.of()).start();
         this.slices = informers.watch(client, EndpointSlice.class).index(BY_SERVICE,
                 slice -> ownerOf(slice).stream().map(NamespacedName::toString).toList()).start();
         this.namespaces = informers.watch(client, Namespace.class).start();
     }
 
-    /** Tells of every service that is new, changed, or has other pods behind it. */
+    /** Reports each Service whose spec or endpoints change. */
     void follow(Consumer<NamespacedName> changed) {
         services.feed(service -> List.of(NamespacedName.of(service)), changed);
         slices.feed(ServiceView::ownerOf, changed);
@@ -74,27 +74,27 @@ final class ServiceView implements ClusterZone.Directory {
         return namespaces.get(name) != null;
     }
 
-    /** What no other cluster has. */
+    /** Returns the cluster's identity: the UID of {@code kube-system}. */
     String identity() {
         Namespace system = namespaces.get("kube-system");
         return system == null ? "unknown" : system.getMetadata().getUid();
     }
 
-    /** Where the API server answers as a service, if it is one. */
+    /** Returns the address of the {@code kubernetes} Service, if it exists. */
     Optional<Listen> apiServer() {
         Service service = service(API);
-        return service == null || !Front.hasAddress(service) || service.getSpec().getPorts().isEmpty()
+        return service == null || !Frontend.hasAddress(service) || service.getSpec().getPorts().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Listen(Protocol.TCP, service.getSpec().getClusterIP(),
                         service.getSpec().getPorts().getFirst().getPort()));
     }
 
-    /** Where the API server listens itself. */
+    /** Returns the API server's real endpoint. */
     Optional<Backend> apiServerItself() {
         Service service = service(API);
         return service == null
                 ? Optional.empty()
-                : Front.of(service, slices(service), "").stream().flatMap(front -> front.backends().stream())
+                : Frontend.of(service, slices(service), "").stream().flatMap(front -> front.backends().stream())
                         .findFirst();
     }
 

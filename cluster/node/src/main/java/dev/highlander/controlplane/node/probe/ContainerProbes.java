@@ -18,9 +18,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The probes of one run of one container, from its start to {@link #close()}.
+ * Runs the probes of one container attempt until {@link #close()}.
  *
- * <p>Each probe is asked at its own period, never twice at once. The startup probe holds the others back until it succeeds.
+ * <p>Each probe runs at its own period, and never overlaps itself. Liveness and readiness probes wait for the startup
+ * probe to succeed.
  */
 public final class ContainerProbes implements AutoCloseable {
     private final Attempt attempt;
@@ -42,11 +43,11 @@ public final class ContainerProbes implements AutoCloseable {
     private Optional<String> fatalFailure = Optional.empty();
 
     /**
-     * Probes that do not run yet.
+     * Creates the probes without starting them.
      *
      * @param changed called when {@link #health()} may have changed; must not block
-     * @param events  takes reason and message of a warning
-     * @param wasReady whether the container was ready when an earlier agent last said so
+     * @param events receives the reason and message of warnings
+     * @param wasReady whether an earlier agent last reported the container as ready
      */
     public ContainerProbes(Attempt attempt, Container container, Prober prober, TimeSource time, Runnable changed,
             BiConsumer<String, String> events, boolean wasReady) {
@@ -60,22 +61,21 @@ public final class ContainerProbes implements AutoCloseable {
         put(ProbeState.Kind.LIVENESS, container.getLivenessProbe(), false);
         put(ProbeState.Kind.READINESS, container.getReadinessProbe(), wasReady);
         if (wasReady && probes.containsKey(ProbeState.Kind.STARTUP)) {
-            states.put(ProbeState.Kind.STARTUP, ProbeState.believed(true));
+            states.put(ProbeState.Kind.STARTUP, ProbeState.restored(true));
         }
     }
 
-    /** Which run this is about. */
     public Attempt attempt() {
         return attempt;
     }
 
-    /** Begins to ask; a container that began some time ago has used up that much of its initial delays. */
+    /** Starts probing. Initial delays count from the container's start time. */
     public void start(Instant startedAt, InstantSource clock) {
         Duration age = Duration.between(startedAt, clock.instant());
         probes.forEach((kind, probe) -> schedule(kind, seconds(probe.getInitialDelaySeconds(), 0).minus(age)));
     }
 
-    /** What the answers so far add up to. */
+    /** Returns the combined probe results. */
     public synchronized Health health() {
         ProbeState startup = states.get(ProbeState.Kind.STARTUP);
         ProbeState liveness = states.get(ProbeState.Kind.LIVENESS);
@@ -97,12 +97,12 @@ public final class ContainerProbes implements AutoCloseable {
         asking.forEach(Thread::interrupt);
     }
 
-    private void put(ProbeState.Kind kind, @Nullable Probe probe, boolean believed) {
+    private void put(ProbeState.Kind kind, @Nullable Probe probe, boolean restored) {
         if (probe == null) {
             return;
         }
         probes.put(kind, probe);
-        states.put(kind, believed ? ProbeState.believed(true) : ProbeState.initial(kind));
+        states.put(kind, restored ? ProbeState.restored(true) : ProbeState.initial(kind));
 
     }
 
@@ -121,7 +121,7 @@ public final class ContainerProbes implements AutoCloseable {
 
     private synchronized void ask(ProbeState.Kind kind) {
         if (closed || health().verdict().isPresent()) {
-            return; // sentenced: no more questions
+            return; // the container is about to be killed
         }
         boolean held = kind != ProbeState.Kind.STARTUP && !health().started();
         boolean past = kind == ProbeState.Kind.STARTUP && health().started();
@@ -142,15 +142,15 @@ public final class ContainerProbes implements AutoCloseable {
     private void turn(ProbeState.Kind kind) {
         Probe probe = Objects.requireNonNull(probes.get(kind));
         try {
-            Answer answer = answer(probe);
-            apply(kind, probe, answer);
+            ProbeResult result = result(probe);
+            apply(kind, probe, result);
             schedule(kind, seconds(probe.getPeriodSeconds(), 10));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private Answer answer(Probe probe) throws InterruptedException {
+    private ProbeResult result(Probe probe) throws InterruptedException {
         Duration timeout = seconds(probe.getTimeoutSeconds(), 1);
         if (probe.getExec() != null) {
             return prober.exec(attempt, probe.getExec(), timeout);
@@ -162,28 +162,28 @@ public final class ContainerProbes implements AutoCloseable {
             return prober.tcp(attempt, container, probe.getTcpSocket(), timeout);
         }
         return probe.getGrpc() == null
-                ? Answer.bad("the probe has no handler; expected exec, httpGet, tcpSocket or grpc")
+                ? ProbeResult.bad("the probe has no handler; expected exec, httpGet, tcpSocket or grpc")
                 : prober.grpc(attempt, probe.getGrpc(), timeout);
     }
 
-    private void apply(ProbeState.Kind kind, Probe probe, Answer answer) {
+    private void apply(ProbeState.Kind kind, Probe probe, ProbeResult result) {
         boolean news;
-        String failure = kind.title() + " probe failed: " + answer.output();
+        String failure = kind.title() + " probe failed: " + result.output();
         synchronized (this) {
             if (closed) {
                 return;
             }
             Health before = health();
             states.computeIfPresent(kind,
-                    (_, state) -> state.after(answer.success(), number(probe.getSuccessThreshold(), 1),
+                    (_, state) -> state.after(result.success(), number(probe.getSuccessThreshold(), 1),
                             number(probe.getFailureThreshold(), 3)));
             news = !before.equals(health());
-            if (!answer.success() && kind != ProbeState.Kind.READINESS
+            if (!result.success() && kind != ProbeState.Kind.READINESS
                     && verdict(kind.title(), states.get(kind)).isPresent()) {
                 fatalFailure = Optional.of(failure);
             }
         }
-        if (!answer.success()) {
+        if (!result.success()) {
             events.accept("Unhealthy", failure);
         }
         if (news) {

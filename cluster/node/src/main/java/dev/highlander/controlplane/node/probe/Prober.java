@@ -38,10 +38,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Probes containers by command, TCP, HTTP or gRPC. Thread-safe; close it to let its connections go. */
+/** Runs exec, TCP, HTTP and gRPC probes. Thread-safe; close it to release its connections. */
 public final class Prober implements AutoCloseable {
     private static final int LONGEST_BODY = 10 * 1024;
-    /** Set by the client itself; users' values would be refused. */
+    /** Restricted headers, which the JDK's client sets itself and rejects from callers. */
     private static final Set<String> OWN_HEADERS = Set.of("host", "connection", "content-length", "expect", "upgrade");
 
     private final ContainerRuntime runtime;
@@ -49,17 +49,17 @@ public final class Prober implements AutoCloseable {
     private final HttpClient http;
 
     /**
-     * A prober.
+     * Creates a prober.
      *
-     * @param runtime where commands run
-     * @param address where containers listen that have no address of their own, unless a probe names a host
+     * @param runtime runs exec probes
+     * @param address the default host for pods without their own IP
      */
     public Prober(ContainerRuntime runtime, String address) {
         this.runtime = runtime;
         this.address = address;
         this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
-                .sslContext(trustingAnybody())
+                .sslContext(trustAllContext())
                 .executor(Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("node-probe-http-", 0).factory()))
                 .build();
     }
@@ -69,11 +69,11 @@ public final class Prober implements AutoCloseable {
         http.shutdownNow();
     }
 
-    /** Runs a command; success is exit code 0 within the time. */
-    Answer exec(Attempt attempt, ExecAction action, Duration timeout) throws InterruptedException {
+    /** Runs an exec probe, which succeeds on exit code 0 within the timeout. */
+    ProbeResult exec(Attempt attempt, ExecAction action, Duration timeout) throws InterruptedException {
         List<String> command = action.getCommand() == null ? List.of() : action.getCommand();
         if (command.isEmpty()) {
-            return Answer.bad("no command was given");
+            return ProbeResult.bad("no command was given");
         }
         try (Execution execution = runtime.exec(attempt, command)) {
             execution.input().close();
@@ -83,30 +83,30 @@ public final class Prober implements AutoCloseable {
                     task -> Thread.ofVirtual().name("node-exec-error").start(task));
             OptionalInt code = execution.await(timeout);
             if (code.isEmpty()) {
-                return Answer.bad("command " + command + " timed out after " + timeout.toSeconds() + "s");
+                return ProbeResult.bad("command " + command + " timed out after " + timeout.toSeconds() + "s");
             }
             // A background child of the command may hold its output open for ever.
             String said = output.completeOnTimeout("", 1, TimeUnit.SECONDS).join()
                     + error.completeOnTimeout("", 1, TimeUnit.SECONDS).join();
-            return new Answer(code.getAsInt() == 0, said);
+            return new ProbeResult(code.getAsInt() == 0, said);
         } catch (IOException | StartRefused e) {
-            return Answer.bad(String.valueOf(e.getMessage()));
+            return ProbeResult.bad(String.valueOf(e.getMessage()));
         }
     }
 
-    /** Connects; success is a connection. */
-    Answer tcp(Attempt attempt, Container container, TCPSocketAction action, Duration timeout) {
+    /** Runs a TCP probe, which succeeds if it can connect. */
+    ProbeResult tcp(Attempt attempt, Container container, TCPSocketAction action, Duration timeout) {
         String host = host(attempt, action.getHost());
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port(container, action.getPort())), (int) timeout.toMillis());
-            return Answer.good("");
+            return ProbeResult.good("");
         } catch (IOException | IllegalArgumentException e) {
-            return Answer.bad("dial tcp " + host + ": " + e.getMessage());
+            return ProbeResult.bad("dial tcp " + host + ": " + e.getMessage());
         }
     }
 
-    /** Gets; success is a status from 200 to 399. The certificate of an HTTPS server is not checked, as with Kubernetes. */
-    Answer http(Attempt attempt, Container container, HTTPGetAction action, Duration timeout)
+    /** Runs an HTTP probe, which succeeds on status 200 to 399. As in Kubernetes, certificates are not verified. */
+    ProbeResult http(Attempt attempt, Container container, HTTPGetAction action, Duration timeout)
             throws InterruptedException {
         try {
             HttpRequest request = request(attempt, container, action, timeout);
@@ -115,22 +115,22 @@ public final class Prober implements AutoCloseable {
                 int status = response.statusCode();
                 String said = new String(body.readNBytes(LONGEST_BODY), StandardCharsets.UTF_8);
                 return status >= 200 && status < 400
-                        ? Answer.good(said)
-                        : Answer.bad("HTTP probe failed with statuscode: " + status);
+                        ? ProbeResult.good(said)
+                        : ProbeResult.bad("HTTP probe failed with statuscode: " + status);
             }
         } catch (IOException | IllegalArgumentException | URISyntaxException e) {
-            return Answer.bad(
+            return ProbeResult.bad(
                     "Get \"" + action.getPath() + "\": " + (e.getMessage() == null ? e.toString() : e.getMessage()));
         }
     }
 
     /** Calls the gRPC health service; success is {@code SERVING}. */
-    Answer grpc(Attempt attempt, GRPCAction action, Duration timeout) {
+    ProbeResult grpc(Attempt attempt, GRPCAction action, Duration timeout) {
         return GrpcHealthCheck.call(host(attempt, null), action.getPort(),
                 action.getService() == null ? "" : action.getService(), timeout);
     }
 
-    /** The port of that number or name. */
+    /** Resolves a numeric or named container port. */
     static int port(Container container, @Nullable IntOrString port) {
         if (port == null) {
             throw new IllegalArgumentException("no port was given");
@@ -181,18 +181,21 @@ public final class Prober implements AutoCloseable {
         }
     }
 
-    private static SSLContext trustingAnybody() {
+    private static SSLContext trustAllContext() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new X509ExtendedTrustManager[]{new Gullible()}, new SecureRandom());
+            context.init(null, new X509ExtendedTrustManager[]{new TrustAllManager()}, new SecureRandom());
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK has no TLS", e);
         }
     }
 
-    /** Believes every server: a probe asks whether somebody answers, not who. An extended manager, so that names are not checked. */
-    private static final class Gullible extends X509ExtendedTrustManager {
+    /**
+     * Trusts every server, because a probe checks health and not identity. As an extended trust manager, it also skips
+     * hostname verification.
+     */
+    private static final class TrustAllManager extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.controlplane.node.network.Front.Backend;
-import dev.highlander.controlplane.node.network.Front.Listen;
-import dev.highlander.controlplane.node.network.Front.Protocol;
+import dev.highlander.controlplane.node.network.Frontend.Backend;
+import dev.highlander.controlplane.node.network.Frontend.Listen;
+import dev.highlander.controlplane.node.network.Frontend.Protocol;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testsupport.Ports;
 import java.io.IOException;
@@ -73,7 +73,7 @@ class ForwarderTest {
     @ParameterizedTest
     @EnumSource
     void whoHasClosedListensNoMore(Protocol protocol) throws Exception {
-        Listen listen = new Listen(protocol, "127.0.72.1", 7272); // below the ports that others get by chance
+        Listen listen = new Listen(protocol, "127.0.72.1", 7272); // below the ephemeral port range
         for (int i = 0; i < 100; i++) {
             try (Forwarder _ = Forwarder.open(listen, backends)) {
                 assertThatThrownBy(() -> Forwarder.open(listen, backends)).isInstanceOf(BindException.class);

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Likes places near pods that the pod wishes to be near, or that wish (or need) to be near it; dislikes the opposite. Each pod in a
- * place counts with the weight of the wish; a standing pod's need counts 1.
+ * Scores nodes by preferred pod affinity and anti-affinity, both the incoming pod's and that of existing pods. Each
+ * matching pod in a domain adds the term's weight. An existing pod's required affinity has weight 1.
  */
 final class PodAffinityScore implements Score {
     @Override
@@ -22,9 +22,9 @@ final class PodAffinityScore implements Score {
 
     @Override
     public long @Nullable [] marks(PodFacts pod, Cluster cluster, List<NodeState> nodes) {
-        // By label, then by its value: the sum of weights.
+        // The sum of weights, by topology key and domain.
         Map<String, Map<String, Long>> sums = new HashMap<>();
-        addOwnWishes(pod, cluster, sums);
+        addOwnPreferences(pod, cluster, sums);
         addOthers(pod, cluster, sums);
         if (sums.isEmpty()) {
             return null;
@@ -50,12 +50,12 @@ final class PodAffinityScore implements Score {
         return marks;
     }
 
-    private static void addOwnWishes(PodFacts pod, Cluster cluster, Map<String, Map<String, Long>> sums) {
-        for (AffinityPreference wish : pod.demands().wishes()) {
-            for (String namespace : cluster.namespacesOf(wish.term())) {
-                cluster.groups(namespace).forEach((group, stand) -> {
-                    if (wish.term().pods().matches(group.labels())) {
-                        add(sums, wish.term(), wish.weight(), stand);
+    private static void addOwnPreferences(PodFacts pod, Cluster cluster, Map<String, Map<String, Long>> sums) {
+        for (AffinityPreference preference : pod.demands().wishes()) {
+            for (String namespace : cluster.namespacesOf(preference.term())) {
+                cluster.groups(namespace).forEach((group, perNode) -> {
+                    if (preference.term().pods().matches(group.labels())) {
+                        add(sums, preference.term(), preference.weight(), perNode);
                     }
                 });
             }
@@ -68,21 +68,21 @@ final class PodAffinityScore implements Score {
         }
         String namespace = pod.name().namespace();
         Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
-        cluster.preferredTerms().forEach(namespace, (wish, stand) -> {
-            if (wish.term().matches(namespace, namespaceLabels, pod.labels())) {
-                add(sums, wish.term(), wish.weight(), stand);
+        cluster.preferredTerms().forEach(namespace, (preference, perNode) -> {
+            if (preference.term().matches(namespace, namespaceLabels, pod.labels())) {
+                add(sums, preference.term(), preference.weight(), perNode);
             }
         });
-        cluster.nearTerms().forEach(namespace, (term, stand) -> {
+        cluster.nearTerms().forEach(namespace, (term, perNode) -> {
             if (term.matches(namespace, namespaceLabels, pod.labels())) {
-                add(sums, term, 1, stand);
+                add(sums, term, 1, perNode);
             }
         });
     }
 
     private static void add(Map<String, Map<String, Long>> sums, AffinityTerm term, long weight,
-            Map<NodeState, Integer> stand) {
-        stand.forEach((node, count) -> {
+            Map<NodeState, Integer> perNode) {
+        perNode.forEach((node, count) -> {
             String value = node.place(term.topologyKey());
             if (value != null) {
                 sums.computeIfAbsent(term.topologyKey(), _ -> new HashMap<>()).merge(value, weight * count, Long::sum);

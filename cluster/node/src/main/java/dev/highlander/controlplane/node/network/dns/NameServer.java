@@ -15,15 +15,15 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cluster's name server: listens for questions, in datagrams and in streams, and sends what {@link Resolution} answers. */
+/** The cluster DNS server: receives queries over UDP and TCP, and passes them to {@link Resolution}. */
 public final class NameServer implements AutoCloseable {
-    /** The port of the domain name system. */
+    /** The standard DNS port. */
     public static final int PORT = 53;
     private static final Logger log = LoggerFactory.getLogger(NameServer.class);
     private static final int LARGEST = 65_535;
-    /** What comes while so many questions are being answered is lost; resolvers ask again. */
+    /** The limit on concurrent UDP queries. Further ones are dropped, and resolvers retry. */
     private static final int MOST_AT_ONCE = 512;
-    private static final int SILENCE = (int) Duration.ofSeconds(10).toMillis();
+    private static final int IDLE_TIMEOUT = (int) Duration.ofSeconds(10).toMillis();
 
     private final DatagramSocket datagrams;
     private final ServerSocket streams;
@@ -40,12 +40,12 @@ public final class NameServer implements AutoCloseable {
     }
 
     /**
-     * Begins to listen.
+     * Starts listening.
      *
-     * @param address an address of this machine
-     * @param port {@link #PORT}, or 0 for any that is free
-     * @param resolution answers questions; they wait for it
-     * @throws java.net.BindException if somebody else listens there, or we may not
+     * @param address a local address
+     * @param port {@link #PORT}, or 0 for a free port
+     * @param resolution the resolver; queries wait until it is available
+     * @throws java.net.BindException if the port is in use or not permitted
      */
     public static NameServer open(InetAddress address, int port, CompletableFuture<Resolution> resolution)
             throws IOException {
@@ -65,7 +65,6 @@ public final class NameServer implements AutoCloseable {
         return server;
     }
 
-    /** Where it listens. */
     public int port() {
         return datagrams.getLocalPort();
     }
@@ -88,7 +87,7 @@ public final class NameServer implements AutoCloseable {
             try {
                 datagrams.receive(packet);
             } catch (IOException e) {
-                log.debug("a question was not received: {}", e.toString());
+                log.debug("cannot receive a DNS query: {}", e.toString());
                 continue;
             }
             byte[] query = new byte[packet.getLength()];
@@ -118,22 +117,22 @@ public final class NameServer implements AutoCloseable {
                 Socket client = streams.accept();
                 Thread.ofVirtual().name("names-stream").start(() -> serve(client));
             } catch (IOException e) {
-                log.debug("a stream of questions was not accepted: {}", e.toString());
+                log.debug("cannot accept a DNS connection: {}", e.toString());
             }
         }
     }
 
     private void serve(Socket client) {
         try (client) {
-            client.setSoTimeout(SILENCE);
+            client.setSoTimeout(IDLE_TIMEOUT);
             DataInputStream in = new DataInputStream(client.getInputStream());
             while (true) {
                 StreamMessages.write(resolution.join().answer(StreamMessages.read(in), true), client.getOutputStream());
             }
         } catch (EOFException _) {
-            log.trace("a stream of questions has ended");
+            log.trace("a DNS connection was closed");
         } catch (IOException | RuntimeException e) {
-            log.debug("a stream of questions broke off: {}", e.toString());
+            log.debug("a DNS connection failed: {}", e.toString());
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.node.network.dns;
 
-import dev.highlander.controlplane.node.network.dns.ClusterZone.Meaning;
-import dev.highlander.controlplane.node.network.dns.ClusterZone.Place;
+import dev.highlander.controlplane.node.network.dns.ClusterZone.Lookup;
+import dev.highlander.controlplane.node.network.dns.ClusterZone.SrvTarget;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -24,11 +24,11 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
-/** Writes answers from what a {@link ClusterZone} says. */
+/** Builds DNS responses from {@link ClusterZone} lookups. */
 final class ZoneAnswers {
-    /** Seconds for which an answer may be remembered, as of CoreDNS: pods come and go. */
-    private static final long REMEMBER = 5;
-    /** What others may send us at once without a stream. */
+    /** The TTL in seconds. It is short, as in CoreDNS, because pods change often. */
+    private static final long TTL_SECONDS = 5;
+    /** The advertised EDNS UDP payload size. */
     private static final int PAYLOAD = 1232;
     private static final Name ADDRESS = Name.fromConstantString("in-addr.arpa.");
     private static final Name SERVER = Name.fromConstantString("ns.dns.cluster.local.");
@@ -38,21 +38,21 @@ final class ZoneAnswers {
     private final String identity;
 
     /**
-     * Answers for a zone.
+     * Creates the responder.
      *
-     * @param identity which cluster this is, told to who asks {@code cluster.local} for texts
+     * @param identity the cluster's identity, served as the TXT record of {@code cluster.local}
      */
     ZoneAnswers(ClusterZone zone, String identity) {
         this.zone = zone;
         this.identity = identity;
     }
 
-    /** Whether a name is the cluster's. */
+    /** Whether a name is in the cluster domain. */
     static boolean concerns(Name name) {
         return name.subdomain(ClusterZone.ORIGIN);
     }
 
-    /** The answer to whose address that is, or null if it is none of the cluster's services. */
+    /** Answers a PTR query for a cluster IP. Returns null for any other query. */
     @Nullable
     Message reverse(Message query) {
         Name name = query.getQuestion().getName();
@@ -66,35 +66,35 @@ final class ZoneAnswers {
             return null;
         }
         Message answer = reply(query);
-        answer.addRecord(new PTRRecord(name, DClass.IN, REMEMBER, service), Section.ANSWER);
+        answer.addRecord(new PTRRecord(name, DClass.IN, TTL_SECONDS, service), Section.ANSWER);
         return answer;
     }
 
-    /** The answer, without what an alias leads to outside of the cluster. */
+    /** Answers a query, without following CNAMEs. */
     Message answer(Message query) {
         Record question = query.getQuestion();
         Name name = question.getName();
         Message answer = reply(query);
         answer.getHeader().setFlag(Flags.AA);
         int type = question.getType();
-        Meaning meaning = zone.look(labels(name));
-        switch (meaning) {
-            case Meaning.Nothing() -> answer.getHeader().setRcode(Rcode.NXDOMAIN);
-            case Meaning.Domain() -> {
+        Lookup lookup = zone.look(labels(name));
+        switch (lookup) {
+            case Lookup.Nothing() -> answer.getHeader().setRcode(Rcode.NXDOMAIN);
+            case Lookup.Domain() -> {
                 if (name.equals(ClusterZone.ORIGIN) && type == Type.TXT) {
-                    answer.addRecord(new TXTRecord(name, DClass.IN, REMEMBER, identity), Section.ANSWER);
+                    answer.addRecord(new TXTRecord(name, DClass.IN, TTL_SECONDS, identity), Section.ANSWER);
                 }
             }
-            case Meaning.Hosts(List<String> addresses) -> {
+            case Lookup.Hosts(List<String> addresses) -> {
                 if (type == Type.A || type == Type.ANY) {
                     addresses.forEach(one -> answer.addRecord(host(name, one), Section.ANSWER));
                 }
             }
-            case Meaning.Alias(Name target) -> answer.addRecord(new CNAMERecord(name, DClass.IN, REMEMBER, target),
+            case Lookup.Alias(Name target) -> answer.addRecord(new CNAMERecord(name, DClass.IN, TTL_SECONDS, target),
                     Section.ANSWER);
-            case Meaning.Places(List<Place> places) -> {
+            case Lookup.SrvTargets(List<SrvTarget> places) -> {
                 if (type == Type.SRV || type == Type.ANY) {
-                    places.forEach(place -> answer.addRecord(new SRVRecord(name, DClass.IN, REMEMBER, 0,
+                    places.forEach(place -> answer.addRecord(new SRVRecord(name, DClass.IN, TTL_SECONDS, 0,
                             100 / places.size(), place.port(), place.host()), Section.ANSWER));
                     places.stream().map(place -> host(place.host(), place.address())).distinct()
                             .forEach(one -> answer.addRecord(one, Section.ADDITIONAL));
@@ -102,13 +102,13 @@ final class ZoneAnswers {
             }
         }
         if (answer.getSection(Section.ANSWER).isEmpty()) {
-            answer.addRecord(new SOARecord(ClusterZone.ORIGIN, DClass.IN, REMEMBER, SERVER, CONTACT, 1, 7200, 1800,
-                    86_400, REMEMBER), Section.AUTHORITY);
+            answer.addRecord(new SOARecord(ClusterZone.ORIGIN, DClass.IN, TTL_SECONDS, SERVER, CONTACT, 1, 7200, 1800,
+                    86_400, TTL_SECONDS), Section.AUTHORITY);
         }
         return answer;
     }
 
-    /** An empty answer to a query. */
+    /** Returns an empty response to a query. */
     static Message reply(Message query) {
         Message reply = new Message(query.getHeader().getID());
         reply.getHeader().setFlag(Flags.QR);
@@ -128,13 +128,13 @@ final class ZoneAnswers {
     private static ARecord host(Name name, String address) {
         try {
             // A literal is parsed, never looked up.
-            return new ARecord(name, DClass.IN, REMEMBER, InetAddress.getByName(address));
+            return new ARecord(name, DClass.IN, TTL_SECONDS, InetAddress.getByName(address));
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("address " + address + " of " + name, e);
         }
     }
 
-    /** The labels below the cluster's domain, in small letters. */
+    /** Returns the labels below the cluster domain, in lower case. */
     private static List<String> labels(Name name) {
         List<String> labels = new ArrayList<>();
         int own = name.labels() - ClusterZone.ORIGIN.labels();

@@ -16,16 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the directories of attempts that have not ended: collects output when it grows, and settles what is over.
+ * Watches the directories of running attempts: collects new output, and finalizes attempts that have exited.
  *
- * <p>One thread, woken by the kernel (inotify). Once a second it also looks whether a supervisor has gone without a word, and
- * whether a wake-up was missed.
+ * <p>One thread waits on inotify. It also polls once a second, for killed supervisors and missed events.
  */
 final class AttemptWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AttemptWatch.class);
     private static final long SWEEP_MILLIS = 1000;
-    /** Wake-ups are taken in bunches, so that a container that writes without pause does not cost a core of ours. */
-    private static final long BUNCH_MILLIS = 10;
+    /**
+     * Events are batched over this interval, so that a container that logs continuously does not cost the agent a core.
+     */
+    private static final long BATCH_MILLIS = 10;
 
     private final WatchService service;
     private final Supervision supervision;
@@ -65,7 +66,7 @@ final class AttemptWatch implements AutoCloseable {
         return Optional.ofNullable(live.get(attempt)).map(Watched::output);
     }
 
-    /** Ends the watch of an attempt that is settled. */
+    /** Stops watching a finalized attempt. */
     void forget(Attempt attempt) {
         Watched watched = live.remove(attempt);
         if (watched != null) {
@@ -94,9 +95,9 @@ final class AttemptWatch implements AutoCloseable {
             while (!Thread.currentThread().isInterrupted()) {
                 WatchKey key = service.poll(SWEEP_MILLIS, TimeUnit.MILLISECONDS);
                 if (key != null) {
-                    TimeUnit.MILLISECONDS.sleep(BUNCH_MILLIS);
+                    TimeUnit.MILLISECONDS.sleep(BATCH_MILLIS);
                     key.pollEvents();
-                    key.reset(); // before looking: what comes after wakes us again
+                    key.reset(); // Reset first, so that later changes trigger another event.
                     Watched watched = byKey.get(key);
                     if (watched != null) {
                         look(watched);
@@ -110,7 +111,7 @@ final class AttemptWatch implements AutoCloseable {
                 }
             }
         } catch (InterruptedException | ClosedWatchServiceException _) {
-            log.debug("the watch over processes ends");
+            log.debug("stopped watching processes");
         }
     }
 
@@ -129,7 +130,7 @@ final class AttemptWatch implements AutoCloseable {
         }
     }
 
-    /** A full disk fails every sweep. */
+    /** Logs only the first failure, because a full disk fails every poll. */
     private static void warnOnce(Watched watched, String format, IOException failure) {
         if (!watched.warned().getAndSet(true)) {
             log.warn(format, watched.directory().attempt(), failure.toString());
@@ -141,7 +142,7 @@ final class AttemptWatch implements AutoCloseable {
             supervision.settle(watched.directory(), watched.output());
         } catch (IOException e) {
             // Tried again by the next sweep.
-            warnOnce(watched, "cannot settle container {}: {}", e);
+            warnOnce(watched, "cannot record the exit of container {}: {}", e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
