@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.apiserver.access;
 
 import dev.highlander.controlplane.apiserver.request.RequestInfo;
+import java.util.List;
 
 /**
  * The attributes of a request that authorization depends on.
@@ -41,7 +42,8 @@ public record Attributes(String verb, String group, String resource, String subr
     /** As in Kubernetes, a list or watch that selects only {@code metadata.name} is authorized for that name. */
     private static String name(RequestInfo.Resource resource) {
         String fields = resource.query().get("fieldSelector");
-        return resource.name().isEmpty() && fields.startsWith(ONE) && fields.indexOf(',') < 0
+        return resource.name().isEmpty() && List.of("list", "watch").contains(resource.verb())
+                && fields.startsWith(ONE) && fields.indexOf(',') < 0
                 ? fields.substring(ONE.length())
                 : resource.name();
     }

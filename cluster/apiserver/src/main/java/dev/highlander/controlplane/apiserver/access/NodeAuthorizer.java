@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.identity.User;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -94,7 +95,7 @@ public final class NodeAuthorizer implements Authorizer {
                 return Decision.allow(""); // NodeRestriction admits only mirror pods
             }
             // Require the node's own selector: other nodes' pods would reveal the names of their Secrets.
-            return decide(READ.contains(asked.verb()) && asked.fields().contains("spec.nodeName=" + node),
+            return decide(READ.contains(asked.verb()) && selectsNode(asked.fields(), node),
                     "can only list and watch pods with field selector spec.nodeName=" + node);
         }
         ObjectNode pod = cluster.get("pods", asked.namespace(), asked.name());
@@ -107,6 +108,11 @@ public final class NodeAuthorizer implements Authorizer {
         };
         // Allow requests for a missing pod: the 404 reveals nothing.
         return decide(may && (own || pod == null), "pod is not bound to node '" + node + "'");
+    }
+
+    /** A backslash could escape a comma, and so hide the term in another term's value. */
+    private static boolean selectsNode(String selector, String node) {
+        return !selector.contains("\\") && List.of(selector.split(",", -1)).contains("spec.nodeName=" + node);
     }
 
     private boolean isNeeded(String node, Attributes asked) {

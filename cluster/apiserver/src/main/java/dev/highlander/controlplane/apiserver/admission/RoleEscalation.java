@@ -1,8 +1,9 @@
 package dev.highlander.controlplane.apiserver.admission;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.access.Attributes;
 import dev.highlander.controlplane.apiserver.access.Authorizer;
@@ -12,7 +13,6 @@ import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents RBAC privilege escalation. To write a role, a user needs all of its permissions or the {@code escalate}
@@ -35,18 +35,19 @@ public final class RoleEscalation implements AdmissionStep {
         }
         switch (request.kind().plural()) {
             case "roles", "clusterroles" -> {
-                if (!object.path("rules").equals(rulesOf(request.old()))) {
+                JsonNode old = requireNonNullElse(request.old(), Json.object());
+                if (!object.path("rules").equals(old.path("rules"))) {
                     require(request, "escalate", request.kind().plural(), request.name(), object.path("rules"));
+                }
+                // An aggregation rule can select any role, also one that is created later.
+                if (object.has("aggregationRule") && !object.path("aggregationRule").equals(old.path("aggregationRule"))) {
+                    require(request, "escalate", request.kind().plural(), request.name(), everything());
                 }
             }
             case "rolebindings", "clusterrolebindings" -> requireRole(request, object.path("roleRef"), cluster);
             default -> {
             }
         }
-    }
-
-    private static JsonNode rulesOf(@Nullable ObjectNode role) {
-        return role == null ? MissingNode.getInstance() : role.path("rules");
     }
 
     private void requireRole(AdmissionRequest request, JsonNode reference, ClusterReader cluster) {

@@ -176,4 +176,27 @@ class AccessTest {
         assertThat(ask(a, "POST", "/api/v1/namespaces/kube-system/services",
                 "{'metadata':{'name':'other'},'spec':{'ports':[{'port':53}]}}", Map.of()).status()).isEqualTo(403);
     }
+
+    @Test
+    void aNodeCannotListThePodsOfOtherNodesByASimilarSelector() throws Exception {
+        TrustedUser node = new TrustedUser("system:node:n1", List.of("system:nodes"));
+        for (String selector : List.of("spec.nodeName%3Dn10", "metadata.name!%3Dx%5C,spec.nodeName%3Dn1")) {
+            assertThat(ask(node, "GET", "/api/v1/pods?fieldSelector=" + selector, "", Map.of()).status())
+                    .isEqualTo(403);
+        }
+    }
+
+    @Test
+    void neitherAFieldSelectorNorAnAggregationRuleWidensARole() throws Exception {
+        admin("POST", RBAC + "clusterroles", "{'metadata':{'name':'own'},'rules':[{'apiGroups':['*'],"
+                + "'resources':['configmaps','clusterroles'],'resourceNames':['own'],'verbs':['create','patch']}]}", 201);
+        admin("POST", RBAC + "clusterrolebindings", "{'metadata':{'name':'own'},'roleRef':{'kind':'ClusterRole',"
+                + "'name':'own'},'subjects':[{'kind':'User','name':'jane'}]}", 201);
+
+        assertThat(jane("PATCH", RBAC + "clusterroles/own", "{'metadata':{'labels':{'a':'b'}}}")).isEqualTo(200);
+        assertThat(jane("POST", CORE + "configmaps?fieldSelector=metadata.name%3Down", "{'metadata':{'name':'other'}}"))
+                .isEqualTo(403);
+        assertThat(jane("PATCH", RBAC + "clusterroles/own", "{'aggregationRule':{'clusterRoleSelectors':[{}]}}"))
+                .isEqualTo(403);
+    }
 }
