@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A group's leases for who takes no part: each step goes to the leader, wherever that is, and into the log. Nobody is woken here. The admin stays
- * its maker's and is not closed with the store.
+ * A group's leases for a client that is not a member. Each request is sent to the current leader and appended to the
+ * log. The store delivers no change notifications, and closing it does not close the {@link RaftAdmin}.
  */
 final class AdminLeaseStore implements LeaseStore {
     private final RaftAdmin admin;

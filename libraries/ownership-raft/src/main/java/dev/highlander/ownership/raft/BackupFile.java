@@ -25,9 +25,10 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * A backup of one group: a format line, then the group's name, its members, the last term and index, a snapshot, and the CRC-32C of those.
+ * A backup of one group: a format line, then the group's name, its members, the last term and index, a snapshot, and
+ * the CRC-32C of those.
  *
- * @param members those of the group when it was saved
+ * @param members the group's members at the time of the backup
  * @param last the last entry that the state includes
  */
 record BackupFile(String group, List<RaftMember> members, TermIndex last, GroupState state) {

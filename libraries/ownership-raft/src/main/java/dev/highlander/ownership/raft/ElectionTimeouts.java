@@ -39,7 +39,7 @@ final class ElectionTimeouts {
         replicas.forEach(replica -> groups.put(replica, new ElectionBackoff(configured)));
     }
 
-    /** Looks at each group; to be called a few times a second. */
+    /** Updates each group's timeouts. Call it a few times a second. */
     synchronized void adjust(long now) {
         Timeouts first = configured;
         for (Map.Entry<RaftReplica, ElectionBackoff> group : groups.entrySet()) {
@@ -63,7 +63,7 @@ final class ElectionTimeouts {
                 silence(info));
     }
 
-    /** As {@link Observation#silence}. */
+    /** Computes {@link Observation#silence}. */
     static Duration silence(DivisionInfo info) {
         // Ratis cannot describe a group that it has added but not yet started.
         if (info.getCurrentRole() == null) {
@@ -87,7 +87,8 @@ final class ElectionTimeouts {
             return;
         }
         try {
-            // Ratis reads both without a lock, and its timer ends if the longest is below the shortest.
+            // Ratis reads both fields without a lock, and its election timer dies if it sees a maximum below the
+            // minimum.
             set(division, "rpcTimeoutMin", configured.shortest());
             set(division, "rpcTimeoutMax", timeouts.longest());
             set(division, "rpcTimeoutMin", timeouts.shortest());

@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A node's configuration out of environment variables: {@link RaftConfig#builder(Map)}. None of them holds a secret, so values are shown. */
+/**
+ * Reads a node's configuration from environment variables, for {@link RaftConfig#builder(Map)}. None of them holds a
+ * secret, so error messages quote their values.
+ */
 final class EnvironmentSettings {
     private static final String ID = "HIGHLANDER_ID";
     private static final String HOSTNAME = "HOSTNAME";
@@ -124,7 +127,10 @@ final class EnvironmentSettings {
         return Integer.parseInt(text);
     }
 
-    /** As the controller derives it: a longer lease is for slow machines, where the Raft leader must last too. */
+    /**
+     * Scales the election timeout with the lease TTL, as the controller does. A long TTL suggests slow machines, which
+     * also need more time between heartbeats.
+     */
     private static Duration electionTimeout(Duration ttl) {
         return Duration.ofMillis(Math.clamp(ttl.toMillis() * 15 / 100, 150, 1500));
     }

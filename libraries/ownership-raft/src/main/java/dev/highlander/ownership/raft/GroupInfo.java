@@ -26,7 +26,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** What Ratis tells of a group on a node, in our words: of this node's own part, or of another's as it answers. */
+/** Converts Ratis' information about a group, from the local server or a peer's response, to this library's types. */
 record GroupInfo(RoleInfoProto role, LogInfoProto log, RaftConfigurationProto conf,
         Collection<CommitInfoProto> commits) {
 
@@ -62,12 +62,12 @@ record GroupInfo(RoleInfoProto role, LogInfoProto log, RaftConfigurationProto co
         Set<String> voters = new HashSet<>();
         Set<String> listeners = new HashSet<>();
         members(node).forEach(member -> (member.votes() ? voters : listeners).add(member.id()));
-        // While a change is on its way, those of before vote, too.
+        // During joint consensus, the members of the old configuration vote too.
         conf.getOldPeersList().forEach(old -> voters.add(id(old.getId())));
         return new GroupReport.Part(term(), leader(node), voters, listeners, last());
     }
 
-    /** The place in the log up to which the newest snapshot goes; -1 if there is none. */
+    /** The last log index in the latest snapshot; -1 if there is no snapshot. */
     long snapshot() {
         return log.hasLastSnapshot() ? log.getLastSnapshot().getIndex() : -1;
     }

@@ -31,19 +31,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings this node into one group, and back into it; and while it leads, runs the {@link MembershipManager}. What is decided is decided
- * by {@link Admission}; here it is asked and done, on a thread of its own that keeps real time, as Ratis does.
+ * Manages this node's membership in one group: it bootstraps, joins or rejoins the group, reopens a failed log, and
+ * runs the {@link MembershipManager} while the node is the leader.
+ *
+ * <p>{@link Admission} makes the decisions. This class queries the peers and acts, on its own thread, which uses the
+ * system clock as Ratis does.
  */
 final class GroupKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupKeeper.class);
     private static final long FIRST_PAUSE_MILLIS = 50;
     private static final long LONGEST_PAUSE_MILLIS = 1_000;
     private static final long LONGEST_PAUSE_OUTSIDE_MILLIS = 250;
-    /** Before a node begins a group, for the others to look as well: who has not seen that nobody had a log must let itself be taken out first. */
+    /**
+     * How long the first node delays the bootstrap, so that its peers also see that no member has a log. A peer that
+     * misses this must be removed from the group before it can join.
+     */
     private static final Duration LINGER = Duration.ofMillis(3 * LONGEST_PAUSE_OUTSIDE_MILLIS);
-    /** A change of members takes some round trips, and is not in a hurry. */
+    /** The minimum timeout of a membership change, which takes several round trips and is not urgent. */
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(2);
-    /** Without a leader for so long, a node asks whether the others have one. */
+    /** After this long without a leader, a node asks its peers whether they have one. */
     private static final Duration LONELY = Duration.ofSeconds(5);
     private static final Duration TOLD_AGAIN = Duration.ofMinutes(1);
 
@@ -62,7 +68,7 @@ final class GroupKeeper implements AutoCloseable {
     private volatile @Nullable Thread thread;
     private volatile boolean closed;
     private volatile String waiting = "";
-    // Of the keeper's thread.
+    // Confined to the maintenance thread.
     private @Nullable Origin origin;
     private final Set<String> without = new HashSet<>();
     private @Nullable Long mayBeginSince;
@@ -91,9 +97,11 @@ final class GroupKeeper implements AutoCloseable {
     }
 
     /**
-     * Goes on where this node's log ends, if it has one. Before it listens: who asks must never hear that a node with a log has none.
+     * Opens this node's existing log, if any. Call it before the server listens, so that a node with a log never
+     * reports that it has none.
      *
-     * @throws IOException if the log needs an operator; says what can be done. A failing disk is waited for instead
+     * @throws IOException if the log needs manual repair; the message gives the remedy. Disk failures are retried in
+     *     the background instead
      */
     void resume() throws IOException {
         if (!config.discovery().watched()) {
@@ -122,7 +130,7 @@ final class GroupKeeper implements AutoCloseable {
         return replica == other;
     }
 
-    /** What this node waits for before it takes part; empty if for nothing. */
+    /** Why this node is not participating in the group; empty if it is. */
     String waiting() {
         String failure = storage.failure();
         return failure.isEmpty() ? waiting : failure;
@@ -155,7 +163,7 @@ final class GroupKeeper implements AutoCloseable {
             } catch (IOException | RaftException e) {
                 waitFor(RaftAdmin.reason(e));
             } catch (RuntimeException e) {
-                // Ratis throws when its log closes under a query. This thread must live to reopen it.
+                // Ratis throws if its log closes during a query. This thread must survive to reopen the log.
                 LOG.warn("group={} event=raft-maintenance-failed node={}", group, config.id(), e);
             } catch (InterruptedException e) {
                 return;
@@ -169,10 +177,10 @@ final class GroupKeeper implements AutoCloseable {
         }
     }
 
-    // ---- Coming in
 
     private void admit() throws IOException, InterruptedException {
-        // A vote of a former life may be on its way for one election's time: what is asked before may not tell of it yet.
+        // A vote cast before a restart can be in flight for one election timeout. Until then, the peers' reports may
+        // not reflect it.
         Duration age = Duration.ofNanos(System.nanoTime() - started);
         if (age.compareTo(config.electionMax()) < 0) {
             return;
@@ -192,7 +200,8 @@ final class GroupKeeper implements AutoCloseable {
                     admin.remove(config.id());
                 }
                 case Admission.Step.Join(boolean listed) -> {
-                    // Before it is let in: another life of this id may have read more, and whoever does not read all must not vote.
+                    // Announce the supported version before joining. An earlier process with this id may have announced
+                    // a higher one, and a node that cannot read every entry must not vote.
                     admin.propose(new Command.Announce(config.id(), replica.reads()));
                     found(Origin.joined(group), "joins");
                     joining = !listed;
@@ -205,7 +214,10 @@ final class GroupKeeper implements AutoCloseable {
         }
     }
 
-    /** Whether a node that began before this one's start may still count a vote of a former life: its timeout may have backed off. */
+    /**
+     * Whether a peer that bootstrapped before this process started may still count a vote cast before the restart. That
+     * peer's election timeout may have backed off.
+     */
     private boolean mayBeCounted(Map<String, GroupReport> reports, Duration age) {
         return age.compareTo(ElectionBackoff.limit(config.electionMax())) < 0 && reports.entrySet().stream()
                 .anyMatch(
@@ -252,7 +264,7 @@ final class GroupKeeper implements AutoCloseable {
         named.stream().map(RatisSettings::peer).forEach(addresses::hint);
     }
 
-    /** Has the group list this node, at its present address. */
+    /** Asks the group to add this node, or to update its address. */
     private void addSelf() throws IOException, InterruptedException {
         List<RaftMember> seeds = Stream.concat(Stream.of(config.self()),
                 config.discovery().members().stream().filter(member -> !member.id().equals(config.id()))).toList();
@@ -266,7 +278,7 @@ final class GroupKeeper implements AutoCloseable {
         joining = false;
     }
 
-    /** Tells the group this node's address, if the log has another. */
+    /** Updates this node's address in the group's configuration, if it has changed. */
     private void updateAddress() throws IOException, InterruptedException {
         RaftServer.Division division = replica.division();
         RaftPeer logged = division == null
@@ -301,12 +313,11 @@ final class GroupKeeper implements AutoCloseable {
         }
     }
 
-    // ---- Being in
 
     private void keep(Origin how) throws IOException, InterruptedException {
         long now = System.nanoTime();
         if (!replica.tooNew().isEmpty()) {
-            // Begun again it would end at the same place.
+            // Reopening the log would fail at the same entry.
             waitFor(replica.tooNew());
         } else if (!storage.failure().isEmpty()) {
             reopen(how);
@@ -333,7 +344,7 @@ final class GroupKeeper implements AutoCloseable {
         }
     }
 
-    /** The group must know what this node reads before it may go on to anything newer. */
+    /** Announces this node's supported format version, which the group needs before it can adopt a newer one. */
     private void announce() {
         if (replica.reads() != replica.versions().getOrDefault(config.id(), 0)) {
             propose(new Command.Announce(config.id(), replica.reads()));
@@ -342,14 +353,14 @@ final class GroupKeeper implements AutoCloseable {
 
     private void adopt() {
         int next = Math.min(replica.readByAll(), replica.reads());
-        // Only the map gains by batches. A group that holds leases alone stays readable for a release without them.
+        // Only the map benefits from batches. A group that holds only leases stays readable by releases without them.
         boolean useful = next != CommandCodec.BATCHES || replica.usesMap();
         if (next > replica.version() && useful) {
             propose(new Command.Adopt(next, replica.membersAndSelf()));
         }
     }
 
-    /** Without waiting: what is not done is proposed again in the next turn, and twice is as good as once. */
+    /** Proposes an idempotent command without waiting. If it fails, the next iteration proposes it again. */
     private void propose(Command command) {
         replica.propose(command).whenComplete((ignored, failure) -> {
             if (failure != null) {
@@ -359,8 +370,10 @@ final class GroupKeeper implements AutoCloseable {
     }
 
     /**
-     * Ratis has ended this node's part, as it was told that it is no member, or as it was none that votes and has lost its leader; or nobody has
-     * led it for long, be it that there is no majority, or that the others go on without it.
+     * Asks the peers whether this node is still a member, and leaves the group or reopens the log accordingly.
+     *
+     * <p>Ratis closes a replica that is told that it is not a member, and a non-voter that loses its leader. A long
+     * time without a leader means that the group has no quorum, or has removed this node.
      */
     private void reconsider() throws IOException, InterruptedException {
         boolean excluded;
@@ -370,7 +383,7 @@ final class GroupKeeper implements AutoCloseable {
             excluded = decide(named, reports(admin)) instanceof Admission.Step.Join(boolean listed) && !listed;
         }
         if (excluded && replica.isOpen() && replica.leader() != null) {
-            // What the others told took a while, and they have let it in meanwhile.
+            // The peers' reports are stale: this node was added while they were being collected.
             return;
         }
         if (excluded) {
@@ -380,7 +393,7 @@ final class GroupKeeper implements AutoCloseable {
         }
     }
 
-    /** The others have agreed that this node is out: nothing depends any more on what it has known. */
+    /** Discards the log. The group has committed this node's removal, so no quorum depends on its votes or entries. */
     private void leave() throws IOException {
         storage.close(server);
         Path aside = storage.discard();
@@ -395,7 +408,6 @@ final class GroupKeeper implements AutoCloseable {
         }
     }
 
-    // ---- Ratis
 
     private void reopen(Origin how) {
         try {
@@ -410,7 +422,8 @@ final class GroupKeeper implements AutoCloseable {
 
     private void open(Origin how) throws IOException {
         RaftGroup members = how.isJoined()
-                // As one that learns: one that counts itself among nobody ends when its leader does.
+                // Start as a listener (non-voter). Ratis closes a replica that is missing from its own configuration
+                // when the leader fails.
                 ? RaftGroup.valueOf(id,
                         RaftPeer.newBuilder(RatisSettings.peer(config.self())).setStartupRole(RaftPeerRole.LISTENER)
                                 .build())

@@ -54,8 +54,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica of a group's state as Ratis drives it: stamps commands while it leads, carries out what the log says, keeps and restores
- * snapshots, and wakes who waits for a lease on this node.
+ * The Ratis state machine of one group. On the leader it timestamps commands. On every replica it applies log entries,
+ * writes and restores snapshots, and notifies local candidates when a lease becomes free.
  */
 final class GroupMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
@@ -79,16 +79,16 @@ final class GroupMachine extends BaseStateMachine {
     private volatile @Nullable String lastLeader;
     private volatile String tooNew = "";
     private volatile MembershipProgress membership = new MembershipProgress();
-    // Of one life of the group on this node: it remembers the newest snapshot, and another life may have none.
+    // Replaced whenever the log is opened, because it caches the latest snapshot, which may no longer exist.
     private volatile SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     // Guarded by lock.
     private GroupState state = new GroupState();
 
     /**
-     * A replica of nothing yet.
+     * Creates an empty state machine.
      *
      * @param self the node's id
-     * @param reads the newest version of commands and states that it reads
+     * @param reads the highest format version of commands and snapshots that the node supports
      */
     GroupMachine(String group, String self, int reads, GroupStorage disk, TimeSource time, InstantSource wall) {
         this.group = group;
@@ -101,7 +101,7 @@ final class GroupMachine extends BaseStateMachine {
         this.clock = new GroupClock(time.nanos());
     }
 
-    /** Looks at the state as this replica knows it, together with the group's time. */
+    /** Applies a function to the local state and the group's time, under the read lock. */
     <T> T look(BiFunction<GroupState, Long, T> looker) {
         lock.readLock().lock();
         try {
@@ -111,7 +111,7 @@ final class GroupMachine extends BaseStateMachine {
         }
     }
 
-    /** Who waits on this node for a lease to become free. */
+    /** The local candidates that wait for a lease to become free. */
     LeaseListeners listeners() {
         return listeners;
     }
@@ -133,27 +133,29 @@ final class GroupMachine extends BaseStateMachine {
         return leaderChanges.get();
     }
 
-    /** The newest version that this node reads. */
+    /** The highest format version that this node supports. */
     int reads() {
         return reads;
     }
 
-    /** Why this node can't go on, if it has met a version that it does not read; else empty. */
+    /** The error message if this node has encountered an unsupported format version; otherwise empty. */
     String tooNew() {
         return tooNew;
     }
 
-    /** How often this node was elected. */
     long electionsWon() {
         return electionsWon.get();
     }
 
-    /** What this node notices of who leads. */
+    /** The election events that this node has observed. */
     LeadershipSigns signs() {
         return signs;
     }
 
-    /** Takes the time, in nanoseconds, from each proposal at this node to its commit, if it leads; on a thread of Ratis, which must not be held up. */
+    /**
+     * Reports the commit latency of each proposal, in nanoseconds, while this node is the leader. The listener runs on
+     * a Ratis thread and must not block.
+     */
     void onCommitted(LongConsumer listener) {
         commitListeners.add(listener);
     }
@@ -162,7 +164,6 @@ final class GroupMachine extends BaseStateMachine {
         leaderListeners.add(listener);
     }
 
-    // ---- Its life
 
     @Override
     public void initialize(RaftServer server, RaftGroupId id, RaftStorage raftStorage) throws IOException {
@@ -186,7 +187,7 @@ final class GroupMachine extends BaseStateMachine {
         }
     }
 
-    /** A snapshot is on its way from the leader: nothing is carried out until {@link #reinitialize}. */
+    /** Called before the leader's snapshot is installed. No entry is applied until {@link #reinitialize}. */
     @Override
     public void pause() {
         disk.installingSnapshot();
@@ -201,7 +202,7 @@ final class GroupMachine extends BaseStateMachine {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
         }
-        // Releases that the snapshot has taken in have woken nobody.
+        // The snapshot may include releases of which no candidate was notified.
         listeners.wakeAll();
     }
 
@@ -234,9 +235,11 @@ final class GroupMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(null);
     }
 
-    // ---- Commands
 
-    /** Only the leader is asked this, and only after it has carried out all that earlier leaders had put into the log. */
+    /**
+     * Validates and timestamps a command. Ratis calls this only on the leader, once it has applied all entries of
+     * earlier terms.
+     */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         byte[] command = request.getMessage().getContent().toByteArray();
@@ -246,21 +249,21 @@ final class GroupMachine extends BaseStateMachine {
             CommandCodec.decodeAll(command, reads);
             requireAdopted(CommandCodec.version(command));
         } catch (IllegalArgumentException e) {
-            // Whatever the others could not carry out must not come into the log.
+            // Keep commands that a follower could not apply out of the log.
             return builder.build().setException(e);
         }
         byte[] logged = CommandCodec.logged(clock.now(time.nanos()), wall.millis(), command);
-        // Comes back with the entry, on this node only.
+        // Ratis passes the context to applyTransaction, on this node only.
         return builder.setLogData(ByteString.copyFrom(logged)).setStateMachineContext(time.nanos()).build();
     }
 
-    /** An entry of another leader has arrived, or is read from the log. */
+    /** Called for an entry that was replicated from another leader or replayed from the log. */
     @Override
     public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
         return super.startTransaction(entry, role).setStateMachineContext(new Received(time.nanos()));
     }
 
-    /** When this node first had an entry, by its monotonic clock. */
+    /** When this node received an entry, by its monotonic clock. */
     private record Received(long nanos) {}
 
     private void requireAdopted(int version) {
@@ -272,7 +275,10 @@ final class GroupMachine extends BaseStateMachine {
         }
     }
 
-    /** What it can't read it must not pass over, as its state would differ from the others': Ratis ends this node's part when this throws. */
+    /**
+     * Decodes an entry. Skipping an unreadable one would make the replicas diverge, so this throws, and Ratis closes
+     * the replica.
+     */
     private CommandCodec.Entry decode(LogEntryProto entry) {
         try {
             return CommandCodec.entry(entry.getStateMachineLogEntry().getLogData().toByteArray(), reads);
@@ -298,7 +304,7 @@ final class GroupMachine extends BaseStateMachine {
             for (Command command : logged.commands()) {
                 outcomes.add(state.apply(command, stamp));
             }
-            // Only who was asked for it, and put it into the log, knows the request.
+            // Only the leader that appended the entry has the client request.
             clock.carriedOut(stamp, transaction.getClientRequest() != null,
                     transaction.getStateMachineContext() instanceof Received(long nanos) ? nanos : time.nanos());
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
@@ -324,7 +330,10 @@ final class GroupMachine extends BaseStateMachine {
                 .completedFuture(Message.valueOf(ByteString.copyFrom(ReplyCodec.encodeAll(replies))));
     }
 
-    /** Asked when all that was committed before the request has been carried out here: its arrival is its answer, except for a backup. */
+    /**
+     * Serves a linearizable read. Ratis calls this once the read index has been applied, so an empty response is enough
+     * to tell the caller that the local state is current. Only a backup request returns data.
+     */
     @Override
     public CompletableFuture<Message> query(Message request) {
         if (!request.getContent().equals(BackupFile.REQUEST.getContent())) {
@@ -334,9 +343,11 @@ final class GroupMachine extends BaseStateMachine {
                 .valueOf(ByteString.copyFrom(BackupFile.capture(getLastAppliedTermIndex(), current)))));
     }
 
-    // ---- Snapshots
 
-    /** Takes a snapshot, and drops the log up to the one before: a follower that is a little behind then needs none. */
+    /**
+     * Takes a snapshot, and compacts the log up to the previous one, so that a slightly lagging follower can still
+     * catch up from the log.
+     */
     private void trimLog() {
         SingleFileSnapshotInfo previous = storage.getLatestSnapshot();
         try {
@@ -404,7 +415,6 @@ final class GroupMachine extends BaseStateMachine {
         LOG.info("group={} event=raft-snapshot-restored index={}", group, latest.getIndex());
     }
 
-    // ---- What happens in the group
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
@@ -421,7 +431,7 @@ final class GroupMachine extends BaseStateMachine {
         }
         lastLeader = next;
         if (change != null) {
-            // To look whether the one before still runs takes a while, and Ratis holds a lock here.
+            // Probe the previous leader on another thread: the probe blocks, and Ratis holds a lock here.
             String address = change.before() == null || division == null ? null : address(division, change.before());
             Thread.ofVirtual().name("raft-why-" + group)
                     .start(() -> ElectionLog.tell(LOG, group, next, term, change, address));
@@ -439,7 +449,7 @@ final class GroupMachine extends BaseStateMachine {
         try {
             return server == null ? null : server.getDivision(getGroupId());
         } catch (IOException e) {
-            // Not there yet, or not there any more.
+            // The group has not been added yet, or has been removed.
             return null;
         }
     }
@@ -452,7 +462,7 @@ final class GroupMachine extends BaseStateMachine {
     @Override
     public void notifyLeaderReady() {
         LOG.info("group={} event=raft-leading term={}", group, getLastAppliedTermIndex().getTerm());
-        // Who waits on the new leader's node has the shortest way.
+        // Notify the candidates on the new leader, whose requests need no forwarding.
         listeners.wakeAll();
     }
 }

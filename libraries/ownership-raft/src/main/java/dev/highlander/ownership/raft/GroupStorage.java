@@ -63,7 +63,7 @@ final class GroupStorage {
     private volatile RaftServer.@Nullable Division division;
     private volatile @Nullable LogLock lock;
     private volatile @Nullable DivisionInfo lastOpened;
-    // Of the keeper's thread.
+    // Confined to the thread of the {@link GroupKeeper}.
     private OptionalLong syncedAtClose = OptionalLong.empty();
 
     GroupStorage(String group, Path folder) {
@@ -149,7 +149,7 @@ final class GroupStorage {
                 + folder + " --group " + group + "; if not, --alone keeps the readable part";
     }
 
-    /** Stops Ratis' part of the group, if it has one. */
+    /** Removes the group from the Ratis server, if it is open. The files are kept. */
     void close(RaftServer server) throws IOException {
         RaftServer.Division open = division;
         if (open == null) {
@@ -165,7 +165,7 @@ final class GroupStorage {
         }
     }
 
-    /** Moves the closed log aside, and returns its new place. */
+    /** Moves the closed log aside, and returns its new path. */
     Path discard() throws IOException {
         Path aside = LogFolders.setAside(log, true);
         Origin.forget(folder, id.getUuid());
@@ -182,7 +182,7 @@ final class GroupStorage {
         return info != null && info.getLifeCycleState() == LifeCycle.State.CLOSING;
     }
 
-    /** Lets other processes have the files, after the server has stopped. */
+    /** Releases the log's file lock. Call it after the server has stopped. */
     void unlock() {
         IOUtils.cleanup(LOG, lock);
     }
@@ -215,7 +215,7 @@ final class GroupStorage {
         return cause instanceof FileSystemException ? cause.toString() : RaftAdmin.reason(cause);
     }
 
-    // ---- Called by Ratis, through the state machine
+    // The state machine calls the following methods on behalf of Ratis.
 
     void starting(RaftServer.Division started) throws IOException {
         division = started;

@@ -15,10 +15,10 @@ import org.slf4j.LoggerFactory;
 /** Runs an application's health check, and moves the leadership away from a node that fails it: {@link RaftNode#requireHealthy}. */
 final class HealthWatch implements AutoCloseable {
     static final Duration INTERVAL = Duration.ofSeconds(1);
-    /** How long no check must have succeeded. A check that hangs counts as well. */
+    /** A node is unhealthy after this long without a successful check. A hanging check counts as unsuccessful. */
     static final Duration GRACE = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
-    /** Between handovers, so that a fault of all nodes does not keep them electing. */
+    /** The backoff between leadership transfers, so that a fault on all nodes does not cause constant elections. */
     private static final ExponentialBackoff BACKOFF = ExponentialBackoff.doubling(Duration.ofSeconds(2),
             Duration.ofSeconds(30));
 
@@ -28,7 +28,7 @@ final class HealthWatch implements AutoCloseable {
     private final Executor threads;
     private final BooleanSupplier leads;
     private final Supplier<CompletionStage<Void>> handOver;
-    // Guarded by this: all.
+    // The following fields are guarded by this.
     private long succeeded;
     private long handedOver;
     private Duration pause = Duration.ZERO;

@@ -8,8 +8,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 
 /**
- * Works around a fault of Ratis 3.3.0. During a promotion its joint configuration lists the member twice, as an old listener and as a new voter. Status
- * requests then fail, and a node that wins an election fails to become the leader, and never stands again ({@code LeaderStateImpl}'s constructor).
+ * Works around a bug in Ratis 3.3.0. During a promotion, its joint configuration lists the member twice: as an old
+ * listener and as a new voter. Status requests then fail, and a node that wins an election fails in
+ * {@code LeaderStateImpl}'s constructor and never becomes a candidate again.
  */
 final class JointMembership {
     private JointMembership() {}

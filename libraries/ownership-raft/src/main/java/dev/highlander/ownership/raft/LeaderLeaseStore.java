@@ -33,7 +33,7 @@ public final class LeaderLeaseStore implements LeaseStore {
      * Wraps a group's leases.
      *
      * @param leads whether this node is the Raft leader and accepts commands
-     * @param leases is closed with this
+     * @param leases the underlying store, which is closed with this one
      * @param known this node's copy of a lease, which may be stale
      */
     public LeaderLeaseStore(BooleanSupplier leads, LeaseStore leases, Function<LeaseName, Lease> known) {
@@ -65,8 +65,9 @@ public final class LeaderLeaseStore implements LeaseStore {
     }
 
     /**
-     * What is granted to a node that leads no more, as another has led meanwhile and put the request into the log, is not taken: who has been told
-     * already that another leads would not be told again, and own on. To its elector it is as if the response had been lost.
+     * Discards grants that arrive after this node has lost the Raft leadership, as when the new leader committed the
+     * request. The elector has already been notified of the leader change, so it would never hand such a lease over. To
+     * the elector, this looks like a lost response.
      */
     private List<LeaseAnswer> heard(List<LeaseRequest> batch, List<LeaseAnswer> answers) {
         if (leads.getAsBoolean()) {
@@ -95,9 +96,11 @@ public final class LeaderLeaseStore implements LeaseStore {
     }
 
     /**
-     * As far as this node knows; nothing is to be had here for a while, whatever becomes of the lease. Who asks takes an epoch that it is told
-     * for another's. If it may be the very claim's own, of a grant that was not heard, it is not told: to be granted it again is no sign of
-     * lost data.
+     * The lease to report on a follower: held for a full TTL, by the locally known holder.
+     *
+     * <p>The elector assumes that a reported epoch belongs to another holder. An epoch that may be the caller's own,
+     * from a grant whose response was lost, is therefore omitted: a repeated grant of that epoch would look like data
+     * loss in the store.
      */
     private Lease elsewhere(LeaseRequest.Acquire asked) {
         Lease seen = known.apply(asked.lease());

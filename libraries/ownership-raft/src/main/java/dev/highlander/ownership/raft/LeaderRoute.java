@@ -26,26 +26,31 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a command that a node has refused to the one that leads. It goes by the connection that nodes keep open for votes, so a change of leaders
- * costs no handshake; a client of Ratis would make its own. And it keeps its client's id and its number: if a former leader had put it into the log
- * before it stepped down, the next one answers it from there instead of carrying it out twice. Thread-safe.
+ * Forwards commands from a follower to the leader. Thread-safe.
+ *
+ * <p>It reuses the connections that nodes keep open for votes, so a leader change costs no handshake, as it would with
+ * a Ratis client. A forwarded command keeps its client id and call id. If a previous leader has already appended it,
+ * the new leader responds from its retry cache instead of applying it twice.
  */
 final class LeaderRoute implements AutoCloseable {
 
-    /** Nodes that a command is sent to after the first, at most. */
+    /** The maximum number of times that a command is forwarded. */
     private static final int HOPS = 4;
 
     private static final Duration BETWEEN_HOPS = Duration.ofMillis(20);
-    /** Not the common pool, which the application may keep busy for longer than a lease. */
+    /**
+     * Runs retries. The common pool is unsuitable, because the application may keep it busy for longer than a lease's
+     * TTL.
+     */
     static final Executor RETRIES = LibraryThreads.bounded("raft-retry", 2);
 
-    /** The connections of a node. */
+    /** A node's gRPC channels to its peers. */
     interface Channels {
 
         /**
-         * The connection to another node, open or about to be.
+         * Returns the channel to a peer, which may still be connecting.
          *
-         * @throws IOException if there is none: it has ended and could not be opened again, or the node is not known
+         * @throws IOException if the peer is unknown, or its connection was lost and has not been reestablished
          */
         Channel to(RaftPeerId node) throws IOException;
     }
@@ -55,13 +60,16 @@ final class LeaderRoute implements AutoCloseable {
     private final Duration timeout;
     private final TimeSource time;
 
-    /** Of all calls. Else one would end with the call in whose handler it happens to begin, such as the vote that ends a leadership. */
+    /**
+     * The parent context of all calls. Without it, a call would be cancelled along with the RPC in whose handler it
+     * started, such as a vote request that deposes the leader.
+     */
     private final Context.CancellableContext calls = Context.ROOT.withCancellation();
 
     /**
-     * For all groups of a node.
+     * Creates a forwarder for all groups of a node.
      *
-     * @param timeout how long another node's answer is waited for
+     * @param timeout how long to wait for a peer's response
      */
     LeaderRoute(RaftServer server, Channels channels, Duration timeout, TimeSource time) {
         this.server = server;
@@ -71,9 +79,9 @@ final class LeaderRoute implements AutoCloseable {
     }
 
     /**
-     * Asks this node, and with a command whom it names as the leader.
+     * Submits a request to the local server, and forwards it to the suggested leader if it is a write.
      *
-     * @return the last answer, which may be a refusal; fails if a node can't be reached or does not answer in time
+     * @return the last response, which may be a rejection; fails if a node is unreachable or times out
      */
     CompletableFuture<RaftClientReply> ask(RaftClientRequest request) {
         long deadline = time.nanos() + timeout.toNanos();
@@ -85,7 +93,7 @@ final class LeaderRoute implements AutoCloseable {
         });
     }
 
-    /** Fails all that is under way. */
+    /** Cancels all calls in flight. */
     @Override
     public void close() {
         calls.close();
@@ -93,7 +101,7 @@ final class LeaderRoute implements AutoCloseable {
 
     private CompletableFuture<RaftClientReply> follow(RaftClientRequest request, int hops, long deadline) {
         if (time.nanos() - deadline >= 0) {
-            // Nobody waits for it any more, and the leader may have forgotten that it was carried out.
+            // The caller has timed out, and the leader's retry cache may no longer detect a duplicate.
             return CompletableFuture.failedFuture(new TimeoutException("not sent on to " + request.getServerId()));
         }
         return send(request).thenCompose(reply -> {

@@ -18,40 +18,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a task on a thread of its own while its node leads, and has it stopped before the loss counts as told: {@link RaftNode#whileLeader}.
+ * Runs a task on its own thread while the node is the leader, for {@link RaftNode#whileLeader}. The loss callback
+ * returns only after the task has stopped.
  *
- * <p>What becomes of a task that ends while its node leads:
+ * <p>If the task ends while the node is still the leader:
  * <ol>
- * <li>It returns: it has done its work, and is run again with the next leadership.
- * <li>It fails: leadership is offered to whoever is there, as the fault may be the node's. If that comes back, or nobody is there, the task is
- * run again here, after a pause that doubles from failure to failure: a task that fails everywhere must not chase leadership around.
- * <li>It is refused by a target that has seen a higher epoch: the ownership hears of it, and is given up.
- * <li>Too little is left of the ownership for its action: it is run again after the first pause, as the ownership may be prolonged.
+ * <li>After a normal return, it runs again only when the node next gains the leadership.
+ * <li>After a failure, the node tries to transfer the leadership, since the fault may be local. If the leadership stays
+ *     or returns, the task restarts with exponential backoff, so a task that fails everywhere does not cause constant
+ *     transfers.
+ * <li>If a fenced target rejected its epoch as stale, the ownership is marked as fenced and given up.
+ * <li>If too little lease time remained for an action, it restarts after the initial backoff, since the lease may be
+ *     renewed.
  * </ol>
  */
 final class LeaderTask implements OwnershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTask.class);
     static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    /** A task that has run for longer has not failed again, but anew. */
+    /** The maximum backoff. A run that lasts longer than this resets the backoff. */
     static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
     private final String group;
     private final OwnedTask task;
     private final TimeSource time;
     private final Supplier<CompletionStage<Void>> giveWay;
-    /** Only touched by the announcer, one call at a time. */
+    /** Accessed only by the listener callbacks, which never run concurrently. */
     private @Nullable Thread thread;
-    // Only touched by the task's thread, of which there is one at a time.
+    // Accessed only by the task's thread, of which there is one at a time.
     private Duration pause = Duration.ZERO;
     private long paused;
 
     /**
-     * A listener that runs a task.
+     * Creates the listener.
      *
-     * @param group whose leader's task it is, for the log
-     * @param task what is run
-     * @param time the clock of the pauses
-     * @param giveWay offers leadership to others; completes when one of them has taken it
+     * @param group the group's name, for logging
+     * @param time the clock for the backoff
+     * @param giveWay transfers the leadership; completes when another node has taken over
      */
     LeaderTask(String group, OwnedTask task, TimeSource time, Supplier<CompletionStage<Void>> giveWay) {
         this.group = group;
@@ -81,18 +83,18 @@ final class LeaderTask implements OwnershipListener {
         thread = null;
     }
 
-    /** The top of the task's thread. */
+    /** The main loop of the task's thread. */
     private void lead(Ownership ownership) {
         try {
             do {
                 pause();
             } while (ownership.isHeld() && !run(ownership));
         } catch (InterruptedException e) {
-            // The ownership is over, and with it this thread.
+            // The ownership has ended, so the thread exits.
         }
     }
 
-    /** Runs the task once; whether that is all for this leadership. */
+    /** Runs the task once. Returns false if it should be retried during this leadership. */
     private boolean run(Ownership ownership) {
         long began = time.nanos();
         try {
@@ -140,7 +142,7 @@ final class LeaderTask implements OwnershipListener {
         paused = time.nanos();
     }
 
-    /** What is left of the pause since the last failure, in this leadership or an earlier one. */
+    /** Waits for the rest of the backoff since the last failure, which may have been in an earlier leadership. */
     private void pause() throws InterruptedException {
         Duration left = pause.minus(time.since(paused));
         if (left.isPositive()) {

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Folders with logs that are used no more. */
+/** Moves, copies or deletes log directories that are being discarded or repaired. */
 final class LogFolders {
     private LogFolders() {}
 
     /**
-     * Moves a log out of the way.
+     * Moves a log aside, or deletes it.
      *
-     * @param kept whether it may still be of use; else it is deleted
-     * @return where it is now; the folder itself if it was deleted or not there
+     * @param kept true to move the log, false to delete it
+     * @return the new path; the original one if the log was deleted or did not exist
      */
     static Path setAside(Path folder, boolean kept) throws IOException {
         if (!Files.isDirectory(folder)) {

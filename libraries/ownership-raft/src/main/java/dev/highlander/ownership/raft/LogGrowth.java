@@ -1,11 +1,11 @@
 package dev.highlander.ownership.raft;
 
 /**
- * Says when a snapshot is due, by the entries and bytes that were applied since the last. The log keeps two such intervals. Of the thread that
- * applies entries.
+ * Decides when a snapshot is due, from the entries and bytes applied since the last one. The log retains two such
+ * intervals. Confined to the thread that applies entries.
  */
 final class LogGrowth {
-    /** Half an hour's at two renewals a second. */
+    /** About half an hour of entries at two renewals a second. */
     private static final long ENTRIES = 4_096;
     private static final long BYTES = 4L << 20;
 
@@ -20,7 +20,10 @@ final class LogGrowth {
         return entries >= ENTRIES || bytes >= mostBytes;
     }
 
-    /** A snapshot of this size is taken. A large state is written less often, so that snapshots cost at most twice what the log does. */
+    /**
+     * Resets the counts after a snapshot of the given size. A large state is written less often, so that snapshots
+     * write at most twice as many bytes as the log.
+     */
     void restart(long snapshotBytes) {
         entries = 0;
         bytes = 0;

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Who belongs to the group now, as its leader knows. */
+/** The group's current voters and listeners (non-voters), as reported by the leader. */
 record Membership(RaftPeerId leader, List<RaftPeer> voters, List<RaftPeer> listeners) {
     static Membership of(RaftStatus leading) {
         List<RaftPeer> voters = new ArrayList<>();

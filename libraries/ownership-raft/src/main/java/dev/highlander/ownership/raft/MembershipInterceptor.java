@@ -18,7 +18,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.ProtoUtils;
 
-/** Takes from incoming requests what Ratis does not report about the membership, before Ratis handles them. */
+/**
+ * A gRPC interceptor that reads membership information from incoming requests before Ratis handles them, because Ratis
+ * does not expose it.
+ */
 final class MembershipInterceptor implements ServerInterceptor {
     private final Map<ByteString, Group> groups = new ConcurrentHashMap<>();
 
@@ -51,7 +54,7 @@ final class MembershipInterceptor implements ServerInterceptor {
             case SetConfigurationRequestProto change ->
                 group(change.getRpcRequest()).ifPresent(group -> hint(group, change));
             default -> {
-                // It says nothing of the members.
+                // Other requests carry no membership information.
             }
         }
     }

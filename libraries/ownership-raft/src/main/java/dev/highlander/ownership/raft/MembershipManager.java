@@ -12,12 +12,18 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A leader's promotions and removals, as {@link MembershipRules} decides them. Runs on the thread of the {@link GroupKeeper}. */
+/**
+ * Promotes and removes members while this node is the leader, as {@link MembershipRules} decides. Runs on the thread of
+ * the {@link GroupKeeper}.
+ */
 final class MembershipManager {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipManager.class);
-    /** A listener this near to the end of the log has caught up: some renewals. */
+    /** A listener that lags by at most this many entries has caught up. */
     private static final long CAUGHT_UP = 64;
-    /** Heartbeats come a few times in the shortest election time-out. */
+    /**
+     * A member is responsive if it has responded within this many election timeouts, each of which spans several
+     * heartbeats.
+     */
     private static final int HEARD_WITHIN_ELECTIONS = 4;
 
     private final String group;
@@ -83,8 +89,9 @@ final class MembershipManager {
     }
 
     /**
-     * When a join times out, Ratis stops replicating to the other non-voters too, until the next term. A single sighting is not enough, because
-     * it also restarts an appender after an error.
+     * Starts a new term if replication to a non-voter has stopped. When a join times out, Ratis stops replicating to
+     * the other non-voters too, until the next term. The condition must be seen twice, because Ratis also restarts an
+     * appender after an error.
      */
     private void stepDownIfReplicationStopped(RaftStatus status) {
         List<String> before = unreplicated;
@@ -99,7 +106,7 @@ final class MembershipManager {
         }
     }
 
-    /** It has the log, but can't carry it out, or has not said yet that it can. */
+    /** Logs once that a member has caught up, but has not announced support for the group's format version. */
     private void waitToPromote(String member) {
         if (!unread.equals(member)) {
             unread = member;

@@ -10,11 +10,11 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
-/** How far the membership that this node sees has taken effect, since it opened its log. Thread-safe. */
+/** Tracks whether the membership in this node's log has taken effect since the log was opened. Thread-safe. */
 final class MembershipProgress {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
-    /** The group's commit index when this node first heard a leader. */
+    /** The group's commit index when this node first heard from a leader. */
     private volatile long catchUpIndex = UNKNOWN;
     private volatile boolean jointApplied;
 
@@ -39,7 +39,10 @@ final class MembershipProgress {
                 || (!info.isLeader() && info.getLeaderId() != null && info.getLastAppliedIndex() < catchUpIndex);
     }
 
-    /** Whether a change is in flight that may need this node's vote: a joint configuration, or a third member on its way to two voters. */
+    /**
+     * Whether a change is in flight that may need this node's vote: a joint configuration, or a third member joining
+     * two voters.
+     */
     boolean isNeededForChange(RaftServer.Division division) {
         RaftConfiguration members = division.getRaftConf();
         boolean joining = !members.getCurrentPeers(RaftPeerRole.LISTENER).isEmpty()

@@ -12,13 +12,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The sizes that a log entry and its reply must keep to, and upper bounds in bytes for what goes into them. */
+/** The size limits of a log entry and its reply, and upper bounds for the size of their contents, all in bytes. */
 final class MessageLimits {
-    /** What Ratis appends and sends to a follower at once. */
+    /** The largest batch that Ratis appends and sends to a follower. */
     static final int ENTRY = 512 * 1024;
-    /** What gRPC receives by default, which holds for a reply that a follower gets from the leader. */
+    /** gRPC's default maximum inbound message size, which limits the leader's reply to a forwarded command. */
     static final int REPLY = 4 * 1024 * 1024;
-    /** Left free in both for Ratis' own fields. */
+    /** Reserved in entries and replies for Ratis' own fields. */
     static final int ENVELOPE = 16 * 1024;
 
     /** UTF-8 needs up to three bytes for a Java character. */

@@ -29,7 +29,7 @@ final class PeerAddresses {
     private final RaftServer server;
     private final Predicate<RaftPeerId> connected;
     private final TimeSource time;
-    // Guarded by this: both.
+    // Both maps are guarded by this.
     private final Map<RaftPeerId, RaftPeer> hints = new HashMap<>();
     private final Map<RaftPeerId, Long> redialled = new HashMap<>();
 

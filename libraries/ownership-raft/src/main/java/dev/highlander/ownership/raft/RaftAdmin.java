@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 public final class RaftAdmin implements AutoCloseable {
     private static final int TRIES = 10;
     private static final TimeDuration BETWEEN_TRIES = TimeDuration.valueOf(200, TimeUnit.MILLISECONDS);
-    /** Less is lost between two looks at a group than one change of its members takes. */
+    /** The number of attempts at a membership change, which fails if another one happens concurrently. */
     private static final int CHANGE_TRIES = 5;
 
     private final String group;
@@ -60,7 +60,10 @@ public final class RaftAdmin implements AutoCloseable {
     private final Parameters parameters;
     private final Duration timeout;
     private final @Nullable RaftClient asking;
-    /** Where each member has responded, which after a move is not where the group lists it. */
+    /**
+     * The address at which each member last responded. After a move, it differs from the one in the group's
+     * configuration.
+     */
     private final Map<RaftPeerId, RaftPeer> reached = new ConcurrentHashMap<>();
 
     /**
@@ -156,12 +159,15 @@ public final class RaftAdmin implements AutoCloseable {
                 current -> current.all().contains(peer) ? moved(current, peer) : current.with(peer, false));
     }
 
-    /** Changes a member's address, and adds nobody. */
+    /** Changes the address of an existing member. */
     void move(RaftMember member) throws InterruptedException {
         change("move " + member, current -> moved(current, RatisSettings.peer(member)));
     }
 
-    /** Ratis takes a new address alone for no change. So all priorities are raised with it, and the returned membership resets them. */
+    /**
+     * Commits a member's new address. Ratis ignores a configuration in which only an address differs, so this also
+     * raises all priorities. The returned membership resets them.
+     */
     private Membership moved(Membership current, RaftPeer peer) throws IOException {
         if (current.peer(peer.getId().toString()).getAddress().equals(peer.getAddress())) {
             return current;
@@ -203,7 +209,7 @@ public final class RaftAdmin implements AutoCloseable {
      * @throws RaftException if it is no member or the only voter, or the group has no quorum
      */
     public void remove(String member) throws InterruptedException {
-        // Looked up once: an attempt that seems to fail with its leader may have removed it.
+        // Look the member up only once: an attempt that failed during a leader change may still have removed it.
         RaftPeer peer = membership().peer(member);
         change("remove " + member, current -> current.without(peer));
     }
@@ -235,7 +241,7 @@ public final class RaftAdmin implements AutoCloseable {
         RaftPeer peer = current.peer(member);
         try (RaftClient client = client(current.all(), current.leader(), RetryPolicies.noRetry())) {
             check(client.getSnapshotManagementApi(peer.getId()).create(1, timeout.toMillis()));
-            // The answer does not carry it.
+            // The response does not include the snapshot's index.
             return GroupInfo.of(client.getGroupManagementApi(peer.getId()).info(id)).snapshot();
         } catch (StatusRuntimeException e) {
             throw failure("snapshot of " + member, GrpcUtil.unwrapException(e));
@@ -276,9 +282,9 @@ public final class RaftAdmin implements AutoCloseable {
     }
 
     /**
-     * Puts a command into the log, by way of the leader.
+     * Proposes a command through the leader.
      *
-     * @throws RaftException if there is no leader or no answer: then it may or may not have been, or still be, executed
+     * @throws RaftException if there is no leader or no response; the command may still be applied
      */
     Reply propose(Command command) throws InterruptedException {
         Membership current = membership();
@@ -299,7 +305,6 @@ public final class RaftAdmin implements AutoCloseable {
         }
     }
 
-    // ---- Asking
 
     private Map<String, Answer> ask(Collection<RaftPeer> peers) throws InterruptedException {
         Map<String, Answer> answers = new TreeMap<>();
@@ -320,7 +325,7 @@ public final class RaftAdmin implements AutoCloseable {
         }
     }
 
-    /** A client of Ratis keeps a member's first address. */
+    /** Queries a member with a new client, because a Ratis client keeps the first address that it learns. */
     private Answer askAtOtherAddress(RaftPeer peer) {
         RaftClient client = clientAt(List.of(peer), null, RetryPolicies.noRetry());
         try {
@@ -338,7 +343,7 @@ public final class RaftAdmin implements AutoCloseable {
             reached.put(peer.getId(), peer);
             return new Answer(name, peer.getAddress(), info.status(group, name), info.report(name));
         } catch (StatusRuntimeException e) {
-            // For this question alone Ratis lets through what gRPC throws.
+            // This is the only request for which Ratis does not wrap gRPC's exception.
             return failed(peer, GrpcUtil.unwrapException(e));
         } catch (IOException e) {
             return failed(peer, e);
@@ -352,7 +357,7 @@ public final class RaftAdmin implements AutoCloseable {
         return new Answer(peer.getId().toString(), peer.getAddress(), null, report);
     }
 
-    /** What lies at the bottom: "Connection refused", not the names of four classes. */
+    /** The message of the root cause, such as "Connection refused". */
     static String reason(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null) {
@@ -362,7 +367,6 @@ public final class RaftAdmin implements AutoCloseable {
         return text == null || text.isBlank() ? cause.getClass().getSimpleName() : text;
     }
 
-    // ---- Changing
 
     private interface Change {
         Membership of(Membership current) throws IOException;
@@ -379,7 +383,7 @@ public final class RaftAdmin implements AutoCloseable {
                 .map(RaftStatus.Peer::id).toList();
     }
 
-    /** Changes the current membership, and starts over if somebody else changes it at the same time. */
+    /** Changes the membership by compare-and-set, and retries on a conflict. */
     private void change(String what, Change change) throws InterruptedException {
         withRetries(what, () -> {
             Membership current = membership();
@@ -419,7 +423,7 @@ public final class RaftAdmin implements AutoCloseable {
         return Membership.of(leaderStatus());
     }
 
-    /** Asks again for a while, since an election may be in progress. */
+    /** Returns the leader's status. Retries for a while, since an election may be in progress. */
     private RaftStatus leaderStatus() throws InterruptedException {
         for (int i = 1;; i++) {
             List<Answer> answers = ask();
@@ -473,7 +477,7 @@ public final class RaftAdmin implements AutoCloseable {
         try {
             client.close();
         } catch (IOException e) {
-            // Nothing depends on it any more.
+            // The client is no longer used, so a failure to close it is harmless.
         }
     }
 }

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 public record RaftConfig(RaftMember self, @Nullable String bind, Discovery discovery, List<String> groups,
         @Nullable Path dataDir, @Nullable TlsFiles tls, Duration electionMin, Duration electionMax, Duration patience,
         Duration leaseTtl, Duration removalGrace) {
-    /** Below that, a pause of the garbage collector is an election. */
+    /** With a shorter timeout, a GC pause would trigger an election. */
     static final Duration SHORTEST_ELECTION = Duration.ofMillis(50);
-    /** A pod whose processor is taken from it for a moment stays owner. */
+    /** Long enough for the owner to survive brief CPU throttling. */
     private static final Duration USUAL_TTL = Duration.ofSeconds(1);
     private static final Duration SHORTEST_USUAL_REQUEST = Duration.ofSeconds(1);
-    /** Below that, a pod that is moved is a pod that has gone. */
+    /** With a shorter grace period, a rescheduled pod would be removed from the group. */
     private static final Duration SHORTEST_GRACE = Duration.ofSeconds(1);
 
     /** Validates every field. */
@@ -70,7 +70,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         return patience;
     }
 
-    /** This node's name. */
+    /** This node's id. */
     public String id() {
         return self.id();
     }
@@ -99,41 +99,43 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
     }
 
     /**
-     * The configuration from the controller's environment variables; see {@link #builder(Map)}.
+     * Reads the configuration from the environment variables listed at {@link #builder(Map)}.
      *
      * @param environment usually {@link System#getenv()}
-     * @throws IllegalArgumentException if something is missing or of another form; names the variable, its value and what was expected
+     * @throws IllegalArgumentException if a variable is missing or invalid; the message gives its name, its value and
+     *     what was expected
      */
     public static RaftConfig fromEnvironment(Map<String, String> environment) {
         return builder(environment).build();
     }
 
     /**
-     * What a pod's environment says, to be added to. A variable that is empty counts as missing.
-     *
+     * Returns a builder initialized from environment variables. An empty variable counts as unset.
      * <ul>
-     * <li>{@code HIGHLANDER_ID}: this node's name; without it {@code HOSTNAME}, which in a pod is the pod's name
-     * <li>{@code HIGHLANDER_RAFT_MEMBERS}: {@code id=host:port,…} of all, or {@code dns:SERVICE:PORT} of a stateful set's headless service;
-     * required
-     * <li>{@code HIGHLANDER_RAFT_TLS_DIR}: the folder of {@code ca.crt}, {@code tls.crt} and {@code tls.key}; required, unless
-     * {@code HIGHLANDER_RAFT_INSECURE} is {@code true}
-     * <li>{@code HIGHLANDER_RAFT_DATA_DIR}: where the log is; without it in memory
-     * <li>{@code HIGHLANDER_RAFT_BIND}: the address it listens on; without it all
-     * <li>{@code HIGHLANDER_RAFT_EXPECTED}: how many pods DNS must name before a group is begun, 1 to 99; 3
-     * <li>{@code HIGHLANDER_RAFT_REMOVAL_GRACE}: how long a pod that DNS names no more stays a member, from 1 s to 1 h: {@code 90},
-     * {@code 90s}, {@code 1500ms}, {@code 2m}; 1 minute
-     * <li>{@code HIGHLANDER_LEADER_LOCK_TTL}: the leader's lease, which a successor waits out, from 500 ms; 1 s
-     * <li>{@code HIGHLANDER_RAFT_ELECTION_TIMEOUT}: the shortest election timeout, from 50 ms to half the lease, and half the longest; 15 % of
-     * the lease, from 150 to 1500 ms
+     * <li>{@code HIGHLANDER_ID}: this node's id. Default: {@code HOSTNAME}, which in Kubernetes is the pod's name.
+     * <li>{@code HIGHLANDER_RAFT_MEMBERS}: all members as {@code id=host:port,…}, or a StatefulSet's headless Service
+     *     as {@code dns:SERVICE:PORT}. Required.
+     * <li>{@code HIGHLANDER_RAFT_TLS_DIR}: the directory of {@code ca.crt}, {@code tls.crt} and {@code tls.key}.
+     *     Required, unless {@code HIGHLANDER_RAFT_INSECURE} is {@code true}.
+     * <li>{@code HIGHLANDER_RAFT_DATA_DIR}: the log's directory. Default: in memory.
+     * <li>{@code HIGHLANDER_RAFT_BIND}: the address to listen on. Default: all addresses.
+     * <li>{@code HIGHLANDER_RAFT_EXPECTED}: how many pods DNS must list before the group is bootstrapped, from 1 to 99.
+     *     Default: 3.
+     * <li>{@code HIGHLANDER_RAFT_REMOVAL_GRACE}: how long a pod stays a member after it disappears from DNS, from 1 s
+     *     to 1 h, written as {@code 90}, {@code 90s}, {@code 1500ms} or {@code 2m}. Default: 1 minute.
+     * <li>{@code HIGHLANDER_LEADER_LOCK_TTL}: the TTL of the leader's lease, which must expire before a successor
+     *     starts; at least 500 ms. Default: 1 s.
+     * <li>{@code HIGHLANDER_RAFT_ELECTION_TIMEOUT}: the minimum election timeout, from 50 ms to half the TTL. The
+     *     maximum is twice this value. Default: 15% of the TTL, limited to between 150 and 1500 ms.
      * </ul>
      *
-     * @throws IllegalArgumentException as {@link #fromEnvironment}
+     * @throws IllegalArgumentException if a variable is missing or invalid
      */
     public static Builder builder(Map<String, String> environment) {
         return new EnvironmentSettings(environment).builder();
     }
 
-    /** Makes a configuration. */
+    /** Builds a {@link RaftConfig}. */
     public static final class Builder {
         private final RaftMember self;
         private final Discovery discovery;
@@ -165,7 +167,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
             return this;
         }
 
-        /** Keeps the log in this folder, which is made if there is none. */
+        /** Stores the log in this directory, which is created if necessary. */
         public Builder dataDir(Path folder) {
             dataDir = folder;
             return this;
@@ -190,7 +192,10 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
             return this;
         }
 
-        /** The timeout of a request. Default: half the lease, from 1 s to 5 s or the longest election timeout. */
+        /**
+         * The timeout of a request. Default: half the lease's TTL, but at least 1 s, and at most the greater of 5 s and
+         * the maximum election timeout.
+         */
         public Builder requestTimeout(Duration longest) {
             requestTimeout = longest;
             return this;
@@ -220,9 +225,9 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         }
 
         /**
-         * The configuration.
+         * Builds the configuration.
          *
-         * @throws IllegalArgumentException if something does not fit; says what
+         * @throws IllegalArgumentException if a setting is invalid or conflicts with another
          */
         public RaftConfig build() {
             if (tls == null && !insecure) {
@@ -237,7 +242,10 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
                     requestTimeout == null ? usualRequestTimeout(ttl) : requestTimeout, ttl, removalGrace);
         }
 
-        /** A commit may be as slow as the lease and the Raft leader can bear: a grant that comes after the timeout is lost. */
+        /**
+         * Allows a commit as much time as the lease and the election timeout permit, because a grant that arrives after
+         * the request timeout is lost.
+         */
         private Duration usualRequestTimeout(Duration ttl) {
             return Duration.ofMillis(Math.clamp(ttl.toMillis() / 2, SHORTEST_USUAL_REQUEST.toMillis(),
                     ElectionBackoff.limit(electionMax).toMillis()));

@@ -6,12 +6,10 @@ import dev.highlander.ownership.LeaseStoreException;
 public final class RaftException extends LeaseStoreException {
     private static final long serialVersionUID = 1;
 
-    /** A reason. */
     public RaftException(String message) {
         super(message);
     }
 
-    /** A reason and its cause. */
     public RaftException(String message, Throwable cause) {
         super(message, cause);
     }

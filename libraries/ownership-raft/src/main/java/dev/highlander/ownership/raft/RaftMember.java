@@ -30,9 +30,9 @@ public record RaftMember(String id, String host, int port) {
     }
 
     /**
-     * Reads {@code id=host:port}; an IPv6 address stands in brackets.
+     * Parses {@code id=host:port}. An IPv6 address must be in brackets.
      *
-     * @throws IllegalArgumentException if it is not of that form
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static RaftMember parse(String text) {
         Matcher matcher = TEXT.matcher(text.strip());
@@ -47,7 +47,7 @@ public record RaftMember(String id, String host, int port) {
         return host + ":" + port;
     }
 
-    /** What {@link #parse} reads. */
+    /** Returns {@code id=host:port}, the format of {@link #parse}. */
     @Override
     public String toString() {
         return id + "=" + address();

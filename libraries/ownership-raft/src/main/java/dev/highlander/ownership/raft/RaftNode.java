@@ -65,13 +65,13 @@ public final class RaftNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
     /** The lease that a group's leader owns. */
     public static final String LEADER = "leader";
-    /** Between two looks at connections that are all open. */
+    /** The interval between connection checks while all peers are connected. */
     private static final Duration WHILE_CONNECTED = Duration.ofMillis(500);
     /** Half of a pod's default grace period. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration CLOSE_POLL = Duration.ofMillis(20);
     static {
-        // Where Ratis would end the process, it throws: whoever embeds a node decides for himself.
+        // Make Ratis throw instead of calling System.exit: only the embedding application may end the process.
         ExitUtils.disableSystemExit();
     }
 
@@ -105,11 +105,11 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Starts the node in all configured groups. With a log it resumes from there. Without one it bootstraps a group with the other
-     * members, or joins theirs ({@link dev.highlander.ownership.raft.membership.Admission}). That continues in the background, and
-     * {@link #waitingFor} shows its progress.
+     * Starts the node in all configured groups. If it has a log, it resumes from there. Otherwise it bootstraps a group
+     * with the other members, or joins their existing one. That continues in the background, and {@link #waitingFor}
+     * shows its progress.
      *
-     * @param time the monotonic clock of leases; outlives the node
+     * @param time the monotonic clock for leases, which must outlive the node
      * @param wall the clock for the history of owners
      * @throws IOException if the port is taken, or the log or the certificates cannot be read
      */
@@ -117,7 +117,7 @@ public final class RaftNode implements AutoCloseable {
         return start(config, CommandCodec.VERSION, time, wall);
     }
 
-    /** Likewise, as a node of the release that reads this version. */
+    /** Starts a node that supports formats only up to the given version, to test groups with mixed releases. */
     static RaftNode start(RaftConfig config, int reads, TimeSource time, InstantSource wall) throws IOException {
         NodeTls tls = config.tls() == null ? null : new NodeTls(config.tls(), time);
         Path folder = StorageFolder.of(config);
@@ -137,7 +137,8 @@ public final class RaftNode implements AutoCloseable {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> secured.customize(builder, types)
                 .intercept(new SignsFromOthers(signs, time)).intercept(new ReadAhead())
                 .intercept(membership).intercept(new RequestGate(config.id(), storages)));
-        // Ratis would begin by itself whatever it finds; here each group is begun by its keeper, once that knows that it may.
+        // Ratis starts every group that it finds in its storage directory. Build it on an unused one, so that each
+        // group starts only after its checks.
         RaftServerConfigKeys.setStorageDir(properties, List.of(folder.resolve("none").toFile()));
         RaftServer server = RaftServer.newBuilder().setServerId(RaftPeerId.valueOf(config.id()))
                 .setProperties(properties).setParameters(parameters).setOption(RaftStorage.StartupOption.RECOVER)
@@ -322,12 +323,15 @@ public final class RaftNode implements AutoCloseable {
         replicas.values().forEach(replica -> replica.machine().disk().unlock());
     }
 
-    /** What Ratis runs of it; closed by itself it is gone for the others as a killed process is. */
+    /** The Ratis server. To the peers, closing it directly looks like a crash. */
     RaftServer server() {
         return server;
     }
 
-    /** Whether all replicas have left a state in time. Ratis keeps real time, and has no events for these states. */
+    /**
+     * Polls until no replica is busy, and returns false on a timeout or interrupt. Ratis uses the system clock, and has
+     * no events for these states.
+     */
     private boolean awaitNone(Predicate<RaftReplica> busy) {
         long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
         while (replicas.values().stream().anyMatch(busy)) {
@@ -361,7 +365,10 @@ public final class RaftNode implements AutoCloseable {
         return machine;
     }
 
-    /** Again and again, as nobody tells when a vote is about to be asked for; seldom while all are connected: {@link PromptChannels}. */
+    /**
+     * Periodically adjusts the election timeouts and reconnects to peers, since an election can start at any time. Runs
+     * less often while all peers are connected. See {@link PromptChannels}.
+     */
     private void keepPrompt() {
         if (closed) {
             return;
@@ -377,7 +384,7 @@ public final class RaftNode implements AutoCloseable {
                 () -> THREADS.execute(this::keepPrompt));
     }
 
-    /** Opens connections to all others that are not open; says whether all were. */
+    /** Connects to all disconnected peers. Returns whether all were already connected. */
     boolean connect() {
         List<RaftPeer> others = replicas.values().stream().flatMap(replica -> replica.others().stream()).distinct()
                 .toList();

@@ -163,7 +163,10 @@ public final class RaftRecovery {
         }
     }
 
-    /** The newest membership counts, so this one is placed behind the log's end. No epoch is below the term that grants it. */
+    /**
+     * Stores a single-member configuration with an index past the log's end, because the latest configuration wins. The
+     * term is a lower bound for all later epochs.
+     */
     private static void makeOnlyMember(Path log, RaftMember self, TermIndex last, long term) throws IOException {
         VoteFile.write(log, RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(self.id())));
         MembershipFile.write(log, LogEntryProto.newBuilder().setTerm(last.getTerm()).setIndex(last.getIndex() + 1)

@@ -50,9 +50,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One node's replica of one Raft group. Thread-safe; never blocks. */
 public final class RaftReplica {
-    /** Two members heard within the same span are as good as each other. */
+    /** When a successor is chosen, the times since the members' last responses are compared at this granularity. */
     private static final long HEARTBEATS_MILLIS = 500;
-    /** The log is still being opened: Ratis tells nothing of it. */
+    /** The states in which Ratis is still opening the log and cannot report on it. */
     private static final Set<LifeCycle.State> BEFORE_ITS_LOG = EnumSet.of(LifeCycle.State.NEW,
             LifeCycle.State.STARTING);
     private static final long SHORTEST_TRANSFER_MILLIS = 1_000;
@@ -73,10 +73,10 @@ public final class RaftReplica {
     private volatile boolean closed;
 
     /**
-     * A part in a group.
+     * Creates the replica.
      *
-     * @param timeout of each request
-     * @param route brings commands to the leader
+     * @param timeout the timeout of each request
+     * @param route forwards commands to the leader
      */
     RaftReplica(String name, RaftServer server, GroupMachine machine, Duration timeout, LeaderRoute route,
             TimeSource time) {
@@ -115,7 +115,7 @@ public final class RaftReplica {
         return info != null && info.isLeader() && info.isLeaderReady();
     }
 
-    /** This node's term; 0 before it takes part. */
+    /** This node's current term; 0 until it has joined the group. */
     public long term() {
         DivisionInfo info = info();
         return info == null ? 0 : info.getCurrentTerm();
@@ -165,14 +165,15 @@ public final class RaftReplica {
         return machine;
     }
 
-    /** Whether Ratis carries this node's part on. */
+    /** Whether the replica is running in Ratis. */
     boolean isOpen() {
         return division() != null;
     }
 
     /**
-     * Whether it was started with a log that ended before its admission, and has got that since. Ratis lets it neither vote nor answer until the
-     * leader says that it has caught up, which no leader says of one that it has let in as a listener (LeaderStateImpl.checkStaging, 3.3.0).
+     * Whether this node started with a log that predates its admission, and has since received that entry. Ratis lets
+     * it neither vote nor respond until the leader declares it caught up, which a leader never does for an admitted
+     * listener ({@code LeaderStateImpl.checkStaging}, 3.3.0).
      */
     boolean isAdmittedButStillStarting() {
         RaftServer.Division division = division();
@@ -186,7 +187,7 @@ public final class RaftReplica {
                 && machine.membership().isNeededForChange(division);
     }
 
-    /** The others that vote or learn, as this node knows them. */
+    /** The other voters and listeners in this node's configuration. */
     List<RaftPeer> others() {
         RaftServer.Division division = division();
         if (division == null) {
@@ -197,7 +198,7 @@ public final class RaftReplica {
                 .filter(peer -> !peer.getId().equals(server.getId())).toList();
     }
 
-    /** The newest changes of owners in this group as this node knows them, the newest last. */
+    /** The group's recent ownership changes that this node has applied, oldest first. */
     public List<Succession> history() {
         return machine.look((state, ignored) -> state.history());
     }
@@ -221,7 +222,7 @@ public final class RaftReplica {
         if (batches && command instanceof Command.Remove remove) {
             return batcher.write(remove, remove.key().length());
         }
-        // Steps on leases never wait behind the map's writes.
+        // Lease requests bypass the batcher, so they never wait behind map writes.
         return append(List.of(command)).thenApply(List::getFirst);
     }
 
@@ -234,9 +235,10 @@ public final class RaftReplica {
     }
 
     /**
-     * Looks at the state once everything is in it that had been committed when this was called, by whomever: a linearizable read.
+     * Performs a linearizable read: applies the function once the local state includes everything committed before this
+     * call.
      *
-     * @return what the looker has found; fails with {@link RaftException} if there is no leader or no answer in time
+     * @return the function's result; fails with {@link RaftException} if there is no leader or on a timeout
      */
     <T> CompletionStage<T> read(Function<GroupState, T> looker) {
         long resets = machine.resets();
@@ -250,10 +252,11 @@ public final class RaftReplica {
     }
 
     /**
-     * Hands leadership over.
+     * Transfers the Raft leadership.
      *
-     * @param to the next leader's id; null for whoever is first
-     * @return complete once another leads; fails with {@link RaftException} if nobody could take over in time, or this node does not lead
+     * @param to the new leader's id; null to choose the responsive voter with the longest log
+     * @return completes once another node is the leader; fails with {@link RaftException} if no node takes over in
+     *     time, or this node is not the leader
      */
     public CompletionStage<Void> transfer(@Nullable String to) {
         Duration longest = timeout.toMillis() < SHORTEST_TRANSFER_MILLIS
@@ -264,7 +267,9 @@ public final class RaftReplica {
                 : transfer(RaftPeerId.valueOf(to), longest);
     }
 
-    /** Who was asked to take over may lose the election to a third one: nobody in particular was wanted. */
+    /**
+     * Ignores the failure if the chosen successor lost the election to a third node, since the caller named no target.
+     */
     private @Nullable Void unlessAnotherLeads(Throwable failed) {
         String leader = leader();
         if (leader == null || leader.equals(server.getId().toString())) {
@@ -274,10 +279,11 @@ public final class RaftReplica {
     }
 
     /**
-     * Hands leadership over if there is somebody who was heard lately, and waits for that no longer than an election takes, or a second.
+     * Transfers the leadership to a responsive voter, if there is one. The transfer times out after the given election
+     * timeout, but no sooner than after 1 s.
      *
-     * <p>A membership change in flight is finished first. It needs a majority of the old voters too, and if those are two, the group could
-     * elect nobody after this node has left.
+     * <p>A membership change in flight is finished first. It also needs a majority of the old voters, and if there are
+     * only two, the group could not elect a leader without this node.
      */
     CompletionStage<Void> leave(Duration election) {
         return leave(election, System.nanoTime() + timeout.toNanos());
@@ -303,7 +309,10 @@ public final class RaftReplica {
                 : CompletableFuture.failedFuture(failure("no member is available to take over"));
     }
 
-    /** Hands leadership to the next responsive voter by id. Two unhealthy nodes so cannot pass it back and forth while a third could work. */
+    /**
+     * Transfers the leadership to the next responsive voter in id order, so that two unhealthy nodes cannot pass it
+     * back and forth while a third is healthy.
+     */
     CompletionStage<Void> passOn(Duration election) {
         String own = server.getId().toString();
         long millis = Math.max(election.toMillis(), SHORTEST_TRANSFER_MILLIS);
@@ -342,29 +351,30 @@ public final class RaftReplica {
         return bounded(server.snapshotManagementAsync(request)).thenApply(RaftClientReply::getLogIndex);
     }
 
-    /** How often this node has seen another leader than before. */
+    /** The number of leader changes that this node has observed. */
     public long leaderChanges() {
         return machine.leaderChanges();
     }
 
     /**
-     * The version of commands that the group uses, as this node knows it: a newer one only when all members have announced that they read it.
+     * The group's command format version, as applied on this node. It increases only after all members have announced
+     * support for the new version.
      */
     public int version() {
         return machine.look((state, ignored) -> state.version());
     }
 
-    /** The newest version that each member reads, by its id, as far as it has announced it and this node knows. */
+    /** The highest format version that each member has announced, by member id, as applied on this node. */
     public Map<String, Integer> versions() {
         return machine.look((state, ignored) -> state.announced());
     }
 
-    /** The newest version that this node reads. */
+    /** The highest format version that this node supports. */
     int reads() {
         return machine.reads();
     }
 
-    /** The newest version that all members of the group read, as this node knows them. */
+    /** The highest format version that all members are known to support. */
     int readByAll() {
         return machine.look((state, ignored) -> state.readBy(membersAndSelf()));
     }
@@ -373,7 +383,7 @@ public final class RaftReplica {
         return machine.look((state, ignored) -> state.usesMap());
     }
 
-    /** Everybody who belongs to the group, also before or after a change that is in flight. */
+    /** The ids of all members, including both the old and the new ones during a membership change. */
     Set<String> membersAndSelf() {
         Set<String> members = new HashSet<>();
         others().forEach(peer -> members.add(peer.getId().toString()));
@@ -381,12 +391,12 @@ public final class RaftReplica {
         return members;
     }
 
-    /** Why this node cannot go on, if it has met a version that it does not read; else empty. */
+    /** The error message if this node has encountered an unsupported format version; otherwise empty. */
     String tooNew() {
         return machine.tooNew();
     }
 
-    /** How often this node was elected. */
+    /** The number of elections that this node has won. */
     public long electionsWon() {
         return machine.electionsWon();
     }
@@ -416,7 +426,7 @@ public final class RaftReplica {
         });
     }
 
-    /** How often the others have asked this node for a vote or a pre-vote. */
+    /** The number of vote and pre-vote requests that this node has received. */
     long voteRequests() {
         return machine.signs().voteRequests();
     }
@@ -433,13 +443,12 @@ public final class RaftReplica {
         return status().members().stream()
                 .filter(peer -> peer.votes() && !peer.id().equals(server.getId().toString())
                         && peer.silentMillis() >= 0)
-                // Who does not answer can't take over, how much of the log it may have.
+                // Responsiveness comes first: an unreachable voter cannot take over, however long its log is.
                 .min(Comparator.comparingLong((RaftStatus.Peer peer) -> peer.silentMillis() / HEARTBEATS_MILLIS)
                         .thenComparing(Comparator.comparingLong(RaftStatus.Peer::match).reversed()))
                 .map(peer -> RaftPeerId.valueOf(peer.id())).orElse(null);
     }
 
-    // ---- Asking
 
     private CompletableFuture<RaftClientReply> ask(Message message, RaftClientRequest.Type type) {
         String unavailable = closed ? "closed" : machine.disk().unavailable();
@@ -457,7 +466,10 @@ public final class RaftReplica {
         }));
     }
 
-    /** Names the voters: a node that was started with other members than before goes on with those that it remembers. */
+    /**
+     * The "no leader" message. It lists the voters, because a node uses the members in its log even if it was restarted
+     * with a different list.
+     */
     private String leaderless() {
         RaftServer.Division division = division();
         return division == null
@@ -499,7 +511,6 @@ public final class RaftReplica {
         return new RaftException("raft group " + name + ": " + reason);
     }
 
-    // ---- Looking
 
     /** Null unless this member is in service: a closed division still names its last leader and role. */
     RaftServer.@Nullable Division division() {
@@ -507,7 +518,7 @@ public final class RaftReplica {
             RaftServer.Division division = server.getDivision(id);
             return division.getInfo().isAlive() && machine.disk().unavailable().isEmpty() ? division : null;
         } catch (IOException e) {
-            // Not there yet, or not there any more.
+            // The group has not been added yet, or has been removed.
             return null;
         }
     }

@@ -17,17 +17,16 @@ import org.jspecify.annotations.Nullable;
  */
 public record RaftStatus(String group, String node, Role role, long term, @Nullable String leader, long committed,
         long applied, List<Peer> members) {
-    /** Copies the list. */
     public RaftStatus {
         members = List.copyOf(members);
     }
 
-    /** The same in another term. */
+    /** Returns a copy with the given term. */
     RaftStatus in(long newest) {
         return new RaftStatus(group, node, role, newest, leader, committed, applied, members);
     }
 
-    /** The same, with the reporting node as a non-voter. */
+    /** Returns a copy in which the reporting node is a non-voter. */
     RaftStatus withoutOwnVote() {
         return new RaftStatus(group, node, role, term, leader, committed, applied, members.stream()
                 .map(peer -> peer.id().equals(node)

@@ -20,28 +20,33 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
-/** Our configuration in Ratis' words. */
+/** Translates a {@link RaftConfig} to Ratis properties. */
 final class RatisSettings {
-    /** What the log holds is small: some bytes for each renewal. Ratis' own sizes are for logs of gigabytes. */
+    /**
+     * Segments are small, because a renewal takes only a few bytes. Ratis' defaults are meant for logs of gigabytes.
+     */
     private static final SizeInBytes SEGMENT = SizeInBytes.valueOf("256KB");
     private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("64KB");
-    /** Of one message between two nodes: some commands of the longest kind. */
+    /** The maximum size of an AppendEntries batch, which fits several of the largest commands. */
     private static final SizeInBytes MESSAGE = SizeInBytes.valueOf(MessageLimits.ENTRY);
-    /** The least that Ratis takes: a message, its length and its checksum. */
+    /** The minimum that Ratis accepts: one message, its length and its checksum. */
     private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf(MESSAGE.getSize() + 8);
 
-    /** As entries are in the log; in the heap they take three times as much. */
+    /** The size of the segment cache in serialized bytes. The entries take three times as much heap. */
     private static final SizeInBytes CACHED = SizeInBytes.valueOf("512KB");
-    /** Left by a snapshot on request, for followers that are a moment behind. Ratis counts entries, so few: each may be a whole message. */
+    /**
+     * The entries retained after a requested snapshot, for slightly lagging followers. The number is low because Ratis
+     * counts entries, and each may be as large as a message.
+     */
     private static final long KEPT_BEHIND = 16;
     static final int SNAPSHOTS = 2;
-    /** How long answers are remembered for commands that are sent again, in request timeouts: one to send it, and one to arrive. And at least. */
+    /** The expiry of the retry cache, in request timeouts: one for a retry to be sent, and one for it to arrive. */
     private static final int ANSWERS_KEPT = 2;
     private static final Duration ANSWERS_KEPT_AT_LEAST = Duration.ofSeconds(10);
     /**
-     * Pauses of a leader before it turns to a follower again, in pairs of a length and how often. One that lives and lacks entries says so once or
-     * twice. One that is gone costs a connection each time, ten times within the first 30 ms in Ratis, just when the new leader has other
-     * things to do; and later one that comes back waits for the end of the pause, in Ratis up to 7 s.
+     * The leader's backoff for AppendEntries retries, as pairs of delay and count. A live follower that lacks entries
+     * needs only one or two quick retries. For a dead follower, Ratis' default makes ten connection attempts in the
+     * first 30 ms, when a new leader is busiest, and later keeps a restarted follower waiting for up to 7 s.
      */
     private static final String TURNS_TO_FOLLOWER = "1ms,3, 100ms,10, 250ms,1000000";
     private static final TimeDuration NEVER = TimeDuration.valueOf(365, TimeUnit.DAYS);
@@ -55,9 +60,9 @@ final class RatisSettings {
             GrpcConfigKeys.Server.setHost(properties, config.bind());
         }
         GrpcConfigKeys.Server.setPort(properties, config.self().port());
-        // One connection to each peer, which votes keep open: who becomes leader has no handshake to wait for.
+        // Use one connection per peer. It is already open for votes, so a new leader need not wait for a handshake.
         GrpcConfigKeys.Server.setHeartbeatChannel(properties, false);
-        // A process that stood still for long comes back as a follower; it does not end itself.
+        // After a long JVM pause, continue as a follower instead of shutting down.
         RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, duration(config.electionMin()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, duration(config.electionMax()));
@@ -65,20 +70,24 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, duration(config.electionMax()));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, duration(config.requestTimeout()));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-        // The server takes this for the pause of the JVM after which a leader steps down, and that could not back off. Its quorum decides instead.
+        // The server uses this as the JVM pause after which a leader steps down, a limit that cannot back off. Rely on
+        // the leader's quorum check instead.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, NEVER);
-        // Answers are remembered for clients that ask again, and for what they had sent before and comes late. Ours ask within their patience, and
-        // what is under way longer than the least of these is lost with its connection; a minute's answers are tens of megabytes.
+        // The retry cache detects retried and delayed duplicates. Our clients retry only within their request timeout,
+        // and a request delayed beyond the minimum expiry is lost with its connection. Caching replies for a minute
+        // would take tens of megabytes.
         Duration patient = config.requestTimeout().multipliedBy(ANSWERS_KEPT);
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties,
                 duration(patient.compareTo(ANSWERS_KEPT_AT_LEAST) < 0 ? ANSWERS_KEPT_AT_LEAST : patient));
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setTimeout(properties, duration(config.requestTimeout()));
-        // Else a follower answers that it has entries which it has not: where two messages that begin with the same entry are under way, the longer
-        // one is not written, and answered as if it were (ServerImplUtils.NavigableIndices.append, 3.3.0). So a write could be lost.
+        // With this feature, a follower can acknowledge entries that it does not have, and a write can be lost: if two
+        // requests in flight start at the same entry, the longer one is acknowledged but not written
+        // (ServerImplUtils.NavigableIndices.append, 3.3.0).
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-        // Else a leader notes each commit in an entry of its own: twice the messages, and one more entry after it has told its successor to stand,
-        // who then loses the election for its shorter log. A node that starts learns what is committed from the leader, as in Raft's paper.
+        // With this feature, the leader records each commit in an extra entry. That doubles the messages, and an entry
+        // appended during a leadership transfer makes the successor lose the election for its shorter log. Without it,
+        // a restarted node learns the commit index from the leader, as in the Raft paper.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SEGMENT);
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, PREALLOCATED);
@@ -89,22 +98,27 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MESSAGE);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, TURNS_TO_FOLLOWER);
-        // Ratis takes a snapshot when it stops. While it runs, LogGrowth says when: Ratis cannot count bytes.
+        // Ratis takes a snapshot on shutdown. At other times LogGrowth triggers them, because Ratis cannot count bytes.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, Long.MAX_VALUE);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, SNAPSHOTS);
         return properties;
     }
 
-    /** Changes what the server has read when it was built, and each group reads again for another purpose. */
+    /**
+     * Overrides properties after the server is built. Each group reads them again, for a different purpose than the
+     * server.
+     */
     static void forGroups(RaftProperties properties, RaftConfig config) {
-        // Who led and heard of no majority for a moment stands again soon: it may be the only one whose log is good enough. Ratis waits 10 s.
+        // A leader that briefly lost its quorum must campaign again soon, since it may have the only up-to-date log.
+        // Ratis' default is 10 s.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, duration(config.electionMax()));
-        // Ratis ignores an election timer that is 300 ms late, so on a machine where each one is, nobody stands. The pre-vote protects a leader.
+        // Ratis ignores an election timer that fires 300 ms late, so an overloaded node would never campaign. Pre-vote
+        // already protects a healthy leader.
         RaftServerConfigKeys.setSleepDeviationThreshold(properties, NEVER);
     }
 
-    /** For who only asks. */
+    /** The properties of an admin client. */
     static RaftProperties client(Duration patience) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);

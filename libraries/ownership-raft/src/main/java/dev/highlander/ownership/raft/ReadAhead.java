@@ -8,8 +8,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Asks for a leader's messages many at a time. gRPC asks for the next one after each, and wakes the connection's thread for that: once more for each
- * heartbeat in an idle follower. What waits to be handled is bounded by the leader, which has eight messages with entries under way at most.
+ * A gRPC interceptor that requests AppendEntries messages from the transport in batches. By default gRPC requests them
+ * one at a time, which costs an idle follower an extra wake-up of the connection's thread for each heartbeat. The
+ * backlog is bounded, because the leader has at most eight requests with entries in flight.
  */
 final class ReadAhead implements ServerInterceptor {
 
@@ -25,7 +26,7 @@ final class ReadAhead implements ServerInterceptor {
 
     private static final class InBatches<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-        /** Asked of the connection, and not yet by the handler. Guarded by this. */
+        /** Messages requested from the transport but not yet by the handler. Guarded by this. */
         private int ahead;
 
         InBatches(ServerCall<Q, A> call) {

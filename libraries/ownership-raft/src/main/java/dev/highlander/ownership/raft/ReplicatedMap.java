@@ -28,7 +28,7 @@ public final class ReplicatedMap {
         return replica.read(state -> state.list(prefix));
     }
 
-    /** Writes an entry, whatever was there. */
+    /** Writes an entry unconditionally. */
     public CompletionStage<MapEntry> put(String key, String value) {
         return replica.propose(new Command.Put(key, value, Command.Condition.NONE)).thenApply(reply -> {
             if (reply instanceof Reply.Wrote(boolean done, MapEntry present) && done && present != null) {
@@ -39,18 +39,18 @@ public final class ReplicatedMap {
     }
 
     /**
-     * Writes an entry if it is as expected.
+     * Writes an entry if the condition holds.
      *
-     * @return whether it was written, and the entry as it is now
+     * @return whether it was written, and the current entry
      */
     public CompletionStage<Reply.Wrote> put(String key, String value, Command.Condition condition) {
         return replica.propose(new Command.Put(key, value, condition)).thenApply(ReplicatedMap::wrote);
     }
 
     /**
-     * Removes an entry if it is as expected.
+     * Removes an entry if the condition holds.
      *
-     * @return whether the condition held, and the entry as it is now
+     * @return whether the condition held, and the current entry
      */
     public CompletionStage<Reply.Wrote> remove(String key, Command.Condition condition) {
         return replica.propose(new Command.Remove(key, condition)).thenApply(ReplicatedMap::wrote);

@@ -23,8 +23,12 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a member from promising what is not on its disk. Ratis acknowledges a repeated append from memory, whether the first write has failed or is
- * still waiting ({@code SegmentedRaftLog.appendImpl}, 3.3.0). It also answers requests that were meant for another member, and is then counted twice.
+ * A gRPC interceptor that keeps a member from acknowledging entries that are not on its disk, and rejects requests
+ * addressed to another member.
+ *
+ * <p>Ratis acknowledges a repeated append from memory, even if the first write has failed or is still pending
+ * ({@code SegmentedRaftLog.appendImpl}, 3.3.0). It also responds to requests meant for another member, so one node
+ * could count twice toward a quorum.
  */
 final class RequestGate implements ServerInterceptor {
     private final ByteString self;
@@ -77,7 +81,7 @@ final class RequestGate implements ServerInterceptor {
     }
 
     private final class GatedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
-        // Guarded by this: all.
+        // All fields are guarded by this.
         private @Nullable GroupStorage storage;
         private long snapshotBytes;
         private boolean closed;

@@ -11,11 +11,11 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * Leaves a written value out of the reply, and puts it back at the writer. Every node keeps each reply for ten seconds in case its command comes
- * again, and would otherwise hold all values of that time in its heap.
+ * Omits the written value from the reply to a put, and restores it on the client. Every node keeps each reply in its
+ * retry cache for ten seconds, and would otherwise hold all values of that period in its heap.
  *
- * <p>Release 0.3.0 expects the value. So a writer asks for short replies by its client id, which is logged with the command: a UUID of version 8
- * instead of Ratis' version 4.
+ * <p>Release 0.3.0 expects the value. A client therefore opts in through its client id, which is logged with the
+ * command: a UUID of version 8 instead of Ratis' version 4.
  */
 final class ShortReplies {
     private static final int VERSION = 8;
@@ -32,7 +32,7 @@ final class ShortReplies {
                         random.getLeastSignificantBits()));
     }
 
-    /** The replies as this client gets them. */
+    /** Omits the values, if the client has opted in. */
     static List<Reply> shorten(ByteString client, List<Command> commands, List<Reply> replies) {
         boolean restores = client.size() > VERSION_BYTE && (client.byteAt(VERSION_BYTE) & 0xFF) >> 4 == VERSION;
         return restores ? withValues(commands, replies, ignored -> "") : replies;

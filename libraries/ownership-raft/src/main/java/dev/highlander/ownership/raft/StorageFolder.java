@@ -6,18 +6,17 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * Where a node's log is.
+ * Chooses and creates a node's log directory.
  *
- * <p>In memory means: in a file system that is memory. Then a process that ends and comes back has lost nothing, so that it keeps what it has
- * promised to the others (its votes, its log), and only the end of the machine or of the pod loses them. Ratis' own memory log loses them with
- * the process, and can't be trimmed.
+ * <p>An "in-memory" log is stored on tmpfs. Its votes and entries survive a restart of the process, and are lost only
+ * with the machine or pod. Ratis' own in-memory log is lost with the process and cannot be compacted.
  */
 final class StorageFolder {
     private static final Path MEMORY = Path.of("/dev/shm");
 
     private StorageFolder() {}
 
-    /** The folder, made if there was none. */
+    /** Returns the directory, creating it if necessary. */
     static Path of(RaftConfig config) throws IOException {
         Path folder = config.dataDir();
         if (folder == null) {
@@ -36,7 +35,7 @@ final class StorageFolder {
             if (parent != null) {
                 Files.createDirectories(parent);
             }
-            // Others on the machine must neither read nor, worse, write it.
+            // Other users must not read or write the log.
             Files.createDirectory(folder,
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }

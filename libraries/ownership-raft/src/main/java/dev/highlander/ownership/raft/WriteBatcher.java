@@ -26,14 +26,16 @@ final class WriteBatcher {
     static final int PIPELINE = 2;
     static final Duration LINGER = Duration.ofMillis(20);
     static final int MAX_WRITES = 128;
-    /** At three bytes each, and with the fields of {@link #MAX_WRITES} writes, within {@link MessageLimits#ENTRY}. */
+    /**
+     * Fits {@link MessageLimits#ENTRY} at three bytes per character, with the overhead of {@link #MAX_WRITES} writes.
+     */
     static final int MAX_CHARACTERS = 100_000;
 
     private record Write(int characters, Command command, CompletableFuture<Reply> reply) {}
 
     private final Function<List<Command>, CompletionStage<List<Reply>>> log;
     private final TimeSource time;
-    // Guarded by this: all of them.
+    // The following fields are guarded by this.
     private final Queue<Write> waiting = new ArrayDeque<>();
     private int inFlight;
     private boolean overdue;

@@ -14,9 +14,12 @@ import org.apache.ratis.server.metrics.LeaderElectionMetrics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Tells why there was an election, a line each, and counts them. */
+/** Logs each leader change with its cause, and counts elections. */
 public final class ElectionLog {
-    /** A machine that is there answers or refuses in less, on whatever network an election takes a fraction of a second. */
+    /**
+     * The probe's connect timeout. On a network that allows sub-second elections, a live host accepts or refuses
+     * sooner.
+     */
     private static final int LOOK_MILLIS = 300;
 
     private static final String GONE = "process gone: ";
@@ -24,9 +27,10 @@ public final class ElectionLog {
     private ElectionLog() {}
 
     /**
-     * Writes the line. Looks first whether the one before still runs, if nothing was heard of it; so it may block for a moment.
+     * Logs a leader change. After an election timeout, it first probes the previous leader's port, so it may block
+     * briefly.
      *
-     * @param address where the one before is reached; null if unknown
+     * @param address the previous leader's address; null if unknown
      */
     public static void tell(Logger log, String group, String leader, long term, LeadershipSigns.Change change,
             @Nullable String address) {
@@ -45,7 +49,7 @@ public final class ElectionLog {
         }
     }
 
-    /** How often a member of a group in this process has stood for election, as Ratis counts it. */
+    /** The number of elections that a member in this process has started, from Ratis' metrics. */
     public static long begun(RaftGroupMemberId member) {
         MetricRegistryInfo elections = new MetricRegistryInfo(member.toString(),
                 RatisMetrics.RATIS_APPLICATION_NAME_METRICS, LeaderElectionMetrics.RATIS_LEADER_ELECTION_METRICS,
@@ -55,7 +59,7 @@ public final class ElectionLog {
                 .orElse(0L);
     }
 
-    /** Whether somebody listens where the one before was reached. It says nothing, and hears nothing. */
+    /** Probes the previous leader's port with a TCP connection, without exchanging data, and describes the result. */
     private static String look(@Nullable String address) {
         if (address == null) {
             return "no longer a member";

@@ -7,11 +7,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node has noticed of its group's leadership, and what that says of why there was an election. Times are readings of one monotonic clock,
- * in nanoseconds. Thread-safe; nothing here takes long.
+ * Records the election events that a node observes, and infers the cause of each leader change. Times are nanoseconds
+ * of one monotonic clock. Thread-safe, and all methods return quickly.
  *
- * <p>An election that nobody asked for begins with a pre-vote (Ongaro's thesis, 9.6); one by transfer of leadership (3.10) does without, as the
- * leader itself wants it. That is how the others tell them apart.
+ * <p>An election after a timeout starts with a pre-vote (Ongaro's thesis, 9.6), while a leadership transfer (3.10)
+ * skips it. Other nodes use that to tell the two apart.
  */
 public final class LeadershipSigns {
     private final String self;
@@ -26,66 +26,66 @@ public final class LeadershipSigns {
     private boolean steppedDown;
     private boolean overruled;
 
-    /** Signs that the node of this id notices. */
+    /** Creates a tracker for the node with this id. */
     public LeadershipSigns(String self) {
         this.self = self;
     }
 
-    /** Why the one before leads no longer, as far as this node can tell. */
+    /** Why the previous leader was replaced, as far as this node can tell. */
     public enum Cause {
-        /** It knew of none before. */
+        /** This node knew no previous leader. */
         FIRST,
-        /** The one before handed over. */
+        /** The previous leader transferred the leadership. */
         TRANSFER,
-        /** Nothing was heard of the one before. */
+        /** The previous leader's heartbeats stopped. */
         TIME_OUT,
-        /** This node led, and did not hear a majority any more; or was told to step down while nobody was there to take over. */
+        /** This node was the leader and lost its quorum, or was asked to step down without a successor. */
         STEPPED_DOWN,
-        /** This node led, and hears that the others have elected meanwhile. */
+        /** This node was the leader and discovered a higher term. */
         OVERRULED
     }
 
     /**
-     * A new leadership.
+     * A leader change.
      *
-     * @param before who led; null if nobody is known
-     * @param silentNanos how long nothing had been heard of that one; -1 if it is this node, or nobody
-     * @param cause why it leads no longer
+     * @param before the previous leader; null if unknown
+     * @param silentNanos the time since the previous leader's last message; -1 if that was this node, or is unknown
+     * @param cause why it was replaced
      */
     public record Change(@Nullable String before, long silentNanos, Cause cause) {}
 
-    /** Entries or a heartbeat came from who leads in a term. */
+    /** Records an AppendEntries request or heartbeat from the leader of a term. */
     public synchronized void heard(String from, long itsTerm, long now) {
         heard.put(from, now);
         overruled |= leads() && itsTerm > term;
     }
 
-    /** Somebody asked for this node's vote. */
+    /** Records a vote or pre-vote request. */
     public synchronized void voteAsked(String candidate, long itsTerm, boolean preVote) {
         voteRequests++;
         (preVote ? preVotes : votes).add(candidate);
         overruled |= !preVote && leads() && itsTerm > term;
     }
 
-    /** How often this node was asked for a vote or a pre-vote. */
+    /** The number of vote and pre-vote requests received. */
     public synchronized long voteRequests() {
         return voteRequests;
     }
 
-    /** The leader asked this node to take over. */
+    /** Records the leader's request that this node take over (TimeoutNow). */
     public synchronized void askedToLead() {
         asked = true;
     }
 
-    /** This node leads no longer; it may not be known yet who does. */
+    /** Records that this node is no longer the leader. The new leader may not be known yet. */
     public synchronized void stoppedLeading() {
         steppedDown = !overruled;
     }
 
     /**
-     * Somebody leads.
+     * Records the leader of a term.
      *
-     * @return what that means; null if this leadership is known already
+     * @return the change; null if this leader and term are already known
      */
     public synchronized @Nullable Change elected(String next, long itsTerm, long now) {
         String before = leader;

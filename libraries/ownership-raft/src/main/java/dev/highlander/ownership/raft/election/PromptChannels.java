@@ -17,10 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node connected with all others, so that neither votes nor a new leader's first entries wait for a connection: opens those that
- * were never used, and ends gRPC's pauses between two tries, which grow to two minutes. While a node is away nobody minds; but votes that wait
- * for it after it has come back hold up an election. And tells when an open connection ends. Ratis opens connections with the first message, and ends pauses for the leader's log only
- * ({@code GrpcLogAppender}), not for votes; its class for it is not public, hence the reflection.
+ * Keeps the gRPC channels to all peers connected, so that votes and a new leader's first entries never wait for a
+ * connection, and reports lost connections.
+ *
+ * <p>It connects idle channels and resets gRPC's reconnect backoff, which grows to two minutes and would delay an
+ * election after a peer has returned. Ratis connects lazily, and resets the backoff only for replication
+ * ({@code GrpcLogAppender}), not for votes. Its client class is not public, hence the reflection.
  */
 public final class PromptChannels {
     private static final Logger LOG = LoggerFactory.getLogger(PromptChannels.class);
@@ -29,14 +31,14 @@ public final class PromptChannels {
 
     private final RaftServer server;
     private final Consumer<RaftPeerId> closed;
-    /** The open connections whose end will be told. */
+    /** The connected channels that have a state listener. */
     private final Set<ManagedChannel> watched = ConcurrentHashMap.newKeySet();
-    /** Whose open connection has ended, and no new one is open. */
+    /** The peers whose connection was lost and has not been reestablished. */
     private final Set<RaftPeerId> lost = ConcurrentHashMap.newKeySet();
     /**
-     * For one node.
+     * Creates an instance for one node.
      *
-     * @param closed told of each open connection that has ended, soon after; on a thread that must not be held up
+     * @param closed called soon after a peer's connection is lost; must not block
      */
     public PromptChannels(RaftServer server, Consumer<RaftPeerId> closed) {
         this.server = server;
@@ -44,9 +46,9 @@ public final class PromptChannels {
     }
 
     /**
-     * Opens connections that are not open, at once; leaves all others alone.
+     * Starts connecting to each disconnected peer, without backoff.
      *
-     * @return whether all were open
+     * @return whether all were already connected
      */
     public synchronized boolean open(Collection<RaftPeerId> peers) {
         boolean open = true;
@@ -61,7 +63,7 @@ public final class PromptChannels {
                 }
                 open &= ready;
             } catch (IOException e) {
-                // Closing, or a peer that has just left.
+                // The server is closing, or the peer has just been removed.
                 LOG.debug("event=raft-channel-not-open peer={}", peer, e);
             }
         }
@@ -69,9 +71,10 @@ public final class PromptChannels {
     }
 
     /**
-     * The connection to a leader, for commands.
+     * Returns the channel for forwarding commands to a leader.
      *
-     * @throws IOException if it was open, has ended, and has not been opened again: tries would only hold up the election of another
+     * @throws IOException if the connection was lost and has not been reestablished; further attempts would only slow
+     *     down the next election
      */
     public Channel to(RaftPeerId leader) throws IOException {
         ManagedChannel channel = channel(leader);

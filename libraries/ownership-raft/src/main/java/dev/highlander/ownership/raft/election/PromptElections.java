@@ -35,18 +35,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has this node stand for election as soon as the leader's process has ended, which it learns from the operating system and not from silence: the
- * connection to it closes, and its port refuses a new one. Who finds that asks the other voters how far their logs go. The one with the most, by
- * name if several have it, does what it would do if the leader had told it to take over before it left (the {@code TimeoutNow} of Ongaro's
- * thesis, 3.10): it stands at once, without the vote on the vote. The others wait a little for it, then the next one stands.
+ * Starts an election as soon as the leader's process has exited, without waiting for the election timeout. An exit is
+ * detected when the connection closes and the leader's port refuses a new one.
  *
- * <p>Safety does not depend on any of this: when a node stands is free in Raft. Where a refused port is a lie (a firewall that answers in the
- * leader's place), a leader is replaced once that others could have kept. Where a leader is cut off or stands still its port does not refuse, and
- * the time-outs of the election do what they always do.
+ * <p>A follower that detects this asks the other voters for their last log entries. The voter with the most up-to-date
+ * log campaigns at once, without a pre-vote, as if it had received {@code TimeoutNow} (Ongaro's thesis, 3.10). The
+ * lowest id wins a tie, and the other tied voters campaign after a short delay if it has not.
+ *
+ * <p>Safety does not depend on this, since Raft lets a node campaign at any time. If a firewall refuses connections to
+ * a live leader, the cost is one unnecessary election. A partitioned or paused leader does not refuse connections, so
+ * the normal election timeout applies.
  */
 public final class PromptElections {
     private static final Logger LOG = LoggerFactory.getLogger(PromptElections.class);
-    /** A process that ends closes its connections and its port one after the other. */
+    /** The number of probes. An exiting process may close its connections before its listening socket. */
     private static final int LOOKS = 5;
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(5);
 
@@ -58,10 +60,10 @@ public final class PromptElections {
     private volatile boolean closed;
 
     /**
-     * For one node.
+     * Creates an instance for one node.
      *
-     * @param step how long who comes second waits for the first
-     * @param longest how long answers are waited for: after that the time-outs of the election have done the same
+     * @param step how long a voter that loses a tie waits for the winner to campaign
+     * @param longest the timeout of probes and queries, after which the normal election timeout has fired anyway
      */
     public PromptElections(RaftServer server, Collection<RaftGroupId> groups, TimeSource time, Duration step,
             Duration longest) {
@@ -72,23 +74,23 @@ public final class PromptElections {
         this.longest = longest;
     }
 
-    /** What a voter does about a leader that is gone. */
+    /** What a voter does after the leader has exited. */
     public enum Decision {
-        /** It is the first. */
+        /** Campaign now: this node is the best candidate. */
         STAND,
-        /** Another one is as good, and the first; it may not have noticed. */
+        /** Campaign after a delay: a voter with an equal log has precedence, but may not have noticed the exit. */
         STAND_LATER,
-        /** Another one has more, or too few answer: the time-outs decide. */
+        /** Wait for the election timeout: another voter has a more up-to-date log, or no quorum responded. */
         WAIT
     }
 
     /**
-     * Who stands.
+     * Decides whether this node campaigns.
      *
      * @param self this node
-     * @param own the end of its log
-     * @param others the ends of the logs of the other voters that have answered
-     * @param voters how many vote, with the leader that is gone
+     * @param own its last log entry
+     * @param others the last log entries of the other voters that responded
+     * @param voters the number of voters, including the failed leader
      */
     public static Decision decide(RaftPeerId self, TermIndex own, Map<RaftPeerId, TermIndex> others, int voters) {
         if (2 * (others.size() + 1) <= voters) {
@@ -105,12 +107,12 @@ public final class PromptElections {
         return first ? Decision.STAND : Decision.STAND_LATER;
     }
 
-    /** A connection to a node has closed; returns at once. */
+    /** Handles the loss of the connection to a peer. Does not block. */
     public void disconnected(RaftPeerId peer) {
         begin(() -> look(peer, 1));
     }
 
-    /** This node ends; what is under way comes to nothing. */
+    /** Stops starting new probes and elections. */
     public void close() {
         closed = true;
     }
@@ -124,7 +126,7 @@ public final class PromptElections {
                 task.run();
             } catch (RuntimeException e) {
                 if (!closed) {
-                    // So the time-outs of the election decide.
+                    // The normal election timeout still applies.
                     LOG.warn("event=raft-prompt-election-failed node={}", server.getId(), e);
                 }
             }
@@ -152,14 +154,17 @@ public final class PromptElections {
                     led.add(division);
                 }
             } catch (IOException e) {
-                // This node takes no part in it, or not any more.
+                // This node is not, or no longer, in the group.
                 LOG.trace("group {} is not there", group, e);
             }
         }
         return led;
     }
 
-    /** Only who has an entry of the leader's term can stand in its place: Ratis would take the request for an old one. */
+    /**
+     * Whether this node follows the leader and has an entry of its term. Without one, Ratis would reject the election
+     * request as stale.
+     */
     private static boolean follows(RaftServer.Division division, RaftPeerId leader) {
         DivisionInfo info = division.getInfo();
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
@@ -179,7 +184,7 @@ public final class PromptElections {
         } catch (ConnectException e) {
             return true;
         } catch (IOException e) {
-            // Nobody answers: nothing is known of it.
+            // Without a response, the leader may still be alive.
             return false;
         }
     }
@@ -202,7 +207,8 @@ public final class PromptElections {
         switch (decide(server.getId(), own, ends, others.size() + 2)) {
             case STAND -> stand(division, leader, term);
             case STAND_LATER -> time.after(step, () -> begin(() -> {
-                // The first one's question may be on its way for longer than that: two that stand at once both lose.
+                // Check again, since the preferred voter's vote request may still be in flight. Two candidates would
+                // split the vote.
                 if (!othersStand(ask(division.getMemberId(), others, term, own), term)) {
                     stand(division, leader, term);
                 }
@@ -212,12 +218,15 @@ public final class PromptElections {
         }
     }
 
-    /** Who stands has gone on to the next term. */
+    /** Whether another voter is already campaigning, as its higher term shows. */
     private static boolean othersStand(Map<RaftPeerId, RequestVoteReplyProto> answers, long term) {
         return answers.values().stream().anyMatch(answer -> answer.getTerm() > term);
     }
 
-    /** Asks whether they would vote, which binds nobody, and tells their terms and where their logs end whatever they say. */
+    /**
+     * Sends pre-vote requests. They change no state, and each response carries the voter's term and last log entry,
+     * whether granted or not.
+     */
     private Map<RaftPeerId, RequestVoteReplyProto> ask(RaftGroupMemberId self, List<RaftPeerId> others, long term,
             TermIndex own) {
         Executor asking = question -> LibraryThreads.named("raft-prompt-question").start(question);
@@ -240,7 +249,7 @@ public final class PromptElections {
         try {
             return Optional.of(server.getServerRpc().requestVote(question));
         } catch (IOException | StatusRuntimeException e) {
-            // Away, too.
+            // This voter is unreachable too.
             return Optional.empty();
         }
     }

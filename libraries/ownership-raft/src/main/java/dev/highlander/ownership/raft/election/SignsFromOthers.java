@@ -14,16 +14,19 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at what the others send, before Ratis does, and tells each group's {@link LeadershipSigns}: Ratis itself tells nobody why it elects. */
+/**
+ * A gRPC interceptor that reports incoming heartbeats, vote requests and TimeoutNow requests to each group's
+ * {@link LeadershipSigns}, because Ratis does not expose the cause of an election.
+ */
 public final class SignsFromOthers implements ServerInterceptor {
     private final Map<RaftGroupId, LeadershipSigns> signs;
     private final TimeSource time;
 
     /**
-     * For one node.
+     * Creates an interceptor for one node.
      *
-     * @param signs of each group, by its id
-     * @param time whose readings the signs are given
+     * @param signs each group's tracker, by group id
+     * @param time the clock for timestamps
      */
     public SignsFromOthers(Map<RaftGroupId, LeadershipSigns> signs, TimeSource time) {
         this.signs = signs;
@@ -65,7 +68,7 @@ public final class SignsFromOthers implements ServerInterceptor {
                 }
             }
             default -> {
-                // Of other concerns.
+                // Other requests are unrelated to elections.
             }
         }
     }

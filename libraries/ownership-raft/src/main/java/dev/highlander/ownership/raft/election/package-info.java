@@ -1,4 +1,7 @@
-/** Elections beside Ratis' own: begun as soon as they can be, with connections that are open already; and why there was one. */
+/**
+ * Additions to Ratis' leader election: fast detection of a crashed leader, connections that are kept open for votes,
+ * and logging of each election's cause.
+ */
 @NullMarked
 package dev.highlander.ownership.raft.election;
 

@@ -3,20 +3,25 @@ package dev.highlander.ownership.raft.internal;
 import java.time.Duration;
 
 /**
- * The election timeouts of one node in one group. They double while elections fail or repeat, as on an overloaded machine, and halve again under
- * a lasting leader whose heartbeats are regular enough for that. Pure; not thread-safe.
+ * Adapts the election timeouts of one node in one group. They double while elections fail or repeat, as on an
+ * overloaded machine, and halve again under a stable leader with regular heartbeats. Does no I/O; not thread-safe.
  *
- * <p>A leader keeps the shortest timeout as configured. It sets the rate of heartbeats, so nodes need not agree on how far they have backed off.
+ * <p>A leader keeps the configured minimum timeout, which determines its heartbeat interval, so nodes need not agree on
+ * how far they have backed off.
  *
- * <p>A node that is cut off, or waits for the others to start, is asked for no votes and does not back off: longer timeouts would not help it.
+ * <p>A node that is partitioned, or waiting for its peers to start, receives no vote requests and does not back off:
+ * longer timeouts would not help it.
  */
 public final class ElectionBackoff {
     private static final Duration LIMIT = Duration.ofSeconds(5);
-    /** In timeouts: an ordinary election is over by then. */
+    /** The timeout doubles if elections continue for this many timeouts. A normal election ends sooner. */
     private static final int UNTIL_DOUBLED = 2;
-    /** In timeouts: a leader that lasts so long ends the trouble. */
+    /** The timeout halves after a leader has been stable for this many timeouts. */
     private static final int UNTIL_HALVED = 10;
-    /** Silences are only sampled, so a timeout must have room for longer ones. */
+    /**
+     * The safety factor between an observed heartbeat gap and the timeout. Gaps are only sampled, so longer ones may go
+     * unseen.
+     */
     private static final int SILENCES_IN_TIMEOUT = 4;
 
     private final long configuredShortest;
@@ -33,16 +38,16 @@ public final class ElectionBackoff {
     public record Timeouts(Duration shortest, Duration longest) {}
 
     /**
-     * What a node sees of its group.
+     * A node's view of its group.
      *
      * @param leads whether it is the leader
-     * @param hasLeader whether it is, or follows one
-     * @param voteRequests how often it has been asked for a vote or a pre-vote
-     * @param silence how long it has not heard its leader; of a leader, how long it has not heard a quorum
+     * @param hasLeader whether it is the leader or follows one
+     * @param voteRequests the number of vote and pre-vote requests that it has received
+     * @param silence the time since it last heard from the leader or, on the leader, from a quorum
      */
     public record Observation(boolean leads, boolean hasLeader, long term, long voteRequests, Duration silence) {}
 
-    /** Begins with the configured timeouts. */
+    /** Starts with the configured timeouts. */
     public ElectionBackoff(Timeouts configured) {
         this.configuredShortest = configured.shortest().toNanos();
         this.configured = configured.longest().toNanos();
@@ -50,13 +55,13 @@ public final class ElectionBackoff {
         this.timeout = this.configured;
     }
 
-    /** How far the longest timeout can back off. */
+    /** The cap on the maximum election timeout. */
     public static Duration limit(Duration configured) {
         return configured.compareTo(LIMIT) > 0 ? configured : LIMIT;
     }
 
     /**
-     * Takes what the node sees now, and returns its timeouts.
+     * Records an observation, and returns the timeouts to use.
      *
      * @param now a monotonic clock, in nanoseconds
      */
@@ -72,7 +77,8 @@ public final class ElectionBackoff {
             troubledSince = now;
         }
         long halved = Math.max(configured, timeout / 2);
-        // Heartbeats come twice in the configured shortest timeout, so a healthy group gets back to that.
+        // A leader sends two heartbeats per configured minimum timeout, so a healthy group returns to the configured
+        // values.
         boolean irregular = seen.silence().toNanos() >= Math.max(configuredShortest, halved / SILENCES_IN_TIMEOUT);
         if (electing || !seen.hasLeader() || irregular) {
             calmSince = now;

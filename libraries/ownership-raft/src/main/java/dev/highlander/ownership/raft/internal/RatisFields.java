@@ -2,7 +2,7 @@ package dev.highlander.ownership.raft.internal;
 
 import java.lang.reflect.Field;
 
-/** Access to private fields of Ratis, where it offers no other way around a fault. */
+/** Reflective access to Ratis' private fields, for bugs that have no other workaround. */
 public final class RatisFields {
     private RatisFields() {}
 

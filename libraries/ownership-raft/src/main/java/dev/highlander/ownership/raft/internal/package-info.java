@@ -1,4 +1,4 @@
-/** Decisions of a node that the simulator makes too. Not for users of the library. */
+/** The election backoff, which the simulator shares, and reflective access to Ratis. Not part of the API. */
 @NullMarked
 package dev.highlander.ownership.raft.internal;
 

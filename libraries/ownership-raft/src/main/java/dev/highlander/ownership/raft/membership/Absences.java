@@ -8,20 +8,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Since when discovery has not named whom, kept up to date with each answer.
- *
- * <p>Not thread-safe.
- */
+/** Tracks how long each member has been missing from discovery results. Not thread-safe. */
 public final class Absences {
     private final Map<String, Long> since = new HashMap<>();
 
     /**
-     * An answer has come.
+     * Records a discovery result.
      *
-     * @param named who is named in it; null if there was none, or none that can be believed: whoever was missing begins anew
-     * @param members all members' ids
-     * @param nanos now
+     * @param named the discovered ids; null if discovery failed or its result is implausible, which resets all timers
+     * @param members the ids of all members
+     * @param nanos the current monotonic time
      */
     public void answered(@Nullable Set<String> named, Collection<String> members, long nanos) {
         if (named == null) {
@@ -38,7 +34,7 @@ public final class Absences {
         }
     }
 
-    /** For how long somebody has not been named; null if it is named. */
+    /** How long a member has been missing from discovery; null if it is not missing. */
     public @Nullable Duration of(String id, long nanos) {
         Long begun = since.get(id);
         return begun == null ? null : Duration.ofNanos(nanos - begun);

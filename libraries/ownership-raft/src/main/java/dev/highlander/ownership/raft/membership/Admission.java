@@ -9,55 +9,58 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a node without a log may do. Pure: its own name, who is expected, and what the others have answered since it started.
+ * Decides whether a node without a log bootstraps a group, joins one, or waits. It is a pure function of the node's id,
+ * the expected members, and their reports since the node started.
  *
- * <p>Raft's safety rests on nobody forgetting a vote or an entry. A node whose log is empty has either never taken part, or has forgotten;
- * it can't know which. So it never takes part by itself:
+ * <p>Raft is safe only if no voter forgets a vote or an entry. A node with an empty log cannot tell whether it is new
+ * or has lost its log, so it never participates without consulting its peers:
  * <ul>
- * <li><b>A group is begun only by who knows that there is none.</b> Each one that must be asked has answered, in this node's present life,
- * that it has no part in it, or that it has just begun the same one and its log is empty. Had a majority that includes this node's former
- * life ever agreed on something, one of them would have it still. One that does not answer may have it: then this node waits. A vote of
- * a former life may still be on its way for one election's time, for so long it waits, too.
- * <li><b>Who finds a group in which it counts as a voter has forgotten,</b> unless it has been begun since this node started. It asks to be taken out first. That change needs a majority of
- * the group without this node's help; when it is done nothing depends any more on what this node has known.
- * <li><b>Who finds a group without itself</b> joins it as a listener; the leader makes it a voter when it has caught up. That it is out is
- * believed only if a majority of the group's voters has been heard and none of them counts it: a leader that has been replaced without
- * knowing may tell of an older group.
+ * <li><b>A node bootstraps a group only if it knows that none exists.</b> Since this process started, every required
+ *     peer must have reported that it has no log, or that it has just bootstrapped the same group and its log is empty.
+ *     If a quorum including this node had ever committed an entry, one of those peers would have it. An unreachable
+ *     peer might, so the node waits for it. It also waits one election timeout, during which a vote cast before its
+ *     restart may be in flight.
+ * <li><b>A node that is already listed as a voter has lost its log,</b> unless the group was bootstrapped after this
+ *     process started. It first asks to be removed. That change needs a quorum without this node, and afterwards
+ *     nothing depends on the lost state.
+ * <li><b>A node that is not a voter joins as a listener</b> (a non-voter), and the leader promotes it once it has
+ *     caught up. A majority of the voters must have responded, and none may list the node as a voter, because a deposed
+ *     leader may report an outdated configuration.
  * </ul>
- * The rules are those of Ongaro's dissertation (sections 4.2.1 and 11.2, "Consensus: Bridging Theory and Practice", 2014) for servers that
- * join, and for servers that lose their disks, which it lets come back as new ones.
+ *
+ * <p>These are the rules for new servers, and for servers that lose their disks and rejoin as new ones, in Ongaro's
+ * dissertation ("Consensus: Bridging Theory and Practice", 2014, sections 4.2.1 and 11.2).
  */
 public final class Admission {
     private Admission() {}
 
     /** What to do next. */
     public sealed interface Step {
-        /** Begin the group with these members. */
+        /** Bootstrap the group with these members. */
         record Begin(List<RaftMember> members) implements Step {
-            /** Copies the list. */
             public Begin {
                 members = List.copyOf(members);
             }
         }
 
-        /** Be taken out first: a former life was a voter. */
+        /** Ask to be removed first: this node was a voter before it lost its log. */
         record Leave() implements Step {}
 
-        /** Take part with an empty log; and ask to be a listener, if it is not listed as one yet. */
+        /** Start with an empty log, and ask to be added as a listener unless already listed as one. */
         record Join(boolean listed) implements Step {}
 
-        /** Nothing yet; says why, and what would help. */
+        /** Wait. The reason includes the remedy, if there is one. */
         record Wait(String reason) implements Step {}
     }
 
     /**
-     * Decides.
+     * Decides the next step.
      *
      * @param self this node's id
-     * @param founding whether this node may begin a group
-     * @param reports what the others answer now, by their ids
-     * @param without who has answered, at any time since this node started, that it had no log: whatever they agree upon later they agree upon
-     *        with this life of the node, or without it
+     * @param founding whether this node may bootstrap a group
+     * @param reports the peers' current reports, by id
+     * @param without the peers that have reported having no log at any time since this process started; nothing that
+     *     they commit later can depend on this node's lost state
      */
     public static Step decide(String self, Founding founding, Map<String, GroupReport> reports, Set<String> without) {
         Optional<GroupReport.Part> found = newest(reports);
@@ -125,7 +128,7 @@ public final class Admission {
         return new Step.Join(group.listeners().contains(self));
     }
 
-    /** What is told by who knows a leader, of the highest term. */
+    /** The most recent report, by term and then index, among the peers that know a leader. */
     private static Optional<GroupReport.Part> newest(Map<String, GroupReport> reports) {
         return reports.values().stream().filter(GroupReport.Part.class::isInstance).map(GroupReport.Part.class::cast)
                 .filter(part -> part.leader() != null && !part.voters().isEmpty())

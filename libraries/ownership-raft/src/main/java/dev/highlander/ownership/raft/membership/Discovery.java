@@ -4,27 +4,30 @@ import dev.highlander.ownership.raft.RaftMember;
 import java.io.IOException;
 import java.util.List;
 
-/** Who there is. Thread-safe. */
+/** Finds the members of a Raft group. Implementations must be thread-safe. */
 public interface Discovery {
     /**
-     * All who shall take part now, this node among them if it is known already.
+     * Returns the nodes that should be members now, including this one if it is already discoverable.
      *
-     * @throws IOException if that can't be found out now; says why
+     * @throws IOException if the lookup fails
      */
     List<RaftMember> members() throws IOException;
 
-    /** Whether the answer changes by itself: then who is not named any more has gone. */
+    /**
+     * Whether the member list is dynamic. If so, an unreachable member that is no longer listed is eventually removed.
+     */
     boolean watched();
 
     /**
-     * Whether this node may begin a group, if there is none. Whatever two nodes believe to know of who there is, they must never begin two.
+     * Whether this node may bootstrap a group if none exists. Two nodes must never bootstrap separate groups, even if
+     * their discovery results differ.
      *
      * @param self this node's id
-     * @param named the last answer of {@link #members}
+     * @param named the latest result of {@link #members}
      */
     Founding founding(String self, List<RaftMember> named);
 
-    /** Those who stand in the configuration, the same on each node. They begin a group together. */
+    /** A static member list, which must be the same on every node. The members bootstrap the group together. */
     static Discovery fixed(List<RaftMember> members) {
         return new FixedMembers(members);
     }

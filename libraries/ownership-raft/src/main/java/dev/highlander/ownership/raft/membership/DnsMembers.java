@@ -11,21 +11,24 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The pods of a stateful set, as the DNS names of its headless service tell: {@code dns:SERVICE:PORT}.
+ * Discovers a StatefulSet's pods through the DNS records of its headless Service, given as {@code dns:SERVICE:PORT}.
  *
- * <p>The SRV records of the service's port {@code raft} name each pod. Where there are none, the pods' own names are asked
- * for one after the other, by the ordinal that a stateful set gives them: {@code NAME-0.SERVICE}, {@code NAME-1.SERVICE} and so on, with
- * this node's own NAME, until as many have an address as the service has.
+ * <p>The SRV records of the Service's {@code raft} port list the pods. If there are none, the pods are looked up by
+ * ordinal ({@code NAME-0.SERVICE}, {@code NAME-1.SERVICE} and so on, with this node's NAME) until as many are found as
+ * the Service has addresses.
  *
- * <p><b>Who begins.</b> The pod with the ordinal 0 alone, as there is only one of that name, and the others join it. It does so when at least
- * as many pods are named as are expected: an answer that names too few of them might leave out the ones that have the group.
+ * <p>Only the pod with ordinal 0 bootstraps the group, since its name is unique, and the others join it. It waits until
+ * DNS lists the expected number of pods, because a partial result could omit the members of an existing group.
  */
 public final class DnsMembers implements Discovery {
     private static final Pattern TEXT = Pattern.compile("dns:(?<service>[^:\\s]+):(?<port>[0-9]{1,5})");
     private static final Pattern ORDINAL = Pattern.compile("(?<name>.+)-(?<ordinal>[0-9]{1,6})");
-    /** The port's name in the service. */
+    /** The SRV prefix for the Service's {@code raft} port. */
     private static final String PORT_NAME = "_raft._tcp.";
-    /** Of addresses more than pods that are asked for one by one: after a scale-down the high ordinals are gone first. */
+    /**
+     * How many ordinals to try beyond the number of addresses. A few suffice, since a scale-down removes the highest
+     * first.
+     */
     private static final int BEYOND = 2;
 
     private final String service;
@@ -35,13 +38,13 @@ public final class DnsMembers implements Discovery {
     private final Names names;
 
     /**
-     * The pods of a service.
+     * Creates a discovery for a headless Service.
      *
      * @param text {@code dns:SERVICE:PORT}
-     * @param self this node's id, a pod's name with its ordinal: {@code my-operator-0}
-     * @param expected how many pods must be named before a group is begun; 1 or more
-     * @param names the name service
-     * @throws IllegalArgumentException if the text or the id is of another form
+     * @param self this node's id, a pod name with an ordinal, such as {@code my-operator-0}
+     * @param expected how many pods DNS must list before a group is bootstrapped; at least 1
+     * @param names the DNS resolver
+     * @throws IllegalArgumentException if the text or the id is malformed
      */
     public DnsMembers(String text, String self, int expected, Names names) {
         Matcher matcher = TEXT.matcher(text.strip());
@@ -63,12 +66,12 @@ public final class DnsMembers implements Discovery {
         this.names = names;
     }
 
-    /** Whether a text is meant for this class. */
+    /** Whether a members setting starts with {@code dns:}. */
     public static boolean accepts(String text) {
         return text.strip().startsWith("dns:");
     }
 
-    /** Where the others reach this node. */
+    /** The member with this id, at its pod's DNS name. */
     public RaftMember self(String id) {
         return new RaftMember(id, id + "." + service, port);
     }

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The machine's DNS servers, queried each time: the JVM's own look-up caches for half a minute and knows no SRV records. The {@code search}
- * list and the {@code ndots} option of {@code resolv.conf} apply as in the C library, because names within a Kubernetes cluster rely on them.
+ * A DNS resolver without a cache. The JVM's own resolver caches for 30 s and does not support SRV records. The
+ * {@code search} list and the {@code ndots} option of {@code resolv.conf} apply as in the C library, because names
+ * within a Kubernetes cluster rely on them.
  */
 public final class DnsNames implements Names {
     private static final Logger LOG = LoggerFactory.getLogger(DnsNames.class);
@@ -34,17 +35,17 @@ public final class DnsNames implements Names {
     private final List<String> domains;
     private final int ndots;
 
-    /** The servers and search domains of this machine. */
+    /** A resolver with this machine's DNS servers and search domains. */
     public static DnsNames ofMachine() {
         try {
             return configured("dns:", Files.readAllLines(RESOLVER));
         } catch (IOException e) {
-            // No such file: then names are asked for as they are.
+            // Without resolv.conf, there are no search domains.
             return new DnsNames("dns:", List.of());
         }
     }
 
-    /** With the search list and {@code ndots} that the lines of a {@code resolv.conf} give. */
+    /** A resolver with the search list and {@code ndots} from the lines of a {@code resolv.conf}. */
     static DnsNames configured(String server, List<String> resolvConf) {
         List<String> domains = List.of();
         int ndots = DEFAULT_NDOTS;
@@ -63,10 +64,10 @@ public final class DnsNames implements Names {
     }
 
     /**
-     * A server of one's own.
+     * Creates a resolver for a specific server.
      *
-     * @param server {@code dns://HOST:PORT}, or {@code dns:} for those of the machine
-     * @param domains tried one after the other behind a name that does not exist
+     * @param server {@code dns://HOST:PORT}, or {@code dns:} for the machine's servers
+     * @param domains the search domains, in order
      */
     public DnsNames(String server, List<String> domains) {
         this(server, domains, DEFAULT_NDOTS);
@@ -96,7 +97,7 @@ public final class DnsNames implements Names {
         return records(name, "A", "AAAA");
     }
 
-    @SuppressWarnings("JdkObsolete") // JNDI takes no other map.
+    @SuppressWarnings("JdkObsolete") // JNDI requires a Hashtable.
     private List<String> records(String name, String... types) throws IOException {
         Hashtable<String, String> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
@@ -153,8 +154,11 @@ public final class DnsNames implements Names {
         return candidates;
     }
 
-    /** One question for each type: asked for two at once, JNDI asks for any type, which servers refuse (RFC 8482). */
-    // The DNS provider makes strings of records, and no objects.
+    /**
+     * Sends one query per record type. Given several types, JNDI sends an ANY query, which servers may refuse (RFC
+     * 8482).
+     */
+    // JNDI's DNS provider returns strings and deserializes no objects.
     @SuppressWarnings("BanJNDI")
     private static List<String> records(DirContext context, String name, String... types) throws NamingException {
         List<String> found = new ArrayList<>();
@@ -169,7 +173,7 @@ public final class DnsNames implements Names {
                 }
             }
         } catch (NameNotFoundException e) {
-            // Nobody of this name.
+            // NXDOMAIN.
             return List.of();
         }
         return found;

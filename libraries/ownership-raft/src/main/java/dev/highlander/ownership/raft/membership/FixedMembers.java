@@ -4,7 +4,7 @@ import dev.highlander.ownership.raft.RaftMember;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Those who stand in the configuration. */
+/** A static member list from the configuration. */
 record FixedMembers(List<RaftMember> members) implements Discovery {
     FixedMembers {
         members = List.copyOf(members);

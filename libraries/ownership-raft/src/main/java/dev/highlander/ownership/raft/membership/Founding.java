@@ -5,22 +5,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Whether a node may begin a group, if there is none. */
+/** Whether a node may bootstrap a group if none exists. */
 public sealed interface Founding {
     /**
-     * It may, once all who are asked have said that there is none.
+     * The node may bootstrap once all required peers have confirmed that no group exists.
      *
-     * @param asked the ids that must have answered, this node's among them or not
-     * @param members who begins together, this node among them
+     * @param asked the ids of the required peers; this node's own id is ignored
+     * @param members the initial members, including this node
      */
     record Allowed(Set<String> asked, List<RaftMember> members) implements Founding {
-        /** Copies both. */
         public Allowed {
             asked = Set.copyOf(asked);
             members = List.copyOf(members);
         }
 
-        /** The ids of the members. */
         Set<String> ids() {
             TreeSet<String> ids = new TreeSet<>();
             members.forEach(member -> ids.add(member.id()));
@@ -28,6 +26,6 @@ public sealed interface Founding {
         }
     }
 
-    /** It may not, or not yet; says why. */
+    /** The node may not bootstrap, at least for now. */
     record Denied(String reason) implements Founding {}
 }

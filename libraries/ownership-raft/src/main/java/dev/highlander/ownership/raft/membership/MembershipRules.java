@@ -9,14 +9,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which change of members a group's leader makes next. Pure; one change at a time, so that any two majorities that follow each other share
- * a node.
+ * Decides the leader's next membership change, without I/O. It changes one member at a time, so that consecutive
+ * quorums overlap.
  *
- * <p><b>The rule.</b> Somebody becomes a voter only when the leader hears it and it has caught up. A voter is taken out only when all of this
- * holds: the leader has not heard it for the whole grace; discovery has, for the whole grace, answered without naming it, and those answers
- * named this leader and more than half of the present voters; and of those who would be left, the leader hears more than half. So neither a
- * discovery that fails, nor one that answers with nothing or with half of the truth, takes out anybody who lives; and no change leaves a
- * group that could not agree.
+ * <p>A listener (non-voter) is promoted once it is responsive and has caught up. A member is removed only if all of
+ * these hold:
+ * <ul>
+ * <li>It has not responded to the leader for the whole grace period.
+ * <li>Discovery has omitted it for the whole grace period, while listing the leader and a majority of the voters.
+ * <li>A majority of the remaining voters is responsive.
+ * </ul>
+ *
+ * <p>A failed, empty or partial discovery result therefore never removes a live member, and no change leaves the group
+ * without a quorum.
  */
 public final class MembershipRules {
     private final Duration grace;
@@ -24,11 +29,11 @@ public final class MembershipRules {
     private final long gap;
 
     /**
-     * The rules with these measures.
+     * Creates the rules.
      *
-     * @param grace how long a member must have been gone before it is taken out
-     * @param heardWithin how long ago somebody may have been heard to count as present
-     * @param gap how many entries a listener may be behind when it becomes a voter
+     * @param grace how long a member must be missing before it is removed
+     * @param heardWithin how recently a member must have responded to count as responsive
+     * @param gap how many entries a listener may lag and still be promoted
      */
     public MembershipRules(Duration grace, Duration heardWithin, long gap) {
         this.grace = grace;
@@ -36,31 +41,32 @@ public final class MembershipRules {
         this.gap = gap;
     }
 
-    /** A change. */
+    /** A change to one member. */
     public sealed interface Change {
-        /** Whom it is about. */
+        /** The member's id. */
         String id();
 
-        /** Let a listener vote. */
+        /** Promotes a listener to a voter. */
         record Promote(String id) implements Change {}
 
-        /** Take out who has gone. */
+        /** Removes a member. */
         record Remove(String id) implements Change {}
     }
 
     /**
-     * A member as its leader knows it.
+     * The leader's view of a member.
      *
-     * @param id its name
-     * @param votes whether it votes
-     * @param silent how long ago the leader heard it; zero for the leader itself
-     * @param behind how many entries it lacks of those a majority has; null if that is not known yet
-     * @param unlisted for how long discovery has not named it, in answers that can be believed; null if it is named, or nobody asks
+     * @param id its id
+     * @param votes whether it is a voter
+     * @param silent the time since its last response; zero for the leader itself
+     * @param behind how many committed entries it lacks; null if not yet known
+     * @param unlisted how long plausible discovery results have omitted it; null if it is listed, or the member list is
+     *     static
      */
     public record Member(String id, boolean votes, Duration silent, @Nullable Long behind,
             @Nullable Duration unlisted) {}
 
-    /** The next change; nothing if all is as it shall be, or must wait. */
+    /** Returns the next change; empty if none is needed or safe yet. */
     public Optional<Change> next(Collection<Member> members) {
         for (Member member : members) {
             if (gone(member) && agreeWithout(member, members)) {
@@ -76,7 +82,7 @@ public final class MembershipRules {
         return Optional.empty();
     }
 
-    /** Whether an answer of discovery may be believed: it names the leader and more than half of the voters. */
+    /** Whether a discovery result is plausible: it lists the leader and a majority of the voters. */
     public static boolean believable(Set<String> named, String leader, Collection<String> voters) {
         long known = voters.stream().filter(named::contains).count();
         return named.contains(leader) && known * 2 > voters.size();
@@ -99,7 +105,7 @@ public final class MembershipRules {
             }
         }
         long present = left.stream().filter(this::heard).count();
-        // The change itself needs a majority of the present voters, too.
+        // Committing the change also needs a majority of the current voters.
         int now = left.size() + (gone.votes() ? 1 : 0);
         return present * 2 > left.size() && present * 2 > now;
     }

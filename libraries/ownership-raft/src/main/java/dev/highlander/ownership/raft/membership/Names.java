@@ -3,21 +3,21 @@ package dev.highlander.ownership.raft.membership;
 import java.io.IOException;
 import java.util.List;
 
-/** A name service. Thread-safe. */
+/** A DNS resolver. Implementations must be thread-safe. */
 public interface Names {
     /**
-     * The hosts that the SRV records of a name point to.
+     * Looks up the target hosts of a name's SRV records.
      *
-     * @return none if it has none
-     * @throws IOException if nobody answers
+     * @return an empty list if there are no records
+     * @throws IOException if the query fails
      */
     List<String> services(String name) throws IOException;
 
     /**
-     * The addresses of a name.
+     * Looks up a name's IP addresses.
      *
-     * @return none if there is no such name
-     * @throws IOException if nobody answers
+     * @return an empty list if the name does not exist
+     * @throws IOException if the query fails
      */
     List<String> addresses(String name) throws IOException;
 }

@@ -12,38 +12,37 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this node came to have a log of a group; kept beside the log and written before it. Without it there is no log: whatever was there is
- * forgotten, and {@link Admission} decides.
+ * Records whether this node bootstrapped a group or joined it. The file is stored next to the log and written before
+ * it. A node with neither goes through {@link Admission}.
  *
  * @param group the group's name
- * @param members those who began the group together; empty if this node joined a group that was there
+ * @param members the initial members; empty if this node joined an existing group
  */
 public record Origin(String group, List<RaftMember> members) {
     private static final String BEGUN = "begun by ";
     private static final String JOINED = "joined";
 
-    /** Copies the list. */
     public Origin {
         members = List.copyOf(members);
     }
 
-    /** This node joined a group that was there. */
+    /** The origin of a node that joined an existing group. */
     public static Origin joined(String group) {
         return new Origin(group, List.of());
     }
 
-    /** Whether this node joined a group that was there. */
+    /** Whether this node joined an existing group. */
     public boolean isJoined() {
         return members.isEmpty();
     }
 
     /**
-     * Reads it.
+     * Reads the origin file.
      *
-     * @param folder of the node
-     * @param id of the group
-     * @return null if there is none
-     * @throws IOException if it can't be read; names the file
+     * @param folder the node's data directory
+     * @param id the group's id
+     * @return null if the file does not exist
+     * @throws IOException if the file is unreadable or malformed
      */
     public static @Nullable Origin read(Path folder, UUID id) throws IOException {
         Path file = file(folder, id);
@@ -74,7 +73,7 @@ public record Origin(String group, List<RaftMember> members) {
         return new Origin(lines.get(0), members);
     }
 
-    /** Writes it, so that it is there after a crash. */
+    /** Writes the origin file atomically and durably. */
     public void write(Path folder, UUID id) throws IOException {
         String how = isJoined()
                 ? JOINED
@@ -82,12 +81,12 @@ public record Origin(String group, List<RaftMember> members) {
         DurableFiles.replace(file(folder, id), (group + "\n" + how + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Whether there is one. */
+    /** Whether the origin file exists. */
     public static boolean exists(Path folder, UUID id) {
         return Files.exists(file(folder, id));
     }
 
-    /** Forgets it: the log is none any more, whatever is left of it. */
+    /** Deletes the origin file, without which the node does not open the log. */
     public static void forget(Path folder, UUID id) throws IOException {
         Files.deleteIfExists(file(folder, id));
     }

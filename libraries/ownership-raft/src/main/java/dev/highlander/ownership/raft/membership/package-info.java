@@ -1,4 +1,7 @@
-/** Who takes part: finding the others, beginning a group once, coming back to it, and the changes of its members. */
+/**
+ * Group membership: peer discovery, bootstrapping, rejoining after the loss of a log, and the promotion and removal of
+ * members.
+ */
 @NullMarked
 package dev.highlander.ownership.raft.membership;
 

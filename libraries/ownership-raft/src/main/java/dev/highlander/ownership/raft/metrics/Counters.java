@@ -9,7 +9,7 @@ import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 
-/** The counters of one part of Ratis; times are not taken, and gauges are never looked at. */
+/** A Ratis metric registry that keeps counters, and ignores timers and gauges. */
 final class Counters implements RatisMetricRegistry {
     private static final Timekeeper.Context NOT_TAKEN = () -> 0;
     private static final Timekeeper NO_TIMES = () -> NOT_TAKEN;
@@ -52,7 +52,7 @@ final class Counters implements RatisMetricRegistry {
 
     @Override
     public <T> void gauge(String name, Supplier<Supplier<T>> value) {
-        // Nobody asks for it.
+        // Gauges are never read.
     }
 
     @Override

@@ -13,9 +13,10 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis' metrics without its timers, gauges and JMX beans, which nobody reads here: our own metrics measure what an operator needs. Ratis makes
- * them anew whenever a node comes to lead, hundreds of objects while everybody waits for its first entry, and they take some megabytes. Ratis
- * finds this class as a service.
+ * A Ratis metrics provider with counters only, loaded through {@link java.util.ServiceLoader}.
+ *
+ * <p>Highlander exports its own metrics, so it needs none of Ratis' timers, gauges and JMX beans. They take several
+ * megabytes, and Ratis recreates hundreds of them on each new leader, which delays its first entry.
  */
 public final class CountsOnly extends MetricRegistries {
     private final Map<MetricRegistryInfo, RatisMetricRegistry> registries = new ConcurrentHashMap<>();

@@ -1,4 +1,4 @@
-/** What Ratis measures of itself, as far as anybody here asks for it. */
+/** A minimal implementation of Ratis' metrics interfaces. */
 @NullMarked
 package dev.highlander.ownership.raft.metrics;
 

@@ -4,7 +4,9 @@ import dev.highlander.ownership.LeaseRequest;
 import java.util.List;
 import java.util.Set;
 
-/** What a group's state is asked to do. It goes through the log, so that every replica does the same in the same order. */
+/**
+ * A command to a group's state machine. Commands go through the log, so every replica applies them in the same order.
+ */
 public sealed interface Command {
     /** The longest key of the map, in characters. */
     int LONGEST_KEY = 512;
@@ -12,26 +14,24 @@ public sealed interface Command {
     int LONGEST_VALUE = 65_536;
 
     /**
-     * Steps on leases, in order. Answer: {@link Reply.Leases}.
+     * A batch of lease requests. The reply is a {@link Reply.Leases}.
      *
-     * @param steps the steps
+     * @param steps the requests, in the order in which they are applied
      */
     record Leases(List<LeaseRequest> steps) implements Command {
-        /** Copies the list. */
         public Leases {
             steps = List.copyOf(steps);
         }
     }
 
     /**
-     * Writes an entry of the map. Answer: {@link Reply.Wrote}.
+     * Writes a map entry. The reply is a {@link Reply.Wrote}.
      *
      * @param key 1 to {@value #LONGEST_KEY} characters
      * @param value at most {@value #LONGEST_VALUE} characters
-     * @param condition which state of the entry it may replace
+     * @param condition the precondition on the existing entry
      */
     record Put(String key, String value, Condition condition) implements Command {
-        /** Checks key and value. */
         public Put {
             check(key);
             if (value.length() > LONGEST_VALUE) {
@@ -42,40 +42,39 @@ public sealed interface Command {
     }
 
     /**
-     * Removes an entry of the map. Answer: {@link Reply.Wrote}.
+     * Removes a map entry. The reply is a {@link Reply.Wrote}.
      *
-     * @param key which
-     * @param condition which state of the entry may be removed
+     * @param key the entry's key
+     * @param condition the precondition on the existing entry
      */
     record Remove(String key, Condition condition) implements Command {
-        /** Checks the key. */
         public Remove {
             check(key);
         }
     }
 
     /**
-     * Says what a member reads. Answer: {@link Reply.Wrote}, done.
+     * Announces the format versions that a member supports. The reply is a {@link Reply.Wrote}, which always reports
+     * success.
      *
-     * @param member its id
-     * @param version the newest version of commands and states that it reads, and with it all older ones; 1 to 255
+     * @param member the member's id
+     * @param version the highest version of commands and snapshots that it supports, from 1 to 255; all lower ones are
+     *     implied
      */
     record Announce(String member, int version) implements Command {
-        /** Checks the version. */
         public Announce {
             checkVersion(version);
         }
     }
 
     /**
-     * From here on the group uses a version's commands. Answer: {@link Reply.Wrote}, done if all of the members have announced that they read
-     * it, and it is newer than the one in use.
+     * Upgrades the group to a format version. The reply is a {@link Reply.Wrote}, which reports success if the version
+     * is higher than the current one and all members have announced support for it.
      *
-     * @param version which, 1 to 255
-     * @param members the ids of all who belong to the group, as its leader knows; what others have announced is forgotten
+     * @param version the new version, from 1 to 255
+     * @param members the ids of all members in the leader's configuration; other nodes' announcements are discarded
      */
     record Adopt(int version, Set<String> members) implements Command {
-        /** Checks the version, copies the set. */
         public Adopt {
             checkVersion(version);
             members = Set.copyOf(members);
@@ -86,17 +85,17 @@ public sealed interface Command {
     }
 
     /**
-     * Which state of an entry a write expects.
+     * The precondition of a write.
      *
-     * @param revision the revision that the entry must have; 0 for "there must be none"; negative for any
+     * @param revision the revision that the entry must have; 0 if it must not exist; negative for no precondition
      */
     record Condition(long revision) {
-        /** Whatever there is. */
+        /** No precondition. */
         public static final Condition NONE = new Condition(-1);
-        /** There is no entry yet. */
+        /** The entry must not exist. */
         public static final Condition ABSENT = new Condition(0);
 
-        /** The entry has not been written since this revision. */
+        /** The entry must still have this revision. */
         public static Condition unchangedSince(long revision) {
             return new Condition(revision);
         }

@@ -9,20 +9,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * How commands are written into the log and sent to the leader. The first byte is the form's version: a node that meets a newer one stops
- * rather than to differ from the others.
+ * The binary format of commands, in the log and in requests to the leader. The first byte is the format version. A node
+ * that encounters an unsupported version stops, so that replicas never diverge.
  *
- * <p>A release that adds a command, or changes what one does, reads one version more, and writes it once the group has adopted it
- * ({@link Command.Adopt}). It reads all that came before.
+ * <p>A release that adds or changes a command introduces a new version, and writes it only after the group has adopted
+ * it ({@link Command.Adopt}). It still reads all earlier versions.
  */
 public final class CommandCodec {
-    /** What every node reads. */
+    /** The version that every release supports. */
     public static final int OLDEST = 1;
-    /** The newest form that this release reads. */
+    /** The highest version that this release supports. */
     public static final int VERSION = 2;
     /** The version from which a log entry may hold several commands. */
     public static final int BATCHES = 2;
-    /** What the first byte can say at most. */
+    /** The highest version that fits in the first byte. */
     static final int LAST = 255;
 
     private static final int STAMP_LENGTH = 2 * Long.BYTES;
@@ -42,23 +42,22 @@ public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /** What a log entry holds. */
+    /** A decoded log entry with one command and the leader's timestamps. */
     public record Logged(long nanos, long wallMillis, Command command) {
-        /** The stamp, with the entry's own place. */
+        /** Combines the timestamps with the entry's term and index. */
         public Stamp stamp(long term, long index) {
             return new Stamp(term, index, nanos, wallMillis);
         }
     }
 
-    /** What a log entry holds that may be a batch. All of its commands have the one stamp. */
+    /** A decoded log entry with one or more commands, which share the leader's timestamps. */
     public record Entry(long nanos, long wallMillis, List<Command> commands) {
-        /** Copies the list. */
         public Entry {
             commands = List.copyOf(commands);
         }
     }
 
-    /** The commands of one entry as bytes; more than one need version {@value #BATCHES}. */
+    /** Encodes the commands of one entry. More than one command requires version {@value #BATCHES}. */
     public static byte[] encodeAll(List<Command> commands, int version) {
         if (commands.size() == 1) {
             return encode(commands.getFirst(), version);
@@ -70,22 +69,22 @@ public final class CommandCodec {
         });
     }
 
-    /** Like {@link #decode(byte[], int)}, for what may be a batch. */
+    /** Like {@link #decode(byte[], int)}, but also accepts a batch. */
     public static List<Command> decodeAll(byte[] bytes, int reads) {
         return Wire.read("command", bytes, in -> commands(in, reads));
     }
 
-    /** Like {@link #logged(byte[], int)}, for what may be a batch. */
+    /** Like {@link #logged(byte[], int)}, but also accepts a batch. */
     public static Entry entry(byte[] bytes, int reads) {
         return Wire.read("log entry", bytes, in -> new Entry(in.readLong(), in.readLong(), commands(in, reads)));
     }
 
-    /** The command as bytes that every node reads. */
+    /** Encodes a command in the oldest version, which every node supports. */
     public static byte[] encode(Command command) {
         return encode(command, OLDEST);
     }
 
-    /** The command as bytes of a version that the group has adopted. */
+    /** Encodes a command in a version that the group has adopted. */
     public static byte[] encode(Command command, int version) {
         return Wire.bytes(out -> {
             out.writeByte(version);
@@ -113,7 +112,7 @@ public final class CommandCodec {
                 case Command.Adopt(int adopted, Set<String> members) -> {
                     out.writeByte(ADOPT);
                     out.writeByte(adopted);
-                    // The same bytes on whatever node.
+                    // Sorted, so that the encoding is deterministic.
                     Wire.list(out, new TreeSet<>(members), Wire::text);
                 }
             }
@@ -121,16 +120,16 @@ public final class CommandCodec {
     }
 
     /**
-     * The command that was written.
+     * Decodes a command.
      *
-     * @throws NewerVersionException if it is newer than this release
-     * @throws IllegalArgumentException if it is damaged
+     * @throws NewerVersionException if this release does not support its version
+     * @throws IllegalArgumentException if it is corrupt
      */
     public static Command decode(byte[] bytes) {
         return decode(bytes, VERSION);
     }
 
-    /** The same for a node that reads no newer version than this. */
+    /** Decodes a command whose version is at most {@code reads}. */
     public static Command decode(byte[] bytes, int reads) {
         return Wire.read("command", bytes, in -> command(in, reads));
     }
@@ -140,7 +139,7 @@ public final class CommandCodec {
         return command.length == 0 ? OLDEST : Byte.toUnsignedInt(command[0]);
     }
 
-    /** A log entry: the leader's stamp before the command as it came. */
+    /** Encodes a log entry: the leader's timestamps, followed by the command's bytes. */
     public static byte[] logged(long nanos, long wallMillis, byte[] command) {
         return Wire.bytes(out -> {
             out.writeLong(nanos);
@@ -150,16 +149,16 @@ public final class CommandCodec {
     }
 
     /**
-     * A log entry, read.
+     * Decodes a log entry.
      *
-     * @throws NewerVersionException if it is newer than this release
-     * @throws IllegalArgumentException if it is damaged
+     * @throws NewerVersionException if this release does not support its version
+     * @throws IllegalArgumentException if it is corrupt
      */
     public static Logged logged(byte[] bytes) {
         return logged(bytes, VERSION);
     }
 
-    /** The same for a node that reads no newer version than this. */
+    /** Decodes a log entry whose version is at most {@code reads}. */
     public static Logged logged(byte[] bytes, int reads) {
         if (bytes.length <= STAMP_LENGTH) {
             throw new IllegalArgumentException("log entry: " + bytes.length + " bytes, expected more");

@@ -1,38 +1,42 @@
 package dev.highlander.ownership.raft.state;
 
 /**
- * The clock by which a group's leases expire. It never goes faster than true time.
+ * The replicated clock by which a group's leases expire. It never runs faster than real time.
  *
- * <p>A leader stamps each command with the group's time; replicas learn it from the log. Who becomes leader goes on from the newest stamp
- * it has carried out, and counts, by its own monotonic clock, from when it received it: that is later than it and all stamps before it were
- * made, so the group's time falls behind by what the news took. A dead leader's last entries are carried out only after the election, so counting
- * from then would add the election to every failover. So a lease whose renewal was stamped with <i>g</i> is
- * never over before its whole time to live has passed since that stamp, and the holder, who counts from before it sent the renewal, has
- * stopped before ({@code ElectorCore}, rule 3), if the clocks' rates differ by no more than the drift bound. No two machines' readings are
- * ever compared.
+ * <p>The leader timestamps each command with the group's time, and followers learn the time from the log. A new leader
+ * continues from the latest timestamp that it has applied, plus the time on its own monotonic clock since it received
+ * that entry. The entry was received after it and all earlier ones were timestamped, so the group's time can only fall
+ * behind, by the replication delay. Counting from when the entry was applied would lengthen every failover, since a
+ * failed leader's last entries are applied only after the election.
  *
- * <p>While it leads, a node does not set its clock by its own stamps: each would take away what lies between writing it and carrying
- * it out. While it follows it sets it by every stamp: what it would add up itself over days would be its own drift. Which stamps are its own
- * is told with each, not concluded from terms: a command that is let in just before another leads is stamped just after, and who took that
- * one's term for its own would go on by its own clock, ahead of the group's.
+ * <p>A lease therefore never expires until a full TTL has passed since its renewal was timestamped. The holder counts
+ * from before it sent the renewal ({@code ElectorCore}, rule 3), so it stops first, provided that clock rates differ by
+ * no more than the drift bound. Readings from different machines are never compared.
  *
- * <p>Instants are nanoseconds: {@code local} of this process' monotonic clock, all others the group's, which begins at zero. Thread-safe.
+ * <p>A leader does not adjust its clock to its own timestamps, since each adjustment would lose the commit latency. A
+ * follower adjusts to every timestamp, so that its drift does not accumulate. The caller states whether a timestamp is
+ * this node's own, because the term is not a reliable sign: a command accepted just before a leader change can be
+ * timestamped just after it. A node that mistook the new term for its own would stop adjusting and run ahead of the
+ * group.
+ *
+ * <p>All times are in nanoseconds. {@code local} is this process's monotonic clock, and all others are group time,
+ * which starts at zero. Thread-safe.
  */
 public final class GroupClock {
-    // Guarded by this: all.
+    // Both fields are guarded by this.
     private long base;
     private long baseSeen;
 
-    /** A clock that shows zero now. */
+    /** Creates a clock that reads zero at the given local time. */
     public GroupClock(long local) {
         this.baseSeen = local;
     }
 
     /**
-     * A command with this stamp is carried out.
+     * Records that a command with this timestamp was applied.
      *
-     * @param own whether this process has made the stamp, by {@link #now}; false if that is not known
-     * @param local when this process received the entry, or any later instant
+     * @param own whether this process took the timestamp from {@link #now}; false if unknown
+     * @param local when this process received the entry, or any later time
      */
     public synchronized void carriedOut(Stamp stamp, boolean own, long local) {
         if (!own) {
@@ -41,15 +45,15 @@ public final class GroupClock {
         }
     }
 
-    /** The state was replaced by a snapshot of this time. */
+    /** Sets the clock to the time of a restored snapshot. */
     public synchronized void restored(long nanos, long local) {
         base = nanos;
         baseSeen = local;
     }
 
     /**
-     * The group's time as far as this node knows; never ahead of the leader's by more than its clock's drift. The leader's is the stamp of a
-     * command that it puts into the log.
+     * This node's estimate of the group's time, which is never ahead of the leader's by more than clock drift. The
+     * leader uses it to timestamp commands.
      */
     public synchronized long now(long local) {
         return base + Math.max(0, local - baseSeen);

@@ -18,17 +18,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group agrees on, as a pure state machine: the same commands with the same stamps in the same order make the same state on every
- * replica. Reads no clock.
+ * A group's deterministic state machine, which holds its leases and its map. The same commands with the same timestamps
+ * produce the same state on every replica. It reads no clock, and is not thread-safe.
  *
- * <p><b>Epochs are terms.</b> A lease is granted with the term of the leader that put the request into the log, unless that is not above
- * the lease's last epoch (a second grant in one term): then with the next number. So epochs grow by every grant, and are never below the
- * term in which they were granted.
+ * <p><b>Epochs follow terms.</b> A grant's epoch is the term of its log entry or, if that is not above the lease's last
+ * epoch, the last epoch plus one. Epochs therefore increase with every grant, and are never below the term in which
+ * they were granted.
  *
- * <p><b>Versions.</b> A newer release may know commands that an older one does not. So the group uses a version's commands only once all of its
- * members have announced that they read it: a fact of the state, the same on every replica.
- *
- * <p>Not thread-safe.
+ * <p><b>Format versions.</b> A newer release may have commands that an older one cannot apply. The group adopts a
+ * version only after all members have announced support for it. The announcements are part of the replicated state.
  */
 public final class GroupState {
     private static final int LONGEST_HISTORY = 200;
@@ -39,13 +37,15 @@ public final class GroupState {
     private final NavigableMap<String, Integer> reads = new TreeMap<>();
     private int version = CommandCodec.OLDEST;
     private long nanos;
-    /** Of the last write to the map; kept from version 2 on, where writes may share a log entry. */
+    /**
+     * The revision of the last map write. It is tracked from version 2 on, where several writes may share a log entry.
+     */
     private long revision;
 
-    /** What a command has done. */
+    /** A command's reply, and the leases that it freed. */
     public record Outcome(Reply reply, List<LeaseName> freed) {}
 
-    /** A state to be kept: everything there is. */
+    /** An immutable copy of the whole state. */
     record Snapshot(int version, long nanos, List<LeaseTable.Entry> leases, Collection<MapEntry> map,
             Collection<Succession> history, Map<String, Integer> reads, long revision) {
         Snapshot {
@@ -56,9 +56,9 @@ public final class GroupState {
         }
     }
 
-    /** Carries out a command; leases that it has set free are told. */
+    /** Applies a command. */
     public Outcome apply(Command command, Stamp stamp) {
-        // Two commands of one leader may be stamped in another order than they are in the log.
+        // A leader may append concurrent commands in a different order than it timestamped them.
         nanos = Math.max(nanos, stamp.nanos());
         return switch (command) {
             case Command.Leases(List<LeaseRequest> steps) -> leases(steps, stamp);
@@ -72,7 +72,7 @@ public final class GroupState {
         };
     }
 
-    /** The lease as it is at this time of the group. */
+    /** The state of a lease at the given group time. */
     public Lease lease(LeaseName name, long now) {
         return read(name, Math.max(now, nanos));
     }
@@ -87,32 +87,32 @@ public final class GroupState {
         return map.get(key);
     }
 
-    /** All entries of the map whose keys begin so, in the order of their keys. */
+    /** The map entries whose keys have this prefix, sorted by key. */
     public List<MapEntry> list(String prefix) {
         return map.tailMap(prefix, true).values().stream().takeWhile(entry -> entry.key().startsWith(prefix)).toList();
     }
 
-    /** The newest changes of owners, the newest last: at most 200. */
+    /** The last 200 ownership changes, oldest first. */
     public List<Succession> history() {
         return List.copyOf(history);
     }
 
-    /** The group's time of the newest command, in nanoseconds. */
+    /** The group time of the latest command, in nanoseconds. */
     public long nanos() {
         return nanos;
     }
 
-    /** The version whose commands the group uses. */
+    /** The format version that the group has adopted. */
     public int version() {
         return version;
     }
 
-    /** The newest version that each member reads, as far as it has announced it, by its id. */
+    /** The highest format version that each member has announced, by member id. */
     public Map<String, Integer> announced() {
         return Map.copyOf(reads);
     }
 
-    /** The newest version that all of these read: the one in use, as long as one of them has not announced more. */
+    /** The highest format version that all the given members have announced, but at least the adopted one. */
     public int readBy(Collection<String> members) {
         return Math.max(version,
                 members.stream().mapToInt(member -> reads.getOrDefault(member, CommandCodec.OLDEST)).min()

@@ -3,8 +3,9 @@ package dev.highlander.ownership.raft.state;
 /**
  * An entry of the replicated map.
  *
- * @param key its key
- * @param value its value
- * @param revision of the write that set it; grows with every write to the map, and is at least the index of its log entry
+ * @param key the key
+ * @param value the value
+ * @param revision the revision of the write that set it; increases with every write to the map, and is at least the
+ *     index of the write's log entry
  */
 public record MapEntry(String key, String value, long revision) {}

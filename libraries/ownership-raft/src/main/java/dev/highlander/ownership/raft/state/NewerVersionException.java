@@ -1,18 +1,18 @@
 package dev.highlander.ownership.raft.state;
 
 /**
- * A newer node wrote this: it is not damaged, but this one can't know what it means. It must stop rather than to differ from the others, and be
- * started with a release that reads it.
+ * A command or snapshot has a format version that this release does not support. The data is not corrupt. The node must
+ * stop, so that its state does not diverge, and be upgraded.
  */
 public final class NewerVersionException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
     /**
-     * Refuses to read.
+     * Creates the exception.
      *
-     * @param what was to be read
+     * @param what the kind of data being read
      * @param found its version
-     * @param reads the newest that this node reads
+     * @param reads the highest version that this node supports
      */
     public NewerVersionException(String what, int found, int reads) {
         super(what + ": version " + found + ", expected " + (reads == CommandCodec.OLDEST ? "" : "1 to ") + reads

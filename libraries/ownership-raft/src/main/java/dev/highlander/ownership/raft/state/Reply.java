@@ -4,25 +4,24 @@ import dev.highlander.ownership.LeaseAnswer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What became of a {@link Command}. */
+/** The result of a {@link Command}. */
 public sealed interface Reply {
     /**
-     * The answers to the steps, one for each, in their order.
+     * The result of a batch of lease requests.
      *
-     * @param answers the answers
+     * @param answers one response for each request, in order
      */
     record Leases(List<LeaseAnswer> answers) implements Reply {
-        /** Copies the list. */
         public Leases {
             answers = List.copyOf(answers);
         }
     }
 
     /**
-     * What became of a write to the map.
+     * The result of a map write.
      *
-     * @param done whether the condition held, so that it was written
-     * @param present the entry as it is now; null if there is none
+     * @param done whether the precondition held and the write was applied
+     * @param present the current entry; null if there is none
      */
     record Wrote(boolean done, @Nullable MapEntry present) implements Reply {}
 }

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How replies are sent from the leader to who asked. */
+/** The binary format of the leader's replies to commands. */
 public final class ReplyCodec {
     private static final int LEASES = 1;
     private static final int WROTE = 2;
@@ -22,7 +22,7 @@ public final class ReplyCodec {
 
     private ReplyCodec() {}
 
-    /** The reply as bytes. */
+    /** Encodes a reply. */
     public static byte[] encode(Reply reply) {
         return Wire.bytes(out -> {
             switch (reply) {
@@ -43,15 +43,15 @@ public final class ReplyCodec {
     }
 
     /**
-     * The reply that was written.
+     * Decodes a reply.
      *
-     * @throws IllegalArgumentException if it is damaged
+     * @throws IllegalArgumentException if it is corrupt
      */
     public static Reply decode(byte[] bytes) {
         return Wire.read("reply", bytes, ReplyCodec::reply);
     }
 
-    /** The replies to the commands of one log entry, one after the other. */
+    /** Encodes the replies to the commands of one log entry, in order. */
     public static byte[] encodeAll(List<Reply> replies) {
         return Wire.bytes(out -> {
             for (Reply reply : replies) {

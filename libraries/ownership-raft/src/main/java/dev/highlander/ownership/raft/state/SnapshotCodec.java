@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How a state is kept between runs and sent to nodes that are far behind: the version that the group has adopted, then all of it. So who could not
- * read the log can't read the state either.
+ * The binary format of snapshots: the group's adopted format version, followed by the whole state. A node that is too
+ * old to read the log therefore rejects the snapshot too.
  */
 public final class SnapshotCodec {
     private SnapshotCodec() {}
 
-    /** The state as bytes. */
+    /** Encodes the state as a snapshot. */
     public static byte[] encode(GroupState state) {
         GroupState.Snapshot kept = state.snapshot();
         return Wire.bytes(out -> {
@@ -31,16 +31,16 @@ public final class SnapshotCodec {
     }
 
     /**
-     * The state that was kept.
+     * Decodes a snapshot.
      *
-     * @throws NewerVersionException if it is newer than this release
-     * @throws IllegalArgumentException if it is damaged
+     * @throws NewerVersionException if this release does not support its version
+     * @throws IllegalArgumentException if it is corrupt
      */
     public static GroupState decode(byte[] bytes) {
         return decode(bytes, CommandCodec.VERSION);
     }
 
-    /** The same for a node that reads no newer version than this. */
+    /** Decodes a snapshot whose version is at most {@code reads}. */
     public static GroupState decode(byte[] bytes, int reads) {
         return GroupState.restore(Wire.read("state", bytes, in -> {
             int version = Wire.version("state", in, reads);
@@ -56,7 +56,7 @@ public final class SnapshotCodec {
         out.writeByte(member.getValue());
     }
 
-    /** None, in a state that was kept before members announced anything. */
+    /** Reads the members' announced versions, which the oldest snapshots lack. */
     private static Map<String, Integer> announced(DataInputStream in) throws IOException {
         Map<String, Integer> reads = new TreeMap<>();
         if (in.available() > 0) {

@@ -1,11 +1,11 @@
 package dev.highlander.ownership.raft.state;
 
 /**
- * What the leader adds to a command when it puts it into the log, so that every replica carries it out alike.
+ * The log position and timestamps that the leader assigns to a command, so that every replica applies it identically.
  *
  * @param term the leader's term
- * @param index the command's place in the log
- * @param nanos the group's time ({@link GroupClock}), in nanoseconds since the group began
- * @param wallMillis the leader's wall clock, in milliseconds since 1970; for people to read, nothing depends on it
+ * @param index the command's log index
+ * @param nanos the group's time ({@link GroupClock}), in nanoseconds since the bootstrap
+ * @param wallMillis the leader's wall clock, in Unix milliseconds; for display only
  */
 public record Stamp(long term, long index, long nanos, long wallMillis) {}

@@ -5,11 +5,11 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
 
 /**
- * A change of owners in the past.
+ * A past change of a lease's owner.
  *
- * @param lease of what
+ * @param lease the lease's name
  * @param epoch the new owner's epoch
  * @param holder the new owner
- * @param wallMillis when, by the wall clock of the leader of that time, in milliseconds since 1970
+ * @param wallMillis the time of the grant by the leader's wall clock, in Unix milliseconds
  */
 public record Succession(LeaseName lease, Epoch epoch, HolderId holder, long wallMillis) {}

@@ -16,26 +16,27 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How the parts of commands, replies and snapshots are written: big-endian numbers, UTF-8 texts with their lengths. */
+/** The encoding primitives of commands, replies and snapshots: big-endian numbers and length-prefixed UTF-8 strings. */
 final class Wire {
-    /** More than any list or text of ours has; less than what would fill the memory. */
+    /**
+     * The maximum length of a list or string. It is above any valid length, and keeps a corrupt one from exhausting
+     * memory.
+     */
     private static final int MOST = 64 << 20;
 
     private Wire() {}
 
-    /** Writes something. */
     @FunctionalInterface
     interface Writer {
         void write(DataOutputStream out) throws IOException;
     }
 
-    /** Reads something. */
     @FunctionalInterface
     interface Reader<T> {
         T read(DataInputStream in) throws IOException;
     }
 
-    /** Writes one of several. */
+    /** Writes one element of a list. */
     @FunctionalInterface
     interface ItemWriter<T> {
         void write(DataOutputStream out, T item) throws IOException;
@@ -52,9 +53,9 @@ final class Wire {
     }
 
     /**
-     * Reads all of it.
+     * Decodes a whole byte array.
      *
-     * @throws IllegalArgumentException if it is not of that form, or longer
+     * @throws IllegalArgumentException if it is malformed or has trailing bytes
      */
     static <T> T read(String what, byte[] bytes, Reader<T> reader) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
@@ -152,7 +153,7 @@ final class Wire {
     }
 
     /**
-     * Reads a version, and goes on only with one that is known.
+     * Reads and validates a format version.
      *
      * @throws NewerVersionException if it is above {@code reads}
      */

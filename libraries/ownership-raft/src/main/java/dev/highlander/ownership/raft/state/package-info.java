@@ -1,4 +1,7 @@
-/** What a group of nodes agrees on: leases and a small map, as a pure state machine, and how its commands and snapshots are written. */
+/**
+ * The replicated state machine, which holds leases and a small map, and the binary formats of its commands, replies and
+ * snapshots.
+ */
 @NullMarked
 package dev.highlander.ownership.raft.state;
 

@@ -7,10 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps Ratis' Netty from looking for Bouncy Castle. Where that is on the class path, for whatever reason, Netty makes its whole provider at the
- * first connection, to find out whether connections are made by it: hundreds of classes, each checked against the signature of its archive. That
- * takes more than a second of a node's start, and megabytes for as long as it runs. Ours are made by the JDK. Netty has no switch for it, hence
- * the reflection.
+ * Stops Ratis' Netty from loading Bouncy Castle. If that library is on the class path, Netty instantiates its provider
+ * at the first connection, which loads hundreds of classes from a signed jar. That adds over a second to startup and
+ * retains megabytes, although Raft uses only the JDK's TLS. Netty has no option for this, hence the reflection.
  */
 final class NettyWithoutBouncyCastle {
     private static final Logger LOG = LoggerFactory.getLogger(NettyWithoutBouncyCastle.class);
@@ -19,7 +18,7 @@ final class NettyWithoutBouncyCastle {
 
     private NettyWithoutBouncyCastle() {}
 
-    /** Before the first connection; again it changes nothing. */
+    /** Must be called before the first connection. Idempotent. */
     static void choose() {
         try {
             Throwable reason = new UnsupportedOperationException("not looked for: connections are made by the JDK");
@@ -28,7 +27,7 @@ final class NettyWithoutBouncyCastle {
             }
             field("attemptedLoading").setBoolean(null, true);
         } catch (NoSuchFieldException | IllegalAccessException e) {
-            // It works all the same, only slower.
+            // TLS still works, but startup is slower.
             LOG.warn("event=raft-netty-looks-for-bouncy-castle reason=\"{}\"", e.toString());
         }
     }

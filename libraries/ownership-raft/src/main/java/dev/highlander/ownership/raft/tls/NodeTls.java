@@ -17,16 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's certificate, key and authorities, which follow their files: a handshake uses what the files say, at most a second late. Files that
- * can't be read, or are no pair, leave what was there before, and are told of once.
+ * A node's mTLS certificate, private key and trusted CAs. Handshakes pick up changed files within a second. If the new
+ * files are unreadable, or the key does not match the certificate, the previous ones stay in use and the error is
+ * logged once.
  *
- * <p>Who is refused is told once a minute at most, with the address and the reason.
+ * <p>Rejected peers are logged at most once a minute, with their address and the reason.
  */
 public final class NodeTls {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
     private static final Duration TELL_EVERY = Duration.ofMinutes(1);
-    /** Of a stranger's own words in the log. */
+    /** The maximum length of peer-supplied text in a log line. */
     private static final int LONGEST_WORDS = 200;
 
     static {
@@ -36,14 +37,14 @@ public final class NodeTls {
     private final TimeSource time;
     private final ReloadingTls files;
     private final X509ExtendedTrustManager trust = new NodeTrust(this);
-    // Guarded by this: both.
+    // Both fields are guarded by this.
     private @Nullable Long told;
     private long untold;
 
     /**
-     * Reads the files.
+     * Loads the TLS files.
      *
-     * @throws IOException if one is missing or damaged; says which and what was expected
+     * @throws IOException if a file is missing or invalid
      */
     public NodeTls(TlsFiles files, TimeSource time) throws IOException {
         this.time = time;
@@ -65,23 +66,23 @@ public final class NodeTls {
         }
     }
 
-    /** How the node talks with the others, as Ratis wants to know it: both sides by certificates, TLS 1.3. */
+    /** The TLS configuration for Ratis: mTLS with TLS 1.3. */
     public GrpcTlsConfig channels() {
         return GrpcTlsConfig.newBuilder().setMutualTls(true).setKeyManager(keys()).setTrustManager(trust)
                 .setSslProvider(SslProvider.JDK).setProtocols("TLSv1.3").build();
     }
 
-    /** How the node's server is to be made, so that it tells whom it did not let in. */
+    /** A customizer that makes the gRPC server log failed handshakes. */
     public GrpcServices.Customizer server() {
         return new ServerHandshakes(channels(), this);
     }
 
-    /** This node's certificate as it is now. */
+    /** This node's current certificate. */
     public X509Certificate certificate() {
         return material().certificate();
     }
 
-    /** What the files held at most a second ago. */
+    /** The contents of the TLS files, at most a second old. */
     TlsMaterial material() {
         return files.material();
     }
@@ -90,7 +91,7 @@ public final class NodeTls {
         return files.keyManager();
     }
 
-    /** Tells of somebody who was not let in, or not talked to. */
+    /** Logs a failed inbound or outbound handshake, subject to the rate limit. */
     synchronized void refused(String peer, Throwable failure) {
         if (told != null && time.since(told).compareTo(TELL_EVERY) < 0) {
             untold++;
@@ -110,7 +111,7 @@ public final class NodeTls {
         untold = 0;
     }
 
-    /** A stranger's words as part of a line. */
+    /** Sanitizes and truncates peer-supplied text for the log. */
     private static String plain(String words) {
         String line = words.replaceAll("[\\p{Cntrl}\"]", "?");
         return line.length() <= LONGEST_WORDS ? line : line.substring(0, LONGEST_WORDS) + "…";

@@ -9,8 +9,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets in whom a node's newest authorities vouch for, on connections of gRPC. A check that does not know the connection is refused: it would
- * not see whether the certificate is that of the address that was meant.
+ * A trust manager that validates peers against the node's current CAs. It supports only the {@code SSLEngine}
+ * overloads, which gRPC uses, because hostname verification needs the connection.
  */
 final class NodeTrust extends X509ExtendedTrustManager {
     private final NodeTls tls;
@@ -24,7 +24,7 @@ final class NodeTrust extends X509ExtendedTrustManager {
         try {
             tls.material().trust().checkClientTrusted(chain, type, engine);
         } catch (CertificateException | RuntimeException e) {
-            // Told by ServerHandshakes, who knows from where.
+            // ServerHandshakes logs this, since it knows the peer's address.
             throw new UntrustedPeerException(chain, e);
         }
         once(engine);
@@ -43,8 +43,8 @@ final class NodeTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * Ends the session's use for later connections: one that is taken up again shows no certificate, so whoever was let in once would be let in
-     * for another day, outdated or of an authority that has been taken away.
+     * Prevents TLS session resumption. A resumed session skips certificate validation, so a peer would be accepted for
+     * another day after its certificate expired or its CA was removed.
      */
     private static void once(SSLEngine engine) {
         SSLSession session = engine.getHandshakeSession();

@@ -20,11 +20,12 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.Future;
 
 /**
- * Looks on while others knock at a node's server. A trust manager sees neither an address nor who shows no certificate at all, or does not speak TLS;
- * gRPC logs them where nobody looks. Who says nothing and goes, as a probe does, is passed over.
+ * Logs failed TLS handshakes on a node's gRPC server. A trust manager cannot do this: it sees neither the peer's
+ * address nor clients that send no certificate or do not use TLS, and gRPC's own log of them is normally off.
+ * Connections that close without sending data, such as TCP probes, are ignored.
  */
 final class ServerHandshakes implements GrpcServices.Customizer {
-    /** The alert of who ends a handshake for reasons of its own (RFC 8446, 6.1): it was not refused. */
+    /** The alert with which a client cancels its own handshake (RFC 8446, 6.1). This is not a rejection. */
     private static final String GIVEN_UP = "user_canceled";
 
     private final SslContext context;
@@ -46,7 +47,7 @@ final class ServerHandshakes implements GrpcServices.Customizer {
         }
     }
 
-    /** gRPC's own way to begin a connection, with somebody who looks on. */
+    /** Wraps gRPC's TLS negotiator to observe each handshake. */
     private final class Watched implements InternalProtocolNegotiator.ProtocolNegotiator {
         private final InternalProtocolNegotiator.ProtocolNegotiator negotiator;
 
@@ -70,7 +71,10 @@ final class ServerHandshakes implements GrpcServices.Customizer {
         }
     }
 
-    /** Stands before the handshake until the first bytes come: then it is in the pipeline, and tells its end itself. */
+    /**
+     * Waits for the first bytes, by which time the {@code SslHandler} is in the pipeline, then adds a listener to the
+     * handshake and removes itself.
+     */
     private final class Watch extends ChannelInboundHandlerAdapter {
         private final ChannelHandler next;
 

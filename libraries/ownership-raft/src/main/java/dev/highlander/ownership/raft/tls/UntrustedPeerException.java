@@ -4,7 +4,7 @@ import java.io.Serial;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 
-/** Somebody's certificate is not believed; says whose it claims to be. */
+/** A peer's certificate failed validation. The exception carries the certificate's subject for logging. */
 final class UntrustedPeerException extends CertificateException {
     @Serial
     private static final long serialVersionUID = 1;
@@ -16,7 +16,7 @@ final class UntrustedPeerException extends CertificateException {
         this.subject = chain.length == 0 ? "" : chain[0].getSubjectX500Principal().getName();
     }
 
-    /** The name in the certificate; whatever its maker wrote there. */
+    /** The certificate's subject, which is unverified input. */
     String subject() {
         return subject;
     }

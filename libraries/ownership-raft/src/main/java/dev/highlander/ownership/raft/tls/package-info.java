@@ -1,4 +1,4 @@
-/** Certificates and keys of a node, read anew when their files change. */
+/** mTLS between Raft nodes, with certificates and keys that are reloaded when their files change. */
 @NullMarked
 package dev.highlander.ownership.raft.tls;
 

@@ -10,7 +10,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The exclusive right to a group's files. Ratis' own lock is not enough, since a member releases it while its disk fails. */
+/**
+ * An exclusive lock on a group's files. Ratis' own lock is not enough, since a member releases it while its disk is
+ * failing.
+ */
 public final class LogLock implements Closeable {
     /** Closing a second channel to a file would release this process's lock on it. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
@@ -34,7 +37,7 @@ public final class LogLock implements Closeable {
             throw new UnusableLogException(log + " is in use in this process; stop the node first");
         }
         try {
-            // Releases up to 0.5.0 hold only this one.
+            // Releases up to 0.5.0 hold only Ratis' lock.
             Path ofRatis = log.resolve("in_use.lock");
             if (Files.exists(ofRatis)) {
                 lock(ofRatis, log).close();

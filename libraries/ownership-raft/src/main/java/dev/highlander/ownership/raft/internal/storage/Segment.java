@@ -5,14 +5,14 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * What can be read of one file of the log.
+ * The readable part of one log segment file.
  *
- * @param first the index of its first entry, by its name
+ * @param first the index of its first entry, from the file name
  * @param open whether it was still being appended to
  * @param last its last readable entry; the index is {@code first - 1} if there is none
  * @param readable its bytes up to the end of that entry
  * @param tail what follows them
- * @param hasMembership whether a readable entry lists the members
+ * @param hasMembership whether a readable entry is a configuration entry
  */
 record Segment(Path path, long first, boolean open, TermIndex last, ByteString readable, Tail tail,
         boolean hasMembership) {

@@ -53,7 +53,7 @@ public final class StoredLog {
         return stored;
     }
 
-    /** What is lost although it may have been acknowledged; empty for a sound log. */
+    /** Describes each loss of data that may have been acknowledged; empty for an intact log. */
     public List<String> damage() {
         return List.copyOf(damage);
     }
@@ -170,7 +170,7 @@ public final class StoredLog {
         segments.add(segment);
     }
 
-    /** A gap behind other damage is only its consequence. */
+    /** Reports missing entries, unless earlier damage already explains the gap. */
     private void missing(long upTo) {
         if (damage.isEmpty()) {
             damage.add("entries " + (last().getIndex() + 1) + " to " + upTo + " are missing");
@@ -215,7 +215,7 @@ public final class StoredLog {
     }
 
     private void rewriteSegment(Segment segment) throws IOException {
-        // Not from a second read, for which the kernel may have dropped unsynced pages.
+        // Write the bytes that were validated. A second read could differ if the kernel has dropped unsynced pages.
         DurableFiles.replace(segment.path(), segment.readable().toByteArray());
         if (!segment.open() || !segment.equals(segments.getLast())) {
             Files.move(segment.path(),

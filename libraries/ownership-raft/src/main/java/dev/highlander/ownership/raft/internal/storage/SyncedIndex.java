@@ -6,11 +6,11 @@ import java.util.Deque;
 import java.util.function.LongSupplier;
 
 /**
- * How far the log in memory is also on disk. That is Ratis' flush index, except while a truncation waits for the disk: the flush index then still
- * counts the entries that were replaced. Thread-safe.
+ * Tracks the last log index that is durable on disk. That is Ratis' flush index, except while a truncation is pending:
+ * the flush index then still counts the replaced entries. Thread-safe.
  */
 public final class SyncedIndex {
-    // Guarded by this: all.
+    // All fields are guarded by this.
     /** The first index that each waiting truncation removes. */
     private final Deque<Long> truncations = new ArrayDeque<>();
     private long lastFlush = -1;

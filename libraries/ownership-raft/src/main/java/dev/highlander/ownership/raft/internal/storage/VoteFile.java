@@ -16,7 +16,10 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
-/** A member's term and vote. It replaces Ratis' own class, which empties the file on a full disk and reports that to nobody. */
+/**
+ * Stores a member's current term and vote. It replaces Ratis' own class, which silently empties the file on a full
+ * disk.
+ */
 public final class VoteFile implements RaftStorageMetadataFile {
     private final Path log;
     private final Runnable beforeVote;

@@ -1,4 +1,4 @@
-/** A member's files in Ratis' formats: reading, checking, repairing and writing them durably. This is no API. */
+/** Reads, validates, repairs and durably writes a member's files in Ratis' formats. Not part of the API. */
 @NullMarked
 package dev.highlander.ownership.raft.internal.storage;
 
