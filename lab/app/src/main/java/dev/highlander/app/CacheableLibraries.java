@@ -17,14 +17,15 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
 /**
- * Rewrites the launcher's own copies of libraries whose classes the start-up cache (JEP 483) would leave out, so that they would be read and
- * verified at every start: those that are signed, and those compiled for Java 5, which have no stack maps. What the code does stays as it is.
+ * Rewrites the launcher's copies of libraries so that the AOT cache (JEP 483) can include them. The cache skips signed
+ * jars and Java 5 classes, which have no stack maps, so those would be loaded and verified at every start. The code's
+ * behaviour does not change.
  */
 public final class CacheableLibraries {
 
     private CacheableLibraries() {}
 
-    /** Rewrites the jars that are named, in place; they and what they need must be on the class path. */
+    /** Rewrites the given jars in place. They and their dependencies must be on the class path. */
     public static void main(String[] jars) throws IOException {
         for (String jar : jars) {
             rewrite(Path.of(jar));
@@ -55,7 +56,7 @@ public final class CacheableLibraries {
         }
     }
 
-    /** Maven has checked the library as a whole. */
+    /** Removes the per-entry digests from the manifest. Maven has already verified the jar's checksum. */
     private static void dropDigests(Path file) throws IOException {
         Manifest manifest = new Manifest(new ByteArrayInputStream(Files.readAllBytes(file)));
         manifest.getEntries().clear();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The measurements. */
+/** {@code highlander bench}: the parent command of all benchmarks and fault-injection suites. */
 @Command(name = "bench", mixinStandardHelpOptions = true, description = "Runs benchmarks and fault-injection suites.", footer = {
     "", "Examples:",
     "  highlander bench simulate --seeds 10000    simulated faults for the lease protocol",

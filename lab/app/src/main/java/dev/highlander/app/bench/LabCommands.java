@@ -5,14 +5,14 @@ import dev.highlander.app.HeapLimit;
 import dev.highlander.bench.internal.demo.DemoCommand;
 import java.util.List;
 
-/** The demos, benchmarks and simulators. */
+/** Adds the {@code demo} and {@code bench} commands to the CLI. */
 public final class LabCommands implements CommandGroup {
     @Override
     public List<Class<?>> commands() {
         return List.of(DemoCommand.class, BenchCommand.class);
     }
 
-    /** Some benchmarks run a cluster in their own process, and measure it with the heap that it has in {@code up}. */
+    /** Applies the same heap limit as {@code up}, because some benchmarks run a cluster in this process. */
     @Override
     public void prepareProcess() {
         HeapLimit.watch();

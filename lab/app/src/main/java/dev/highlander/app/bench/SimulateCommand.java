@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs the ownership protocol through simulated disasters, many schedules of them or a single one again. */
+/** {@code highlander bench simulate}: runs the lease protocol through many seeded fault schedules, or replays one. */
 @Command(name = "simulate", mixinStandardHelpOptions = true, description = {
     "Tests the lease protocol in a deterministic simulation.",
     "Runs real electors in virtual time against lost, late and duplicated messages, pauses, crashes, clock "
@@ -59,7 +59,7 @@ final class SimulateCommand implements Callable<Integer> {
     @Spec
     CommandSpec spec;
 
-    /** What {@code --store} may be. */
+    /** The valid values of {@code --store}. */
     static final class StoreNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
@@ -123,7 +123,7 @@ final class SimulateCommand implements Callable<Integer> {
         }
     }
 
-    /** One column for each store. What didn't occur over any of them has no row. */
+    /** Prints a table with one column per store, omitting counters that are zero for all stores. */
     private static void print(Map<StoreKind, CampaignResult> results, PrintWriter out) {
         results.values().forEach(
                 result -> result.failures().forEach(failure -> out.println(failure.report() + "\n")));

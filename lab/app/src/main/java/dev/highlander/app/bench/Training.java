@@ -21,15 +21,15 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * Puts a throw-away cluster under load while the JVM records a start-up cache (JEP 514 and 515). Later starts need not profile the same code
- * again, which would slow down a cluster's first minute.
+ * Puts a temporary cluster under load while the JVM records an AOT cache (JEP 514 and 515). Later starts need not
+ * profile the same code again, which would slow down a cluster's first minute.
  */
 public final class Training implements TrainingLoad {
-    /** Enough to come through all code that requests come through. */
+    /** Long enough to exercise every request path. */
     private static final Duration EACH_PHASE = Duration.ofMillis(30);
     private static final int NODES = 200;
     private static final int REPLICAS = 1_000;
-    /** More than the 5,000 calls after which the JVM takes a method for hot: much is called once for a pod. */
+    /** Above the JIT's threshold of 5,000 invocations, since many methods run once per pod. */
     private static final int PODS = 7_000;
 
     /** Sends requests of all kinds, holds elections, and runs pods on simulated nodes. */
@@ -48,13 +48,14 @@ public final class Training implements TrainingLoad {
     private static void runPods(Path kubeconfig, KubernetesClient client, String kubeletVersion, SystemTime time,
             Output output) throws IOException, InterruptedException {
         InstantSource clock = InstantSource.system();
-        // This machine would really start its share of them.
+        // Cordon the real node, which would otherwise run its share of the pods.
         client.nodes().resources().forEach(node -> node.patch("{\"spec\":{\"unschedulable\":true}}"));
         try (SimulatedFleet _ = SimulatedFleet.start(client, Simulation.ofNodes(NODES), kubeletVersion, clock, time)) {
             ClusterOptions options = new ClusterOptions(NODES, 0, REPLICAS, PODS, List.of());
             new ClusterRun(options, requireNonNull(kubeconfig.getParent()), time, clock, output::line).exercise();
         } catch (LoadException e) {
-            // Training has the lowest priority, so on a busy machine it may run out of time; a cache without this is much better than none.
+            // Training runs at the lowest priority and may time out on a busy machine. A partial cache is much better
+            // than none.
             output.line("not all pods have run: " + e.getMessage());
         }
     }

@@ -1,7 +1,6 @@
 /**
- * {@code highlander bench}: measurements and proofs at scale.
- *
- * <p>In: what to measure. Out: a table for people, JSON for programs, and an exit code that says whether something was violated.
+ * {@code highlander bench}: the commands for benchmarks, simulations and fault injection. They print tables or JSON,
+ * and their exit code reports whether a guarantee was violated.
  */
 @NullMarked
 package dev.highlander.app.bench;

@@ -13,19 +13,18 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs a row of seeds on several cores.
+ * Runs simulations for a range of seeds in parallel.
  *
  * @param firstSeed the first seed
- * @param seeds how many, each one more than the one before
- * @param threads how many at once
- * @param options how each is run
+ * @param seeds the number of consecutive seeds
+ * @param threads the number of threads
+ * @param options the options of each simulation
  */
 public record Campaign(long firstSeed, long seeds, int threads, SimulationOptions options) {
-    /** How many failing seeds are run again with their history. */
+    /** How many failing seeds are replayed with their history. */
     private static final int KEPT = 5;
     private static final int PORTION = 64;
 
-    /** Checks the numbers. */
     public Campaign {
         if (seeds < 0) {
             throw new IllegalArgumentException("seeds: " + seeds + ", expected 0 or more");
@@ -35,29 +34,29 @@ public record Campaign(long firstSeed, long seeds, int threads, SimulationOption
         }
     }
 
-    /** This many seeds from 1 on, over one store, on all cores. */
+    /** A campaign of seeds 1 to {@code seeds} for one store, on all cores. */
     public static Campaign of(long seeds, StoreKind store) {
         return new Campaign(1, seeds, Runtime.getRuntime().availableProcessors(),
                 SimulationOptions.standard().withStore(store));
     }
 
-    /** Told from time to time how far it is. */
+    /** Receives progress updates. */
     @FunctionalInterface
     public interface Progress {
-        /** Called by the thread that runs a portion, one at a time. */
+        /** Called by a worker thread after each batch of seeds. Calls are never concurrent. */
         void report(long done, long failed);
 
-        /** Says nothing. */
+        /** Ignores all updates. */
         static Progress silent() {
             return (_, _) -> {};
         }
     }
 
     /**
-     * Runs all of them. An interrupt ends it early, with what was done until then.
+     * Runs the campaign. If interrupted, it returns the results so far.
      *
-     * @param time by which it is measured
-     * @param progress told after each portion
+     * @param time the clock that measures the elapsed time
+     * @param progress notified after each batch of seeds
      */
     public CampaignResult run(TimeSource time, Progress progress) {
         long start = time.nanos();
@@ -108,7 +107,7 @@ public record Campaign(long firstSeed, long seeds, int threads, SimulationOption
         }
     }
 
-    /** What all threads have found together. Guarded by itself. */
+    /** The combined results of all threads. Thread-safe. */
     private final class Sum {
         private final Progress progress;
         private final Tally tally = new Tally();

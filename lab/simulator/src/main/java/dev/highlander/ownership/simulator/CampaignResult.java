@@ -4,19 +4,19 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What became of a row of seeds.
+ * The result of a {@link Campaign}.
  *
- * @param seeds how many schedules were run
- * @param failures the first of those that broke a promise, each run again with its history; empty if none did
- * @param failed how many broke a promise
- * @param virtualSeconds the sum of all schedules' own time
- * @param tally what happened how often in all of them
- * @param elapsed how long it took
+ * @param seeds the number of schedules run
+ * @param failures the first few failing schedules, each replayed with its history
+ * @param failed the number of schedules that violated an invariant
+ * @param virtualSeconds the total simulated time
+ * @param tally the event counts of all schedules
+ * @param elapsed the wall-clock duration
  */
 public record CampaignResult(long seeds, List<SimulationResult> failures, long failed, double virtualSeconds,
         Tally tally,
         Duration elapsed) {
-    /** Whether every schedule kept every promise. */
+    /** Whether no schedule violated an invariant. */
     public boolean passed() {
         return failed == 0;
     }
@@ -26,7 +26,6 @@ public record CampaignResult(long seeds, List<SimulationResult> failures, long f
         return seeds / Math.max(1e-9, elapsed.toNanos() / 1e9);
     }
 
-    /** One line. */
     @Override
     public String toString() {
         return String.format("%,d schedules, %,d violating, %,.0f virtual hours in %.1f s (%,.0f schedules/s); %s",

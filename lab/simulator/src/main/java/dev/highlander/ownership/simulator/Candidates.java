@@ -7,40 +7,43 @@ import dev.highlander.ownership.LeaseTable;
 import dev.highlander.ownership.OwnershipListener;
 import dev.highlander.ownership.Surroundings;
 
-/** Makes the electors and the stores' rules of a simulation: the real ones, or, to test the witness, broken ones. */
+/**
+ * Creates the system under test: the electors and each store's protocol. Mutation tests override a method with a broken
+ * variant, to verify that the simulator detects it.
+ */
 public interface Candidates {
-    /** The real ones. */
+    /** The unmodified implementations. */
     Candidates REAL = Elector::start;
 
     /** Starts an elector. */
     Elector start(ElectorConfig config, Surroundings around, OwnershipListener listener);
 
-    /** Makes the rules of the in-process store. */
+    /** Creates the in-process store's lease table. */
     default LeaseTable table() {
         return new LeaseTable();
     }
 
-    /** Makes the scripts that run in Redis. */
+    /** Creates the model of the Redis scripts. */
     default RedisScripts scripts() {
         return new RedisScripts();
     }
 
-    /** Makes the statements that run in PostgreSQL. */
+    /** Creates the model of the PostgreSQL statements. */
     default PostgresStatements statements() {
         return new PostgresStatements();
     }
 
-    /** Makes the rules by which one client changes Kubernetes' objects. */
+    /** Creates one client's model of the Kubernetes Lease protocol. */
     default KubernetesProtocol protocol() {
         return new KubernetesProtocol();
     }
 
-    /** What is between a process's sessions and its connection to the store: nothing. */
+    /** Wraps the connection beneath a process's session layer. By default it is unchanged. */
     default LeaseStore beneathSessions(LeaseStore connection) {
         return connection;
     }
 
-    /** Makes the rules by which nodes agree among themselves. */
+    /** Creates the safety rules of the Raft model. */
     default RaftRules raft() {
         return new RaftRules();
     }

@@ -17,15 +17,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server of a replicated store: what it keeps, its clock, its sessions, and the stream of its writes to its replica.
+ * Models one server of a replicated database: its lease records, clock, client sessions and replication stream.
  *
- * <p>A write reaches the replica some time after it was carried out, in order. If the store is synchronous, an answer leaves only
- * then; what was answered is then never lost.
+ * <p>Writes reach the replica in order, after a lag. With synchronous replication, a response is sent only after that,
+ * so an acknowledged write is never lost.
  *
- * @param <R> what it keeps of one lease
+ * @param <R> the record stored for each lease
  */
 final class DatabaseServer<R> implements LeaseServer {
-    /** How a session ended has been counted after this time at the latest, in nanoseconds, and then it is struck off the list. */
+    /**
+     * The maximum delay, in nanoseconds, until an ended session is counted in the statistics and removed from the
+     * session list.
+     */
     private static final long COUNTED_WITHIN = 40_000_000;
 
     private final Stage stage;
@@ -37,11 +40,11 @@ final class DatabaseServer<R> implements LeaseServer {
     private final List<Session> sessions = new ArrayList<>();
     private final Session console;
 
-    /** What the replica has, and what is on its way there. */
+    /** The replica's state, followed by the writes in flight to it. */
     private final Map<LeaseName, R> replicated = new HashMap<>();
     private final ArrayDeque<Write<R>> onItsWay = new ArrayDeque<>();
     private final ArrayDeque<Waiting<R>> waiting = new ArrayDeque<>();
-    /** How far the replica is behind, at most, unless it stands still. */
+    /** The maximum replication lag, unless the replica is stalled. */
     private long lag;
     private long replicaStalledUntil;
     private boolean alone;
@@ -50,12 +53,12 @@ final class DatabaseServer<R> implements LeaseServer {
     private long lastRestart;
     private long kills;
     private long abandoned;
-    /** Whether it was a replica. */
+    /** Whether this server was promoted from a replica. */
     private boolean promoted;
-    /** What its wall clock showed at the first request after its promotion. */
+    /** The wall clock time of the first request after the promotion. */
     private @Nullable Long promotionNoticed;
 
-    /** What a write has left of a lease, and when the replica has it. */
+    /** A lease's record after a write, and when it reaches the replica. */
     private static final class Write<R> {
         final LeaseName lease;
         final R left;
@@ -68,10 +71,10 @@ final class DatabaseServer<R> implements LeaseServer {
         }
     }
 
-    /** What is done when the replica has a write. */
+    /** An action that waits for a write to be replicated. */
     private record Waiting<R>(@Nullable Write<R> write, Runnable action) {}
 
-    /** An empty server. */
+    /** Creates an empty server. */
     DatabaseServer(Stage stage, ServerRules<R> rules, String name, long wallOffset) {
         this.stage = stage;
         this.world = stage.world();
@@ -88,7 +91,7 @@ final class DatabaseServer<R> implements LeaseServer {
         lastRestart = run;
     }
 
-    /** A server that begins with what the replica of another has. */
+    /** Creates a server by promoting another server's replica. */
     DatabaseServer(DatabaseServer<R> before, String name, long wallOffset) {
         this(before.stage, before.rules, name, wallOffset);
         promoted = true;
@@ -167,34 +170,33 @@ final class DatabaseServer<R> implements LeaseServer {
         }
     }
 
-    // ---- What the statements see of the server
 
-    /** Which run of the server this is: changes with each restart, and with each sweep of all sessions. */
+    /** Identifies the server's current run. It changes on each restart, and whenever all sessions are reset. */
     long run() {
         return run;
     }
 
-    /** When the server was last started as a whole. */
+    /** The time of the last full restart. */
     long lastRestart() {
         return lastRestart;
     }
 
-    /** How many sessions an administrator has killed, as far as they have been counted. */
+    /** The server's count of sessions killed by an administrator, which may lag. */
     long killsCounted() {
         return kills;
     }
 
-    /** How many sessions ended because their clients were gone, as far as they have been counted. */
+    /** The server's count of sessions whose clients disconnected, which may lag. */
     long abandonedCounted() {
         return abandoned;
     }
 
-    /** Whether a session here is the client's own, not one of a pool that several share. */
+    /** Whether each client has a dedicated session, as opposed to one from a shared pool. */
     boolean keepsSessions() {
         return stage.scenario().servers().sessions();
     }
 
-    /** A lease is about to be granted before its time because its holder's session is gone. */
+    /** Records that a lease is about to be taken over before it expires, because its holder's session has ended. */
     void takenFromTheDead(LeaseName lease, @Nullable Session session) {
         world.count(Occurrence.SESSION_TAKEOVERS);
         if (session != null && session.isMistakenForDead()) {
@@ -202,7 +204,6 @@ final class DatabaseServer<R> implements LeaseServer {
         }
     }
 
-    // ---- What happens to it
 
     void advance(LeaseName lease, Epoch atLeast) {
         if (machine.isUp()) {
@@ -210,7 +211,7 @@ final class DatabaseServer<R> implements LeaseServer {
         }
     }
 
-    /** Its wall clock is set. Set ahead, it lets leases end before their time. */
+    /** Steps the wall clock. A forward step makes leases expire early. */
     void jump(long ahead) {
         machine.jump(ahead);
         if (ahead > 0) {
@@ -227,7 +228,7 @@ final class DatabaseServer<R> implements LeaseServer {
         }
     }
 
-    /** The replica is whole and near from now on. */
+    /** Ends a replication stall, and limits the lag to 1 ms. */
     void calmReplica() {
         lag = Math.min(lag, 1_000_000);
         replicaStalledUntil = 0;
@@ -237,21 +238,21 @@ final class DatabaseServer<R> implements LeaseServer {
         answerReplicated();
     }
 
-    /** Goes down, and its sessions with it. */
+    /** Crashes the server, which ends all sessions. */
     void crash() {
         machine.crash();
         waiting.clear();
         endSessions();
     }
 
-    /** Comes up again with what it had. */
+    /** Restarts the server with its data. */
     void comeUp() {
         machine.start();
         run = world.now() + 1;
         lastRestart = run;
     }
 
-    /** Ends all sessions and goes on: one of them has broken what they share. */
+    /** Ends all sessions without a full restart, as PostgreSQL does after a backend crashes. */
     void sweepSessions() {
         run = world.now() + 1;
         endSessions();
@@ -271,17 +272,18 @@ final class DatabaseServer<R> implements LeaseServer {
         tellOfAnEnd();
     }
 
-    /** Another takes its place while it goes on: what it grants from now on it grants for itself. */
+    /** Makes this server a deposed primary: it keeps running, but its writes are no longer replicated. */
     void depose() {
         alone = true;
         lives.replaceAll((_, life) -> life.hurried());
     }
 
     /**
-     * Notes what the server that takes over has forgotten, or judges otherwise.
+     * Tells the invariant checker which writes the failover has lost, and whether this server's clock is ahead.
      *
-     * @param from the server whose place it takes
-     * @param goesOn whether that one goes on serving clients, and so may grant what this one doesn't know
+     * @param from the previous primary
+     * @param goesOn whether the previous primary still serves clients (split brain), and so may make grants unknown to
+     *     this one
      */
     void takeOver(DatabaseServer<R> from, boolean goesOn) {
         long ahead = machine.wall() - from.machine.wall();
@@ -301,14 +303,14 @@ final class DatabaseServer<R> implements LeaseServer {
             } else if (ahead > 0) {
                 life = stage.witness().hurried(lease, life);
             } else if (behind || goesOn) {
-                // What was not acknowledged is nobody's, but readers may have heard of its epochs.
+                // An unacknowledged grant has no owner, but readers may have seen its epoch.
                 stage.witness().unheard(lease);
             }
             lives.put(lease, life);
         }
     }
 
-    /** Everything is lost. */
+    /** Loses all data, on the replica too. */
     void forget() {
         onItsWay.clear();
         for (LeaseName lease : stage.leases()) {
@@ -318,14 +320,14 @@ final class DatabaseServer<R> implements LeaseServer {
         lives.replaceAll((lease, life) -> stage.witness().rolledBack(lease, life, Epoch.NONE));
     }
 
-    /** How much longer than {@code ttl} any lease lasts, because its clock was set back. */
+    /** The most that any lease outlasts {@code ttl} because the clock was set back. */
     long overhang(long ttl) {
         long now = machine.wall();
         long most = 0;
         for (R each : kept.values()) {
             most = Math.max(most, rules.read(each, now).remaining().toNanos() - ttl);
         }
-        // The wait after a failover is as much longer.
+        // Setting the clock back also extends the wait after a failover.
         return promotionNoticed == null ? most : Math.max(most, promotionNoticed - now);
     }
 
@@ -339,7 +341,10 @@ final class DatabaseServer<R> implements LeaseServer {
         return new FailoverWait(Duration.ofNanos(now - promotionNoticed));
     }
 
-    /** Who mends a store's epochs takes the lease from whoever holds it with a lower one, and does not wait for the end of its time. */
+    /**
+     * Starts a new store generation if the request advances the epoch past a current holder's, which revokes the lease
+     * before it expires.
+     */
     private void endLifeIfRevoked(LeaseRequest request, long now) {
         if (request instanceof LeaseRequest.Advance(LeaseName lease, Epoch atLeast)) {
             Lease held = rules.read(keptOf(lease), now);
@@ -354,7 +359,7 @@ final class DatabaseServer<R> implements LeaseServer {
         sessions.clear();
     }
 
-    /** Locks go first, then the way of ending is counted, then the session leaves the list. */
+    /** Counts how a session ended and then removes it from the list, some time after its locks were released. */
     private void strikeOff(Session session, Runnable count) {
         world.schedule(world.now() + world.between(0, COUNTED_WITHIN), machine, machine.incarnation(), () -> {
             count.run();
@@ -362,7 +367,7 @@ final class DatabaseServer<R> implements LeaseServer {
         });
     }
 
-    /** Who waits for a lease may wait for the end of its holder's session, too. */
+    /** Notifies waiting candidates that a session has ended, since it may have been the holder's. */
     private void tellOfAnEnd() {
         if (rules.bindsSessions() && keepsSessions()) {
             stage.leases().forEach(this::wake);
@@ -390,7 +395,7 @@ final class DatabaseServer<R> implements LeaseServer {
         }
     }
 
-    /** Does something once the replica has a write, and all that was to be done for earlier ones is done. */
+    /** Runs an action once a write has been replicated and the actions for all earlier writes have run. */
     private void whenReplicated(@Nullable Write<R> write, Runnable action) {
         if (alone) {
             return;
@@ -407,7 +412,7 @@ final class DatabaseServer<R> implements LeaseServer {
         while (!alone && !waiting.isEmpty()) {
             Write<R> write = waiting.getFirst().write;
             if (write != null && write.arrival > world.now()) {
-                // It was held up after this was planned.
+                // Replication stalled after this check was scheduled.
                 world.schedule(write.arrival, machine, machine.incarnation(), this::answerReplicated);
                 return;
             }
@@ -418,7 +423,7 @@ final class DatabaseServer<R> implements LeaseServer {
     private static boolean changed(LeaseRequest request, LeaseAnswer answer) {
         return answer instanceof LeaseAnswer.Granted || answer instanceof LeaseAnswer.Renewed
                 || (answer instanceof LeaseAnswer.Released(boolean byThis) && byThis)
-                // A renewal that comes too late ends its claim, where that is the rule.
+                // In some stores, a late renewal ends the claim, which is a write.
                 || answer instanceof LeaseAnswer.Lost
                 || request instanceof LeaseRequest.Advance;
     }

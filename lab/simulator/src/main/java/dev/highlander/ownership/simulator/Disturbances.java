@@ -2,7 +2,9 @@ package dev.highlander.ownership.simulator;
 
 import java.util.List;
 
-/** Does things to machines, store and network at random instants while there is trouble; then makes everything well again. */
+/**
+ * Injects random faults into machines, the store and the network during the fault phase, and heals them all at its end.
+ */
 final class Disturbances {
     private final World world;
     private final Network network;

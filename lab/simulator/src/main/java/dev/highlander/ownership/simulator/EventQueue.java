@@ -3,14 +3,17 @@ package dev.highlander.ownership.simulator;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A binary heap of events, by true time and then by lot: what happens at one instant happens in any order. */
+/**
+ * A binary heap of events, ordered by simulated time. Ties are broken randomly, so simultaneous events can run in any
+ * order.
+ */
 final class EventQueue {
     private @Nullable Event[] heap = new @Nullable Event[256];
     private int size;
 
-    /** Something that happens at an instant of true time, to a machine that may have crashed or stand still by then. */
+    /** An action scheduled on a machine, which may have crashed or be paused by the time it is due. */
     static final class Event {
-        /** Where it happens; null for what is not of any machine: fate. */
+        /** Null for a global event, such as an injected fault. */
         final @Nullable Machine machine;
         final int incarnation;
         final Runnable action;
@@ -60,7 +63,7 @@ final class EventQueue {
         heap[hole] = event;
     }
 
-    /** The first event, removed; null if there is none before or at {@code end}. */
+    /** Removes and returns the earliest event; null if none is due by {@code end}. */
     @Nullable
     Event next(long end) {
         if (size == 0 || at(0).time > end) {

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A process's way to an API server: reads, conditional writes and a watch, each a message of its own, between any two of which the
- * process may stand still. What it makes of them says {@link KubernetesProtocol}.
+ * Models a process's client of the API server. Each read, conditional write and watch event is a separate message, and
+ * the process may pause between any two. {@link KubernetesProtocol} makes the decisions.
  */
 final class KubernetesClient implements StoreModel.Connection {
     private static final int TRIES = 5;
@@ -69,7 +69,7 @@ final class KubernetesClient implements StoreModel.Connection {
         return () -> watches.removeAll(mine);
     }
 
-    /** An event of the watch is on its way; it may be lost, doubled or overtaken. */
+    /** Sends a watch event, which may be lost, duplicated or reordered. */
     void send(LeaseObject changed) {
         network.send(fromApi, machine, incarnation, () -> {
             protocol.observe(changed, machine.nanos());
@@ -79,7 +79,7 @@ final class KubernetesClient implements StoreModel.Connection {
         });
     }
 
-    /** Notices, some time later, that its watch has broken off: watches again and looks at everything once. */
+    /** After a delay, restarts the broken watch and relists the watched leases. */
     void reconnect(long delay) {
         machine.later(delay, () -> {
             api.watch(this);
@@ -134,7 +134,9 @@ final class KubernetesClient implements StoreModel.Connection {
         }
     }
 
-    /** Calls the server; the first of its answers counts. Not by futures, which would keep to themselves what is thrown. */
+    /**
+     * Calls the server, and ignores duplicate responses. It uses callbacks, because futures would swallow exceptions.
+     */
     private <T> void call(Supplier<T> request, Consumer<T> then, Consumer<LeaseStoreException> refused) {
         if (!api.machine().isUp() && world.chance(0.5)) {
             machine.later(world.between(50_000, 2_000_000),

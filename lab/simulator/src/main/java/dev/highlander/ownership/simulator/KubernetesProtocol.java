@@ -12,45 +12,48 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol over Kubernetes' Leases as one client carries it out: the server compares and swaps, and judges nothing.
- *
+ * Models the client side of the Kubernetes Lease protocol. The server provides only compare-and-swap, and knows nothing
+ * about expiry.
  * <ol>
- * <li>Whoever looks at a lease notes by its own monotonic clock when it first saw this very record. The record has expired when it has
- * been seen unchanged for as long as it says. It was written before it was seen, so its holder's deadline comes first. No clock is
- * compared with another's, and no time in the record is read ({@code client-go} does the same).
- * <li>Any difference starts the time anew, also one that an older record makes which arrives late: that costs time, never safety.
- * <li>Every write names the version that it rests on. If the record has changed since, it is refused, read again and judged anew.
- * <li>Every prolongation is a write, also that of a second try: others count from what they see.
- * <li>What is remembered is good enough to try a write; that a lease is lost only the server itself can say.
+ * <li>A client records when it first observed a record, by its own monotonic clock. The lease has expired once the
+ *     record has stayed unchanged for the lease's duration. The write preceded the observation, so the holder's
+ *     deadline comes first. As in {@code client-go}, clocks are never compared, and the record's timestamps are
+ *     ignored.
+ * <li>Any different record restarts the timer, even a stale one that arrives late. That can delay a takeover, but is
+ *     always safe.
+ * <li>Every write has a resourceVersion precondition. After a conflict, the client rereads the record and decides
+ *     again.
+ * <li>Every extension is a write, even for a retried acquisition, because other clients count from the last change that
+ *     they see.
+ * <li>A cached record is enough to attempt a write, but only a fresh read can show that a lease is lost.
  * </ol>
  */
 public class KubernetesProtocol {
     private final Map<LeaseName, Observation> observations = new HashMap<>();
 
-    /** Makes the protocol of a client that has seen nothing. */
     KubernetesProtocol() {}
 
     /**
-     * A record and since when it has been seen unchanged.
+     * A record, and when the client first observed it.
      *
-     * @param since by the client's monotonic clock
+     * @param since a reading of the client's monotonic clock
      */
     record Observation(LeaseObject object, long since) {}
 
     /** What to do next. */
     sealed interface Step {
-        /** Nothing: this is the answer. */
+        /** Respond without a write. */
         record Say(LeaseAnswer answer) implements Step {}
 
         /**
-         * A write, which rests on the version it carries.
+         * Attempt a write, conditional on the object's resourceVersion.
          *
-         * @param answer what to say when it has succeeded
+         * @param answer the response if the write succeeds
          */
         record Try(LeaseObject object, LeaseAnswer answer) implements Step {}
     }
 
-    /** Notes a record that was read, written or heard of. */
+    /** Records an object from a read, a write or a watch event. */
     Observation observe(LeaseObject seen, long now) {
         Observation known = observations.get(seen.lease());
         if (known != null && known.object.equals(seen)) {
@@ -61,7 +64,10 @@ public class KubernetesProtocol {
         return first;
     }
 
-    /** What is remembered, if a write may be tried on it without reading first: the holder's own record. */
+    /**
+     * The cached record, if it belongs to the requesting holder, which may then write without reading first; otherwise
+     * null.
+     */
     @Nullable
     Observation remembered(LeaseRequest request) {
         Observation known = observations.get(request.lease());
@@ -74,11 +80,11 @@ public class KubernetesProtocol {
     }
 
     /**
-     * Decides about a request.
+     * Decides how to handle a request.
      *
-     * @param seen the record, as it was just read or is remembered
-     * @param now by the monotonic clock
-     * @param wall what the wall clock shows, for people
+     * @param seen the record, freshly read or cached
+     * @param now the monotonic time
+     * @param wall the wall clock time, for display only
      */
     Step decide(LeaseRequest request, Observation seen, long now, long wall) {
         return switch (request) {
@@ -132,7 +138,7 @@ public class KubernetesProtocol {
         return new Step.Try(raised, new LeaseAnswer.State(lease(new Observation(raised, now), now)));
     }
 
-    /** By the own monotonic clock, the record's own length, and since when this very record has been seen. */
+    /** Whether the record has been unchanged for its own duration, by the client's monotonic clock. */
     boolean isExpired(LeaseRequest.Acquire request, Observation seen, long now, long wall) {
         return now - seen.since >= seen.object.duration().toNanos();
     }
@@ -141,12 +147,12 @@ public class KubernetesProtocol {
         return object.transitions().next();
     }
 
-    /** On which version of the record a write rests. */
+    /** The resourceVersion that a write requires. */
     long precondition(LeaseObject object) {
         return object.resourceVersion();
     }
 
-    /** Whether a refused write is read again and judged anew. */
+    /** Whether a conflict makes the client reread the record and retry. */
     boolean mindsConflicts() {
         return true;
     }

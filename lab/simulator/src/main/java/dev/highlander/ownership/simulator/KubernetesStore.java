@@ -14,9 +14,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** An API server over its store: reads, writes that name the version they rest on, watches. It knows nothing of leases' expiry. */
+/**
+ * Models an API server: reads, writes with a resourceVersion precondition, and watches. It knows nothing about lease
+ * expiry.
+ */
 final class KubernetesStore implements StoreModel {
-    /** Expected by who doesn't say which version its write rests on. */
+    /** The expected version of an unconditional write. */
     static final long WHATEVER = -1;
 
     private final Stage stage;
@@ -24,7 +27,10 @@ final class KubernetesStore implements StoreModel {
     private final Machine machine;
     private final Map<LeaseName, LeaseObject> objects = new HashMap<>();
     private final Map<LeaseName, Life> lives = new HashMap<>();
-    /** Of each session's lease the tokens of all who have renewed it since the store last lost any of it: only on such a renewal can a lease rest. */
+    /**
+     * For each session lease, the tokens that have renewed it since its last data loss. Only those renewals keep the
+     * session's leases valid.
+     */
     private final Map<LeaseName, Set<String>> renewals = new HashMap<>();
     /** All writes, so that any earlier state can be restored. */
     private final List<LeaseObject> log = new ArrayList<>();
@@ -33,9 +39,9 @@ final class KubernetesStore implements StoreModel {
     private long revision;
 
     /**
-     * What became of a write.
+     * The result of a write.
      *
-     * @param object as it is now
+     * @param object the current object
      */
     record Outcome(boolean written, LeaseObject object) {}
 
@@ -63,9 +69,9 @@ final class KubernetesStore implements StoreModel {
     }
 
     /**
-     * Writes an object if it still has the expected version; 0 if there must be none yet.
+     * Writes an object if it has the expected resourceVersion, where 0 means that it must not exist.
      *
-     * @param base the record that the writer has changed
+     * @param base the record that the writer modified
      */
     Outcome write(LeaseObject object, long expected, LeaseObject base) {
         LeaseObject before = get(object.lease());
@@ -75,7 +81,7 @@ final class KubernetesStore implements StoreModel {
             return new Outcome(false, before);
         }
         if (expected != WHATEVER && !before.equals(base)) {
-            // A store that was restored has given the same version twice: nothing that rests on versions holds.
+            // A restored store has reused a resourceVersion, so compare-and-swap guarantees nothing.
             world.note(() -> "api      version " + expected + " means two records: " + base);
             endLife(object.lease(), Epoch.NONE);
         }
@@ -134,7 +140,7 @@ final class KubernetesStore implements StoreModel {
     private void tellWitness(LeaseObject before, LeaseObject after) {
         HolderId holder = after.holder();
         if (before.isHeld() && after.released() && after.transitions().isAfter(before.transitions())) {
-            // Who mends its epochs takes the lease from its holder, and does not wait for the end of its time.
+            // Advancing the epoch revokes the lease before it expires.
             hurry(after.lease());
         }
         if (holder == null || after.released()) {
@@ -142,7 +148,7 @@ final class KubernetesStore implements StoreModel {
         }
         Life life = lives.get(after.lease());
         if (life == null) {
-            // A session: all leases in it last as long as it does.
+            // This is a session lease. Renewing it renews all leases held in the session.
             renewals.computeIfAbsent(after.lease(), _ -> new HashSet<>()).add(holder.token());
             heldIn(after.lease(), Set.of(holder.token())).forEach(object -> prolonged(object, lifeOf(object)));
         } else if (before.belongsTo(holder, after.transitions())) {
@@ -175,7 +181,7 @@ final class KubernetesStore implements StoreModel {
         }).toList();
     }
 
-    /** A lease may end before its time; if it is a session, all that are held in it may. */
+    /** Records that a lease may expire early. For a session lease, that applies to all leases held in it. */
     private void hurry(LeaseName lease) {
         if (lives.containsKey(lease)) {
             lives.computeIfPresent(lease, stage.witness()::hurried);
@@ -201,7 +207,9 @@ final class KubernetesStore implements StoreModel {
         }
     }
 
-    /** Goes down and comes back with an earlier state, and either with the versions of that time or with higher ones. */
+    /**
+     * Restores the server from an earlier state. The resourceVersion counter either rolls back with it or continues.
+     */
     private void restore(boolean may, long away) {
         if (!may || !machine.isUp()) {
             return;

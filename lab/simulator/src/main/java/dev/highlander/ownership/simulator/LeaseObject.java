@@ -7,17 +7,17 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Lease of {@code coordination.k8s.io/v1} as the API server keeps it; what a holder needs beyond its fields stands in annotations.
+ * Models a {@code coordination.k8s.io/v1} Lease. The real store keeps the extra fields in annotations.
  *
  * @param lease its name
- * @param resourceVersion changes with each write; 0 if there is no such object
- * @param holder {@code holderIdentity}, also of who has given it back; null if there was none
- * @param released whether that holder has given it back
- * @param transitions {@code leaseTransitions}: the epoch
- * @param duration {@code leaseDurationSeconds}: how long it lasts after whoever looks has first seen this very record; of a lease
- *            that was given back, how long it is kept for the successor
- * @param renewTime {@code renewTime} by the writer's wall clock in nanoseconds; for people, nothing that is right compares it
- * @param successor for whom it is kept, null if for nobody
+ * @param resourceVersion changes with each write; 0 if the object does not exist
+ * @param holder {@code holderIdentity}, which is kept after a release; null if it was never held
+ * @param released whether that holder has released it
+ * @param transitions {@code leaseTransitions}, used as the epoch
+ * @param duration {@code leaseDurationSeconds}, counted from when a client first observes this record; after a release,
+ *     how long the lease is reserved for the successor
+ * @param renewTime {@code renewTime} by the writer's wall clock, in nanoseconds; correct clients ignore it
+ * @param successor the candidate for which it is reserved; null if none
  */
 record LeaseObject(LeaseName lease, long resourceVersion, @Nullable HolderId holder, boolean released,
         Epoch transitions, Duration duration, long renewTime, @Nullable String successor) {

@@ -5,24 +5,24 @@ import dev.highlander.ownership.LeaseRequest;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A server that carries out the requests of the protocol, each in one atomic step. */
+/** A simulated server that executes each lease request atomically. */
 interface LeaseServer {
     Machine machine();
 
     /**
-     * Carries out a batch that has arrived.
+     * Executes a batch of requests.
      *
-     * @param session on which it was sent
-     * @param answer given the answers, once they may leave
+     * @param session the session on which it was sent
+     * @param answer receives the responses once they may be sent
      */
     void carryOut(List<LeaseRequest> batch, Session session, Consumer<List<LeaseAnswer>> answer);
 
-    /** Begins a session. */
+    /** Opens a session. */
     void open(Session session);
 
-    /** A session's end is noticed here: the client has gone. */
+    /** Called when the server notices that a client has disconnected. */
     void closed(Session session);
 
-    /** What was recorded under a session is recorded under the client's next one, where leases have sessions. */
+    /** Rebinds a client's leases to its new session, in stores that bind leases to sessions. */
     default void moved(Session from, Session to) {}
 }

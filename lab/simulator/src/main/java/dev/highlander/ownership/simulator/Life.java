@@ -7,16 +7,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stretch in which a store keeps what it has said of one lease, and what it judges expiry by runs steadily.
+ * A period in which a store loses none of a lease's acknowledged writes and does not expire it early. Data loss, a
+ * forward clock step or a revocation starts a new generation.
  *
- * <p>Within one life all promises hold. Between two, time alone promises nothing: two owners may overlap if the lease of one was
- * last prolonged in an earlier life than the other's. What the fence promises holds across all of them.
+ * <p>All guarantees hold within a generation. Two owners may overlap if their leases were last renewed in different
+ * generations. Fencing holds across all of them.
  */
 final class Life {
     private final Map<Epoch, HolderId> granted;
     private Epoch last;
 
-    /** The first life. */
+    /** Creates the first generation. */
     Life() {
         this(new HashMap<>(), Epoch.NONE);
     }
@@ -26,12 +27,12 @@ final class Life {
         this.last = last;
     }
 
-    /** The next life of a store that has forgotten nothing, but may let leases end before their time. */
+    /** The next generation of a store that has lost no data, but may expire leases early. */
     Life hurried() {
         return new Life(granted, last);
     }
 
-    /** The next life of a store that has forgotten what it granted after epoch {@code kept}. */
+    /** The next generation of a store that has lost its grants after epoch {@code kept}. */
     Life rolledBack(Epoch kept) {
         Map<Epoch, HolderId> left = new HashMap<>(granted);
         left.keySet().removeIf(epoch -> epoch.isAfter(kept));
@@ -43,7 +44,7 @@ final class Life {
         return last;
     }
 
-    /** Notes a grant; says what is wrong with it, null if nothing. */
+    /** Records a grant. Returns a description if it reuses or lowers an epoch, and otherwise null. */
     @Nullable
     String grant(HolderId holder, Epoch epoch) {
         HolderId before = granted.putIfAbsent(epoch, holder);

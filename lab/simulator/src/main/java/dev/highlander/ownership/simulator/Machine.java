@@ -6,12 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A process on a host: it may stand still, crash, and come back as another incarnation; its clock runs a little fast or slow.
+ * A simulated process and its host. It can pause, crash, and restart as a new incarnation, and its clock drifts.
  *
- * <p>It is the {@link TimeSource} of what runs on it. Readings are exact; timers are never early and mostly a little late.
+ * <p>It is the {@link TimeSource} of the code that runs on it. Clock readings are exact. Timers never fire early, and
+ * usually fire slightly late.
  */
 final class Machine implements TimeSource {
-    /** Of events that happen to whatever incarnation is there. */
+    /** Addresses an event to whichever incarnation is running. */
     static final int ANY = -1;
 
     private static final long MILLION = 1_000_000;
@@ -22,29 +23,29 @@ final class Machine implements TimeSource {
     private final String name;
     private final long drift;
     private long origin;
-    /** By how much what its wall clock shows is wrong. */
+    /** The error of the wall clock. */
     private long wallOffset;
     private final List<EventQueue.Event> heldUp = new ArrayList<>(0);
     private int incarnation;
     private boolean up = true;
     private boolean clockStoodStill;
     private long standsStillUntil;
-    /** By how much the clock will be behind when the machine goes on. */
+    /** How far the monotonic clock will have fallen behind when a suspended machine resumes. */
     private long clockLoses;
     private long slowness;
 
     /**
-     * A machine that is up.
+     * Creates a running machine.
      *
-     * @param drift how many nanoseconds its clock gains in a million
-     * @param wallOffset by how much its wall clock is ahead, in nanoseconds
+     * @param drift how fast its clock runs ahead, in parts per million
+     * @param wallOffset how far its wall clock is ahead, in nanoseconds
      */
     Machine(World world, String name, long drift, long wallOffset) {
         this.world = world;
         this.name = name;
         this.drift = drift;
         this.wallOffset = wallOffset;
-        // Readings mean nothing between machines: make sure that nobody gets away with comparing them.
+        // A random origin exposes any code that compares monotonic readings across machines.
         this.origin = world.between(-1_000_000_000_000L, 1_000_000_000_000L);
     }
 
@@ -60,7 +61,7 @@ final class Machine implements TimeSource {
         return up;
     }
 
-    /** Whether an event happens here now. If not because the machine stands still, it will when the machine goes on. */
+    /** Whether an event can run now. If the machine is paused, the event is deferred until it resumes. */
     boolean admits(EventQueue.Event event) {
         if (!up || (event.incarnation != incarnation && event.incarnation != ANY)) {
             return false;
@@ -81,24 +82,27 @@ final class Machine implements TimeSource {
         });
     }
 
-    /** Stands still, and its clock with it: a suspended host. No promise that rests on time holds for what it believed before. */
+    /**
+     * Pauses the machine and its monotonic clock, like a suspended host. Time-based guarantees no longer hold for its
+     * existing leases.
+     */
     void suspend(long duration) {
         clockStoodStill = true;
         clockLoses += duration;
         standStill(duration);
     }
 
-    /** From now on each timer and disk write takes from half of this to all of it longer, as on an overloaded host. */
+    /** Delays each later timer and disk write by between half of this delay and all of it, as on an overloaded host. */
     void slowDown(long delay) {
         slowness = delay;
     }
 
-    /** By how much one timer or disk write is late because the machine is slow. */
+    /** Draws the overload delay of one timer or disk write. */
     long lateness() {
         return slowness == 0 ? 0 : world.between(slowness / 2, slowness);
     }
 
-    /** Whether the clock of this incarnation ever stood still. */
+    /** Whether this incarnation's clock was ever suspended. */
     boolean clockStoodStill() {
         return clockStoodStill;
     }
@@ -111,7 +115,7 @@ final class Machine implements TimeSource {
         heldUp.clear();
     }
 
-    /** Ends at once: nothing that was to happen happens. */
+    /** Crashes the process, and drops its pending events. */
     void crash() {
         up = false;
         incarnation++;
@@ -125,7 +129,7 @@ final class Machine implements TimeSource {
         up = true;
     }
 
-    /** Runs something here after a stretch of true time, unless this incarnation has ended by then. */
+    /** Runs an action after a delay in simulated time, unless this incarnation has ended by then. */
     EventQueue.Event later(long delay, Runnable action) {
         return world.schedule(world.now() + delay, this, incarnation, action);
     }
@@ -135,7 +139,7 @@ final class Machine implements TimeSource {
         return reading(world.now());
     }
 
-    /** What the wall clock shows, in nanoseconds since some past: it drifts like the other clock, and it can be set. */
+    /** The wall clock, in nanoseconds. It drifts like the monotonic clock, and can also be stepped. */
     long wall() {
         return WALL_ORIGIN + world.now() + world.now() * drift / MILLION + wallOffset;
     }
@@ -157,9 +161,9 @@ final class Machine implements TimeSource {
         return origin + time + time * drift / MILLION;
     }
 
-    /** The first instant of true time at which the clock reads at least this. */
+    /** The earliest simulated time at which the monotonic clock reaches this reading. */
     private long trueTime(long reading) {
-        // Close by floating point, which has no far future to overflow in; then exactly.
+        // Estimate in floating point, which cannot overflow, and then step to the exact value.
         long passed = reading - origin;
         long time = (long) (passed / (1 + (double) drift / MILLION)) - (passed >> 50) - 2;
         while (reading(time) < reading) {

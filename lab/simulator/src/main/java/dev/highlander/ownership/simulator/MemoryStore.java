@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** The machine on which the real in-process store runs, reached over a network. */
+/** Runs the real in-process store on a simulated server behind the network. */
 final class MemoryStore implements StoreModel, LeaseServer {
     private final Stage stage;
     private final World world;
@@ -101,7 +101,10 @@ final class MemoryStore implements StoreModel, LeaseServer {
         return answers;
     }
 
-    /** Who mends a store's epochs takes the lease from whoever holds it with a lower one, and does not wait for the end of its time. */
+    /**
+     * Starts a new store generation if the request advances the epoch past a current holder's, which revokes the lease
+     * before it expires.
+     */
     private void endLifeIfRevoked(LeaseRequest request) {
         if (request instanceof LeaseRequest.Advance(LeaseName lease, Epoch atLeast)) {
             LeaseAnswer.State held = (LeaseAnswer.State) store.submit(List.of(new LeaseRequest.Read(lease)))

@@ -1,9 +1,9 @@
 package dev.highlander.ownership.simulator;
 
 /**
- * Carries messages between machines: loses, doubles, delays and reorders them.
+ * A simulated network that drops, duplicates, delays and reorders messages.
  *
- * <p>How bad it is can change during a schedule. A cut link loses everything in one direction.
+ * <p>Its fault rates can change during a schedule. A cut link drops all messages in one direction.
  */
 final class Network {
     private final World world;
@@ -14,13 +14,13 @@ final class Network {
     }
 
     /**
-     * How the network is.
+     * The network's fault rates and delays.
      *
-     * @param loss probability that a message is lost
-     * @param doubling probability that it arrives a second time
-     * @param lateness probability that it takes long
-     * @param usual the longest usual delay in nanoseconds
-     * @param latest the longest delay in nanoseconds
+     * @param loss the probability that a message is dropped
+     * @param doubling the probability that it is duplicated
+     * @param lateness the probability that it is delayed beyond the usual maximum
+     * @param usual the usual maximum delay, in nanoseconds
+     * @param latest the maximum delay of a late message, in nanoseconds
      */
     record Weather(double loss, double doubling, double lateness, long usual, long latest) {
         /** Nothing is lost or late. */
@@ -38,9 +38,8 @@ final class Network {
     /**
      * Sends a message.
      *
-     * @param link what it travels on
-     * @param incarnation of the receiver, if the message means nothing to any other
-     * @param arrival what happens when it arrives
+     * @param incarnation the receiver's incarnation, or {@link Machine#ANY}
+     * @param arrival runs on the receiver when the message arrives
      */
     void send(Link link, Machine receiver, int incarnation, Runnable arrival) {
         if (link.isCut(world.now()) || world.chance(weather.loss)) {
@@ -54,7 +53,7 @@ final class Network {
         }
     }
 
-    /** Sends a message on several links, one after the other. */
+    /** Sends a message along a route of several links. */
     void send(Machine receiver, int incarnation, Runnable arrival, Link... route) {
         long extra = 0;
         for (Link link : route) {
@@ -93,7 +92,7 @@ final class Network {
             cutUntil = Math.max(cutUntil, until);
         }
 
-        /** Messages take up to {@code extra} longer until then. */
+        /** Delays messages by up to {@code extra}, until the given time. */
         void slow(long until, long extra) {
             slowUntil = until;
             slowness = extra;

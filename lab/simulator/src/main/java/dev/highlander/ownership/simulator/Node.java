@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A process with an elector for each lease it wants, on a machine of its own, with its links to store and target. */
+/**
+ * A simulated candidate process, with its own machine, one elector for each lease that it competes for, and links to
+ * the store and the target.
+ */
 final class Node {
     private final Stage stage;
     private final World world;
@@ -35,7 +38,7 @@ final class Node {
     private final List<Candidacy> candidacies = new ArrayList<>(3);
     private StoreModel.@Nullable Connection connection;
 
-    /** One elector and what it tells. */
+    /** An elector and its listener. */
     private record Candidacy(Scenario.Topic topic, Elector elector, Owner owner) {}
 
     Node(Stage stage, StoreModel store, Target target, int number) {
@@ -97,7 +100,7 @@ final class Node {
         machine.suspend(duration);
     }
 
-    /** Cuts some of the links for a while: at times one direction only. */
+    /** Cuts a random subset of the node's links for a while, so the partition may be asymmetric. */
     void cut(long duration) {
         world.count(Occurrence.CUTS);
         long until = world.now() + duration;
@@ -113,7 +116,7 @@ final class Node {
                 + which[1] + ", to target " + which[2] + ", from target " + which[3]);
     }
 
-    /** Makes one direction between it and the store slow for a while. */
+    /** Adds latency to or from the store for a while. */
     void slow(long duration, long extra) {
         world.count(Occurrence.SLOW_LINKS);
         boolean out = world.chance(0.3);
@@ -122,7 +125,7 @@ final class Node {
         (out ? toStore : fromStore).slow(world.now() + duration, extra);
     }
 
-    /** Everything that was done to it is over. */
+    /** Heals the node's links, and resumes or restarts it. */
     void recover() {
         List.of(toStore, fromStore, toTarget, fromTarget).forEach(Network.Link::mend);
         machine.goOn();
@@ -138,14 +141,14 @@ final class Node {
         }
     }
 
-    /** Sets its wall clock, which nothing that is right reads. */
+    /** Steps the wall clock, on which correct code does not depend. */
     void jump(long ahead) {
         world.note(() -> machine.name() + "   wall clock set by " + ahead / 1_000_000 + " ms");
         world.count(Occurrence.CLOCK_JUMPS);
         machine.jump(ahead);
     }
 
-    /** Asks its owners to hand over, to anybody or to a named successor. */
+    /** Hands over each lease that this node owns, randomly with or without a named successor. */
     void handOver(List<String> successors) {
         for (Candidacy candidacy : candidacies) {
             machine.later(0, () -> {
@@ -163,7 +166,7 @@ final class Node {
         }
     }
 
-    /** Sends an effect to the target, and reports a refusal if that is heard. */
+    /** Sends a write to the target. If a rejection comes back, it is reported to the ownership. */
     void send(Ownership ownership) {
         int sending = machine.incarnation();
         network.send(toTarget, target.machine(), Machine.ANY, () -> {
@@ -211,7 +214,7 @@ final class Node {
         return answer;
     }
 
-    /** Listeners run soon, but not at once. */
+    /** Runs a listener callback after a short random delay. */
     private void announce(Runnable task) {
         machine.later(world.skewed(10_000, 5_000_000), task);
     }

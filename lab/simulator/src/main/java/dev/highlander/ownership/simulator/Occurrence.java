@@ -1,8 +1,8 @@
 package dev.highlander.ownership.simulator;
 
-/** What a simulation counts. */
+/** The kinds of events that a simulation counts. */
 public enum Occurrence {
-    /** Everything that happened at an instant. */
+    /** An event of any kind was executed. */
     EVENTS,
     /** An elector became the owner. */
     ELECTIONS,
@@ -10,83 +10,83 @@ public enum Occurrence {
     HAND_OVERS,
     /** An ownership ended at its deadline. */
     EXPIRATIONS,
-    /** An effect reached its target and was accepted. */
+    /** The target accepted a write. */
     EFFECTS_ACCEPTED,
-    /** An effect of an old epoch reached its target and was refused. */
+    /** The target rejected a write with a stale epoch. */
     EFFECTS_FENCED,
     /** A message was lost. */
     MESSAGES_LOST(true),
     /** A message arrived twice. */
     MESSAGES_DOUBLED(true),
-    /** A message took unusually long, and may have been overtaken. */
+    /** A message was delayed, and possibly reordered. */
     MESSAGES_LATE(true),
     /** A node was cut off from the store or the target, in one direction or both. */
     CUTS(true),
     /** Messages between a node and the store took much longer for a while. */
     SLOW_LINKS(true),
-    /** A process stood still for a while. */
+    /** A process was paused. */
     PAUSES(true),
-    /** A host stood still and its monotonic clock with it. */
+    /** A host was suspended, which also stopped its monotonic clock. */
     SUSPENSIONS(true),
-    /** A process ended without a word. */
+    /** A process crashed. */
     CRASHES(true),
-    /** The store was away for a while and came back with its data. */
+    /** The store restarted with its data. */
     STORE_RESTARTS(true),
-    /** The store stood still for a while. */
+    /** The store was paused. */
     STORE_PAUSES(true),
-    /** The store came back without its data. */
+    /** The store restarted with data loss. */
     STORE_LOSSES(true),
     /** A wall clock was set ahead or back. */
     CLOCK_JUMPS(true),
     /** The replica fell behind for a while. */
     REPLICA_STALLS(true),
-    /** A replica took the place of the primary, which was gone. */
+    /** The primary failed, and its replica was promoted. */
     FAILOVERS(true),
-    /** A replica took the place of a primary that went on serving some of its clients for a while. */
+    /** A replica was promoted while the old primary still served some clients. */
     SPLIT_BRAINS(true),
-    /** A session of a process that went on was ended by an administrator. */
+    /** An administrator killed the session of a live process. */
     SESSION_KILLS(true),
-    /** A session of a process that went on was ended by something between it and the server. */
+    /** A proxy or firewall closed the session of a live process. */
     SESSION_CUTS(true),
-    /** A server ended all its sessions and went on, because one of them broke something they share. */
+    /** A server reset all sessions, as PostgreSQL does after a backend crashes. */
     SESSION_SWEEPS(true),
-    /** A group of nodes was divided, or one could not reach another. */
+    /** A Raft group was partitioned, or one link in it was cut. */
     PARTITIONS(true),
     /** A node took long to write its log. */
     SLOW_DISKS(true),
-    /** The leader went, and others went and came back while a next one was elected. */
+    /** The leader crashed, and nodes restarted during the following election. */
     FLUTTERS(true),
     /** A node lost its log. */
     LOGS_LOST(true),
     /** A leader was asked to hand over to another node. */
     TRANSFERS(true),
-    /** A node was refused by a leader that lives. */
+    /** A follower's connection to a live leader was refused. */
     REFUSALS(true),
-    /** A watch broke off. */
+    /** A watch was disconnected. */
     WATCH_BREAKS(true),
-    /** A waiter was woken for nothing. */
+    /** A candidate received a spurious wake-up. */
     FALSE_WAKES(true),
-    /** A compare-and-swap found something else than it expected. */
+    /** A compare-and-swap failed. */
     CONFLICTS,
-    /** A node stood for election in a new term. */
+    /** A node started an election in a new term. */
     TERMS,
-    /** A node followed another leader than before. */
+    /** A node learned of a new leader. */
     LEADERS_FOLLOWED,
-    /** A node kept its state and trimmed its log. */
+    /** A node took a snapshot and compacted its log. */
     SNAPSHOTS,
-    /** A leader sent its state to a node that was far behind. */
+    /** A lagging follower installed the leader's snapshot. */
     STATES_SENT,
-    /** A node without a log began to take part. */
+    /** A node without a log bootstrapped or joined the group. */
     ADMISSIONS,
-    /** A change of a group's members was begun. */
+    /** A membership change was started. */
     MEMBERS_CHANGED,
     /** A linearizable read was answered. */
     READS,
-    /** A lease was taken before its time because its holder's session had ended. */
+    /** A lease was taken over before it expired, because its holder's session had ended. */
     SESSION_TAKEOVERS,
-    /** An owner whose lease stood was refused by its target, which knows a higher epoch, and gave the lease up. */
+    /** An owner gave up a valid lease because the target had seen a higher epoch. */
     REFUSED_OWNERS,
-    /** A store that lost its data was noticed by its epochs. */
+    /** An elector detected data loss in the store through an epoch regression. */
     REGRESSIONS;
 
     private final boolean fault;

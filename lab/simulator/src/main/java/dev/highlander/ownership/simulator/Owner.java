@@ -8,7 +8,7 @@ import dev.highlander.ownership.OwnershipLostException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Does what an owner does, as soon and as long as it may: acts on the target, again and again, with its epoch. */
+/** The simulated application. While it owns the lease, it repeatedly writes to the target with its epoch. */
 final class Owner implements OwnershipListener {
     private final World world;
     private final Witness witness;
@@ -66,7 +66,7 @@ final class Owner implements OwnershipListener {
     public void regressed(EpochRegression regression) {
         world.note(() -> node.machine().name() + "   " + regression);
         witness.regression(node.machine(), regression.lease(), regression.message(), ttlsAlike);
-        // The electors recover by themselves; now and then an operator advances the epoch by hand all the same.
+        // Electors recover on their own, but sometimes an operator also advances the epoch manually.
         if (world.chance(0.1)) {
             witness.excused(regression.lease());
             node.advanceByHand(regression);
@@ -87,7 +87,7 @@ final class Owner implements OwnershipListener {
         try {
             permit = mine.ownership().begin(bound);
         } catch (OwnershipLostException e) {
-            // Too little time is left for this one; perhaps the lease is renewed until the next.
+            // Too little lease time remains for this action. The lease may be renewed before the next one.
             actSoon(mine);
             return;
         }

@@ -10,35 +10,34 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol over PostgreSQL as a model: each step is one statement on one row, which is locked by it.
- *
+ * Models the PostgreSQL lease protocol. Each request is one statement that locks one row.
  * <ol>
- * <li>A lease is a row with epoch, holder and the instant at which it expires, by the database's wall clock at the statement itself.
- * <li>The row names the session of its holder, which keeps an advisory lock as long as it lives, and what there was to see of the
- * server when that session was last seen alive: which run of the server it was (the list of sessions is unlogged, so it is empty after
- * a crash and on a standby that takes over), when it was started, how many sessions had been killed, and how many abandoned by their
- * clients. What arrives without a living session is carried out like everything, and recorded without one; so is an acquisition
- * that is repeated, or is granted an epoch that its process has seen before.
- * <li>A process whose session has ended opens another, and then records under it all that was recorded under the old one.
- * <li>Whoever finds the lock of the session free waits for {@link #GRACE}, and until the server has taken the session off its list,
- * before which it counts how the session ended. If the row still names it, and the server is in the same run, has killed no session and
- * counted one as abandoned, then the process has ended, and the lease is free before its time.
- * <li>A restart ends all sessions and so does the crash of a single one, after which the server's parts begin anew; an administrator
- * kills a session; none of these says anything about the holder: its lease lasts as long as it was granted for.
- * <li>A session that is ended by something between client and server can't be told from the end of the process, unless that shows
- * itself within the grace. Time alone then promises nothing; the fence does.
+ * <li>A lease is a row with an epoch, a holder and an expiry time, based on the database's wall clock when the
+ *     statement runs.
+ * <li>The row references the holder's session, which holds an advisory lock while it lives. It also records the
+ *     server's state when that session was last seen alive: the current run, the start time, and the counts of killed
+ *     and abandoned sessions. (The session table is unlogged, so it is empty after a crash or a promotion.)
+ * <li>A request without a live session is executed normally, but the row then references no session. The same applies
+ *     to a repeated acquisition, and to a grant of an epoch that the process has seen before.
+ * <li>A process whose session ends opens a new one, and rebinds its leases to it.
+ * <li>A candidate that finds the advisory lock free waits for {@link #GRACE}, and until the server has counted the
+ *     session's end and delisted it. If the row still references that session, the run is the same, no session was
+ *     killed and one was abandoned, then the holder has exited, and the lease is free before it expires.
+ * <li>A restart, a backend crash (which resets all sessions) or a kill by an administrator proves nothing about the
+ *     holder, so its lease lasts for the full TTL.
+ * <li>A session closed by a proxy or firewall looks like a process exit, unless the holder reconnects within the grace
+ *     period. Only fencing protects the target in that case.
  * </ol>
  */
 public class PostgresStatements extends ServerRules<PostgresStatements.LeaseRow> {
-    /** How long a process whose session has ended has to show that it lives. */
+    /** How long a holder has to reconnect after its session ends. */
     static final Duration GRACE = Duration.ofMillis(50);
 
     private static final long MICRO = 1_000;
 
-    /** Makes the statements. */
     PostgresStatements() {}
 
-    /** A row. Instants are in microseconds. */
+    /** A lease's row. Times are in microseconds. */
     static final class LeaseRow {
         final LeaseName lease;
         Epoch epoch = Epoch.NONE;
@@ -51,12 +50,12 @@ public class PostgresStatements extends ServerRules<PostgresStatements.LeaseRow>
         /** The holder's session, null if it has none. */
         @Nullable
         Session session;
-        /** What was to be seen of the server when the session was last seen alive. */
+        /** The server's state when the session was last seen alive. */
         long run;
         long restart;
         long kills;
         long abandoned;
-        /** When the session was first found gone, 0 if it wasn't. */
+        /** When the session's end was first noticed; 0 if it has not been. */
         long goneSince;
 
         LeaseRow(LeaseName lease) {
@@ -169,13 +168,16 @@ public class PostgresStatements extends ServerRules<PostgresStatements.LeaseRow>
         return true;
     }
 
-    /** What a commit has made visible, the standby has. */
+    /** With synchronous replication, a commit becomes visible only after the standby has it. */
     @Override
     boolean readsWhatIsReplicated() {
         return true;
     }
 
-    /** The lease as who waits for it sees it: to be asked for again when the grace is over, if the holder's session is gone. */
+    /**
+     * The lease as reported to a candidate. If the holder's session has ended, the remaining time is cut to the grace
+     * period, so that the candidate retries then.
+     */
     private Lease untilGrace(LeaseRow row, long now) {
         Lease lease = read(row, now);
         Duration grace = Duration.ofNanos((row.goneSince + grace()) * MICRO - now);
@@ -196,17 +198,17 @@ public class PostgresStatements extends ServerRules<PostgresStatements.LeaseRow>
         return micros >= row.goneSince + grace() && provesDeath(row, (DatabaseServer<?>) asking.server());
     }
 
-    /** Whether the lock of the holder's session is free. */
+    /** Whether the advisory lock of the holder's session is free. */
     boolean seemsGone(LeaseRow row) {
         return row.session != null && !row.session.isOpen();
     }
 
-    /** Whether the holder's session has left the server's list, before which it was counted how it ended. */
+    /** Whether the holder's session has left the server's list, which implies that its end has been counted. */
     boolean isGone(LeaseRow row) {
         return row.session != null && !row.session.isListed();
     }
 
-    /** Whether a session that is gone was abandoned by its client, and nothing has happened to the server that ends those of the living. */
+    /** Whether the client abandoned the session, and no restart, reset or kill could have ended it instead. */
     boolean provesDeath(LeaseRow row, DatabaseServer<?> server) {
         return isGone(row) && row.run == server.run() && row.restart == server.lastRestart()
                 && row.kills == server.killsCounted() && row.abandoned < server.abandonedCounted();
@@ -219,7 +221,7 @@ public class PostgresStatements extends ServerRules<PostgresStatements.LeaseRow>
         }
     }
 
-    /** In microseconds. */
+    /** The grace period, in microseconds. */
     long grace() {
         return GRACE.toNanos() / MICRO;
     }
@@ -233,7 +235,7 @@ public class PostgresStatements extends ServerRules<PostgresStatements.LeaseRow>
         return !row.released && holder.equals(row.holder) && epoch.equals(row.epoch);
     }
 
-    /** Never shortens; binds the lease to the session on which its holder was heard last. */
+    /** Extends the lease, never shortening it, and binds it to the holder's current session. */
     private static void prolong(LeaseRow row, Duration ttl, long micros, Session session) {
         row.until = Math.max(row.until, micros + Math.ceilDiv(ttl.toNanos(), MICRO));
         bind(row, session);

@@ -17,16 +17,19 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a group has agreed upon, as nobody in it can see it at once; says which promise of Raft was broken. */
+/**
+ * Checks Raft's safety properties against a global view of the committed log: election safety, leader completeness,
+ * state machine safety and linearizable reads.
+ */
 final class RaftAgreement {
-    /** How often whole states are compared; what each command answers is compared always. */
+    /** Whole states are compared at this interval of entries. Replies are compared for every entry. */
     private static final int COMPARED_EVERY = 8;
 
     private final World world;
     private final Witness witness;
     private final Map<LeaseName, Life> lives = new HashMap<>();
     private final List<RaftEntry> entries = new ArrayList<>();
-    /** In which term each was agreed upon. */
+    /** The term in which each entry was committed. */
     private final List<Long> terms = new ArrayList<>();
     private final Map<Long, Reply> replies = new HashMap<>();
     private final Map<Long, byte[]> states = new HashMap<>();
@@ -41,17 +44,17 @@ final class RaftAgreement {
         stage.leases().forEach(lease -> lives.put(lease, new Life()));
     }
 
-    /** How much is agreed upon. */
+    /** The number of committed entries. */
     long size() {
         return entries.size();
     }
 
-    /** Who belongs to the group, by what is agreed upon; nobody if that is nothing yet. */
+    /** The latest committed configuration; empty if there is none yet. */
     RaftConf conf() {
         return conf;
     }
 
-    /** All have forgotten everything: what comes is another group. */
+    /** Resets the checker after all nodes have lost their logs, since they will form a new group. */
     void forgotten() {
         for (Map.Entry<LeaseName, Life> life : lives.entrySet()) {
             life.setValue(witness.rolledBack(life.getKey(), life.getValue(), Epoch.NONE));
@@ -66,17 +69,17 @@ final class RaftAgreement {
         life++;
     }
 
-    /** Whether anybody has ever led. */
+    /** Whether a leader has ever been elected. */
     boolean hasBegun() {
         return !leaders.isEmpty();
     }
 
-    /** How often all have forgotten everything. */
+    /** How many times all nodes have lost their logs. */
     long life() {
         return life;
     }
 
-    /** Somebody leads from now on. */
+    /** Checks election safety and leader completeness for a new leader. */
     void leads(String id, RaftLog log) {
         String other = leaders.putIfAbsent(log.term(), id);
         if (other != null) {
@@ -84,7 +87,7 @@ final class RaftAgreement {
         }
         for (long index = log.base() + 1; index <= entries.size(); index++) {
             RaftEntry agreed = entries.get((int) index - 1);
-            // What is agreed upon in a later term, who is elected late in an earlier one need not have.
+            // A leader whose votes arrive late need not have entries that were committed in a later term.
             if (terms.get((int) index - 1) < log.term() && log.entry(index) != agreed) {
                 witness.violated(Rule.COMMITTED_STAYS, id + " leads in term " + log.term() + " without " + agreed
                         + ", which was agreed upon; it has " + log.entry(index));
@@ -93,7 +96,7 @@ final class RaftAgreement {
         }
     }
 
-    /** A node takes an entry for agreed upon, in its term. */
+    /** Records that a node, in the given term, considers an entry committed. */
     void committed(String id, long term, RaftEntry entry) {
         int index = (int) entry.index();
         if (index == entries.size() + 1) {
@@ -109,12 +112,12 @@ final class RaftAgreement {
         }
     }
 
-    /** A node gives up what it had taken for agreed upon. */
+    /** Reports that a node overwrote a committed entry. */
     void replaced(String id, RaftEntry before, RaftEntry after) {
         witness.violated(Rule.COMMITTED_STAYS, id + " replaces " + before + ", which was agreed upon, by " + after);
     }
 
-    /** A node has carried out an entry. */
+    /** Checks that applying an entry has the same result on every node. */
     void applied(String id, RaftEntry entry, Reply reply, GroupState state) {
         Reply before = replies.putIfAbsent(entry.index(), reply);
         if (before == null) {
@@ -127,7 +130,7 @@ final class RaftAgreement {
         }
     }
 
-    /** A node goes on from a state that was kept. */
+    /** Checks the state that a node restored from a snapshot. */
     void restored(long index, byte[] state, String id) {
         compare(index, SnapshotCodec.encode(SnapshotCodec.decode(state)), id);
     }
@@ -139,17 +142,17 @@ final class RaftAgreement {
         }
     }
 
-    /** The newest place that anybody was told of: no read that begins now may answer with less. */
+    /** The highest revision that any client has observed. A read that starts now must not return a lower one. */
     long told() {
         return told;
     }
 
-    /** A write's or read's answer is heard, which saw this place. */
+    /** Records that a client has observed this revision. */
     void told(long index) {
         told = Math.max(told, index);
     }
 
-    /** A read that began when {@code newest} had been told is answered. */
+    /** Checks the result of a read that started after revision {@code newest} had been observed. */
     void read(String id, long newest, @Nullable Long revision) {
         long seen = revision == null ? 0 : revision;
         if (seen < newest) {
@@ -177,7 +180,7 @@ final class RaftAgreement {
             }
             witness.answered(request, answer, life);
             if (request instanceof LeaseRequest.Advance advance && advance.atLeast().isAfter(life.last())) {
-                // Taken from whoever has it.
+                // Advancing the epoch revokes the current holder's lease.
                 lives.put(request.lease(), witness.hurried(request.lease(), life));
             }
         }

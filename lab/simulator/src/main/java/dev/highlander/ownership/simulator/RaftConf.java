@@ -6,14 +6,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Who belongs to a group, by their names in order.
+ * A Raft membership configuration, as sorted lists of ids.
  *
- * @param voters who votes
- * @param old who voted before, while the change is under way: then majorities of both are needed; else empty
- * @param listeners who learns
+ * @param voters the voters
+ * @param old the previous voters during joint consensus, when a quorum needs a majority of both lists; otherwise empty
+ * @param listeners the non-voters
  */
 record RaftConf(List<String> voters, List<String> old, List<String> listeners) {
-    /** Of who doesn't know of anybody yet. */
+    /** The configuration of a node that knows no members yet. */
     static final RaftConf NOBODY = new RaftConf(List.of(), List.of(), List.of());
 
     RaftConf {
@@ -38,7 +38,7 @@ record RaftConf(List<String> voters, List<String> old, List<String> listeners) {
         return most(voters, agrees) && (old.isEmpty() || most(old, agrees));
     }
 
-    /** All to whom the log goes. */
+    /** All members to which the log is replicated. */
     List<String> everybody() {
         TreeSet<String> all = new TreeSet<>(voters);
         all.addAll(old);
@@ -46,7 +46,7 @@ record RaftConf(List<String> voters, List<String> old, List<String> listeners) {
         return List.copyOf(all);
     }
 
-    /** All who vote, before or after. */
+    /** The old and the new voters. */
     List<String> electors() {
         TreeSet<String> all = new TreeSet<>(voters);
         all.addAll(old);
@@ -65,12 +65,12 @@ record RaftConf(List<String> voters, List<String> old, List<String> listeners) {
                 listeners.stream().filter(other -> !other.equals(id)).toList());
     }
 
-    /** On the way from this one to the next. */
+    /** The joint configuration for the change to {@code next}. */
     RaftConf joint(RaftConf next) {
         return new RaftConf(next.voters, voters, next.listeners);
     }
 
-    /** At the end of that way. */
+    /** The final configuration that follows this joint one. */
     RaftConf settled() {
         return new RaftConf(voters, List.of(), listeners);
     }

@@ -18,9 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** One process of a group: its peer, its keeper, and its leases as electors of the same process use them. */
+/**
+ * One process of a simulated Raft group: its peer, its membership lifecycle, and the lease store that its electors use.
+ */
 final class RaftConnection implements StoreModel.Connection {
-    /** Times that a command which found another leader than expected follows it. */
+    /** The maximum number of times that a command is forwarded to another leader. */
     private static final int FORWARDS = 3;
     private static final String KEY = "key";
 
@@ -35,7 +37,7 @@ final class RaftConnection implements StoreModel.Connection {
     private final List<Elector> electors = new ArrayList<>();
     private final List<Look> looks = new ArrayList<>();
 
-    /** A read that waits until this process has carried out enough. */
+    /** A read that waits until this process has applied its read index. */
     private record Look(long index, Runnable then) {}
 
     RaftConnection(RaftGroup group, RaftGroup.Host host) {
@@ -68,7 +70,7 @@ final class RaftConnection implements StoreModel.Connection {
         }
     }
 
-    /** Owner is who leads: so RaftNode.lead. */
+    /** Hands the leader's leases over when another node becomes the leader, as {@code RaftNode.lead} does. */
     void leaderChanged(RaftPeer changed, String leader) {
         if (!leader.equals(changed.id())) {
             electors.forEach(elector -> machine.later(0, () -> {
@@ -85,7 +87,6 @@ final class RaftConnection implements StoreModel.Connection {
         }
     }
 
-    // ---- Leases
 
     @Override
     public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch) {
@@ -111,7 +112,7 @@ final class RaftConnection implements StoreModel.Connection {
 
     @Override
     public void close() {
-        // It ends with its process.
+        // There is nothing to release.
     }
 
     private final class GroupLeases implements LeaseStore {
@@ -132,11 +133,10 @@ final class RaftConnection implements StoreModel.Connection {
 
         @Override
         public void close() {
-            // It ends with its process.
+            // There is nothing to release.
         }
     }
 
-    // ---- Commands
 
     private CompletableFuture<Reply> propose(Command command) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
@@ -160,9 +160,8 @@ final class RaftConnection implements StoreModel.Connection {
         }
     }
 
-    // ---- The map
 
-    /** Writes what nobody else has written, or reads what somebody has, again and again. */
+    /** Repeatedly writes unique values to the map or reads it, to check linearizability. */
     private void useMap() {
         machine.later(world.between(0, group.stage().scenario().ttl()), () -> {
             if (world.now() < group.stage().scenario().troubled()) {

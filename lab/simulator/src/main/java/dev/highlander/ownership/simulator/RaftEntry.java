@@ -3,7 +3,7 @@ package dev.highlander.ownership.simulator;
 import dev.highlander.ownership.raft.state.CommandCodec;
 import org.jspecify.annotations.Nullable;
 
-/** A place in a log. One object wherever it is copied to, so that it is known again. */
+/** A Raft log entry. All replicas share the same instance, so entries can be compared by identity. */
 final class RaftEntry {
     private final long term;
     private final long index;
@@ -20,7 +20,7 @@ final class RaftEntry {
         this.command = command;
     }
 
-    /** The first that a leader writes: nothing. */
+    /** The no-op entry that a new leader appends. */
     static RaftEntry first(long term, long index, RaftPeer author) {
         return new RaftEntry(term, index, author, null, null);
     }
@@ -41,12 +41,12 @@ final class RaftEntry {
         return index;
     }
 
-    /** Whether this process has put it into the log. */
+    /** Whether the given process appended this entry as leader. */
     boolean isBy(RaftPeer process) {
         return author.equals(process);
     }
 
-    /** Who belongs to the group from here on; null if that stays as it is. */
+    /** The new configuration; null unless this is a configuration entry. */
     @Nullable
     RaftConf conf() {
         return conf;

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes themselves, as a Raft group: no store beside them. Elections and the log are modelled by the paper, what the log says is
- * carried out by the real state and clock, and who may take part is decided by the real rules.
+ * Models a Raft group formed by the candidates themselves, and injects faults into it. Elections and replication are
+ * modelled on the Raft paper. The state machine, group clock and membership rules are the production code.
  */
 final class RaftGroup implements StoreModel {
     private static final int NAMED_PORT = 7070;
@@ -41,7 +41,7 @@ final class RaftGroup implements StoreModel {
     private final boolean forgets;
     private final int snapshotEvery;
     private final int batch;
-    /** How probable it is that a node goes down right after a step on which others rely. */
+    /** The probability that a node crashes right after a vote, acknowledgement or commit, before weighting. */
     private final double brittle;
     private List<Node> nodes = List.of();
 
@@ -50,7 +50,7 @@ final class RaftGroup implements StoreModel {
         this(stage, null);
     }
 
-    /** A group on disk whose timeouts are those of this configuration, and back off. */
+    /** A group with logs on disk, the timeouts of this configuration, and election backoff. */
     RaftGroup(Stage stage, @Nullable RaftConfig config) {
         this.stage = stage;
         this.world = stage.world();
@@ -75,7 +75,7 @@ final class RaftGroup implements StoreModel {
                 + (onDisk ? "on disk" : "in memory") + (forgets ? ", forgets" : ""));
     }
 
-    /** One node: what stays of it when its process ends, and the process that is there now. */
+    /** A node's persistent state and its current process. */
     final class Host {
         private final Machine machine;
         private final Network.Link out;
@@ -103,7 +103,7 @@ final class RaftGroup implements StoreModel {
             return process;
         }
 
-        /** How long it takes until an entry is kept. */
+        /** Draws the latency of a durable log write. */
         long writeTime() {
             if (!onDisk) {
                 return 0;
@@ -125,7 +125,7 @@ final class RaftGroup implements StoreModel {
             }
         }
 
-        /** It takes part with an empty log. */
+        /** Opens an empty log with the initial configuration. */
         void began(RaftConf begun) {
             log.open(begun);
         }
@@ -147,7 +147,7 @@ final class RaftGroup implements StoreModel {
         return membership;
     }
 
-    /** All that shall take part. */
+    /** The configured members. */
     List<RaftMember> members() {
         return members;
     }
@@ -168,23 +168,23 @@ final class RaftGroup implements StoreModel {
         return backsOff;
     }
 
-    /** After how many entries a node keeps its state and trims its log. */
+    /** The number of entries between snapshots. */
     int snapshotEvery() {
         return snapshotEvery;
     }
 
-    /** How many entries a message carries at most. */
+    /** The maximum number of entries in an AppendEntries request. */
     int batch() {
         return batch;
     }
 
-    /** Whether a lease is owned where the group's leader is. */
+    /** Whether a lease is granted only on the Raft leader. */
     boolean ownedByLeader(LeaseName lease) {
         return stage.scenario().topics().stream().filter(topic -> topic.lease().equals(lease))
                 .allMatch(topic -> topic.candidates().size() == members.size());
     }
 
-    /** A node has voted or acknowledged: at times that is the last it does for a moment. */
+    /** Sometimes crashes a node right after it has voted, acknowledged or committed, to test durability. */
     void relied(Host host, double share) {
         if (brittle > 0 && world.now() < stage.scenario().troubled() && world.chance(brittle * share)) {
             nodes.stream().filter(node -> node.machine() == host.machine).forEach(node -> {
@@ -199,9 +199,8 @@ final class RaftGroup implements StoreModel {
         }
     }
 
-    // ---- The network
 
-    /** Sends something to the process that is there now: it travels on a connection, which ends with that. */
+    /** Sends a message to a node's current process. The message is lost if that process exits first. */
     void send(Host from, String to, Consumer<RaftPeer> arrival) {
         Host receiver = hosts.get(to);
         if (receiver == null || !receiver.machine.isUp()) {
@@ -215,7 +214,7 @@ final class RaftGroup implements StoreModel {
         }, from.out, receiver.in, link(from.machine.name(), to));
     }
 
-    /** Answers who has asked: on the same connection, which ends with that process. */
+    /** Sends a response, unless the requesting process has exited. */
     void answer(Host from, RaftPeer asker, Runnable arrival) {
         if (asker.isAlive()) {
             send(from, asker.id(), _ -> arrival.run());
@@ -228,7 +227,6 @@ final class RaftGroup implements StoreModel {
         return Objects.requireNonNull(links.computeIfAbsent(from + ">" + to, _ -> new Network.Link()));
     }
 
-    // ---- As a store
 
     @Override
     public void inhabit(List<Node> inhabitants) {
@@ -245,7 +243,7 @@ final class RaftGroup implements StoreModel {
         return process;
     }
 
-    /** A process has ended; those who are connected to it find its port refused soon, unless its host went with it. */
+    /** Handles a process crash. Its peers soon find that its port refuses connections, unless the host failed too. */
     void ended(Host host) {
         host.process = null;
         if (!rules.keepsVotes()) {
@@ -272,13 +270,13 @@ final class RaftGroup implements StoreModel {
         }
     }
 
-    /** As many may forget as the others can do without: a majority knows that it is one, whichever members are the newest. */
+    /** Erases a node's log, but only if the others still form a quorum in every configuration that any node has. */
     private void forget(Host host) {
         if (!host.log.isOpen()) {
             return;
         }
         List<Host> open = hosts.values().stream().filter(other -> other.log.isOpen()).toList();
-        // Nor while one learns: it is soon counted as a voter, and does not know that yet.
+        // Never erase a log while there is a listener, which may count as a voter before it learns of its promotion.
         boolean spared = open.stream().map(other -> other.log.conf()).filter(conf -> !conf.voters().isEmpty())
                 .allMatch(conf -> conf.listeners().isEmpty() && conf.majority(id -> open.stream()
                         .anyMatch(other -> other != host && other.machine.name().equals(id)
@@ -308,7 +306,7 @@ final class RaftGroup implements StoreModel {
         advanceAgain(lease, atLeast);
     }
 
-    /** The operator's command has found no leader, or has not heard of its success. */
+    /** Retries the operator's command, which found no leader or was not confirmed. */
     private void advanceAgain(LeaseName lease, Epoch atLeast) {
         long life = agreement.life();
         world.fate(electionMax, () -> {
@@ -370,7 +368,6 @@ final class RaftGroup implements StoreModel {
         }
     }
 
-    // ---- What happens to it
 
     private @Nullable Node leader() {
         return nodes.stream().filter(node -> {
@@ -471,7 +468,9 @@ final class RaftGroup implements StoreModel {
         link(from, to).cut(world.now() + duration);
     }
 
-    /** Disks turn slow: one, or, as when they share a machine, all; and at times everything stops before they are quick again. */
+    /**
+     * Slows down one disk, or all of them as on a shared host. Sometimes all nodes crash while their writes are slow.
+     */
     private void slowWrites(long duration) {
         if (!onDisk) {
             return;
@@ -496,8 +495,8 @@ final class RaftGroup implements StoreModel {
     }
 
     /**
-     * The leader goes for a moment, in which all others find it gone, and stand for election at once, perhaps without hearing of each other. While
-     * they do, some go and are back at once, again and again.
+     * Crashes the leader briefly, so that followers campaign at the same time, possibly partitioned from each other.
+     * Random nodes crash and restart during that election.
      */
     private void flutter() {
         Node leader = leader();
@@ -530,7 +529,7 @@ final class RaftGroup implements StoreModel {
         }
     }
 
-    /** Something between refuses a connection to a leader that lives. */
+    /** Makes a follower see a refused connection although the leader is alive, as a firewall might. */
     private void refuse() {
         Node node = any();
         Host host = hosts.get(node.machine().name());

@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Brings a process into the group and back into it, as {@code GroupKeeper} does; what is decided is decided by the real rules. */
+/**
+ * Models how {@code GroupLifecycle} bootstraps, joins and rejoins a group. The decisions come from the production
+ * {@link Admission} rules.
+ */
 final class RaftKeeper {
     private final RaftGroup group;
     private final RaftGroup.Host host;
@@ -42,7 +45,7 @@ final class RaftKeeper {
         this.pause = group.electionMin() / 3;
     }
 
-    /** Whether it was taken out, and waits to be started again. */
+    /** Whether the node was removed from the group, and stays out until it restarts. */
     boolean isOut() {
         return out;
     }
@@ -81,7 +84,7 @@ final class RaftKeeper {
         again();
     }
 
-    /** Asks all others what they know of the group, and waits no longer than the patience lasts. */
+    /** Collects all peers' reports, waiting at most for the request timeout. */
     private void ask(Consumer<Map<String, GroupReport>> then) {
         Map<String, GroupReport> reports = new HashMap<>();
         List<String> others = new ArrayList<>();
@@ -152,7 +155,7 @@ final class RaftKeeper {
         peer.resume();
     }
 
-    /** The others may have gone on without this one. */
+    /** Leaves the group if the peers' reports show that this node has been removed. */
     private void reconsider(Map<String, GroupReport> reports) {
         if (host.log().isOpen() && decide(reports) instanceof Admission.Step.Join(boolean listed) && !listed) {
             world.note(() -> id + "   was taken out");
@@ -163,7 +166,7 @@ final class RaftKeeper {
         }
     }
 
-    /** Asks the leader for a change of what it has told of itself. */
+    /** Asks the leader for a membership change, conditional on the configuration that it reported. */
     private void change(Map<String, GroupReport> reports, UnaryOperator<RaftConf> change) {
         GroupReport.Part leading = null;
         String whom = null;
@@ -184,7 +187,7 @@ final class RaftKeeper {
         boolean open = host.log().isOpen();
         group.send(host, leader, its -> {
             RaftLeadership leadership = its.leadership();
-            // Who has gone on since waits for no answer any more, and has closed the connection.
+            // A requester whose state has changed since has closed its connection, which cancels the request.
             if (leadership != null && peer.isAlive() && host.log().isOpen() == open) {
                 leadership.change(told, change.apply(told));
             }

@@ -16,7 +16,10 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What a peer does in a term in which it leads. */
+/**
+ * A simulated Raft leader's state and behaviour for one term: replication, commits, ReadIndex reads, leadership
+ * transfer and membership changes.
+ */
 final class RaftLeadership {
     private final RaftPeer peer;
     private final RaftGroup group;
@@ -34,7 +37,7 @@ final class RaftLeadership {
     private @Nullable String successor;
     private long givesUpAt;
 
-    /** How far another is, as far as this one knows. */
+    /** The leader's view of one follower, including its nextIndex and matchIndex. */
     private static final class Progress {
         final String id;
         long sent;
@@ -50,15 +53,15 @@ final class RaftLeadership {
     }
 
     /**
-     * What an answer answers.
+     * Identifies the request to which a response belongs.
      *
-     * @param to as the leader knew it when it sent: an answer of a former life, which has been taken out since, counts nothing
-     * @param number of this message among those to that one
-     * @param beat how many reads had been asked for before
+     * @param to the follower's progress object; the response is ignored if the follower has been removed since
+     * @param number the request's sequence number for that follower
+     * @param beat the number of reads requested before it was sent
      */
     record Sent(Object to, long number, long beat) {}
 
-    /** Who waits for a majority to say that this one still leads. */
+    /** A read that waits for a quorum to confirm the leadership. */
     private record Read(long beat, long index, LongConsumer then) {}
 
     RaftLeadership(RaftPeer peer) {
@@ -76,7 +79,9 @@ final class RaftLeadership {
         return term;
     }
 
-    /** Whether it takes commands: it has carried out all that earlier leaders had put into the log. */
+    /**
+     * Whether the leader accepts commands: it has applied all entries of earlier terms, and no transfer is in progress.
+     */
     boolean isReady() {
         return peer.applied() >= first && successor == null;
     }
@@ -115,7 +120,7 @@ final class RaftLeadership {
         return other.equals(id) || machine.nanos() - progressOf(other).heard < peer.timeouts().longest().toNanos();
     }
 
-    /** How long it has not heard half of its followers. */
+    /** The time since the leader last heard from a quorum. */
     long silenceOfQuorum() {
         return progress.values().stream().mapToLong(its -> machine.nanos() - its.heard).sorted()
                 .limit((progress.size() + 1) / 2).max().orElse(0);
@@ -130,7 +135,6 @@ final class RaftLeadership {
         }));
     }
 
-    // ---- The log
 
     private void append(RaftEntry entry) {
         log.append(entry);
@@ -177,7 +181,7 @@ final class RaftLeadership {
             advance();
         } else {
             long next = Math.min(its.next - 1, index) + 1;
-            // Who comes back with an empty log has not even what it had acknowledged.
+            // A follower that has lost its log lacks even the entries that it acknowledged.
             its.next = its.next == its.match + 1 ? next : Math.max(its.match + 1, next);
         }
         if (over) {
@@ -185,7 +189,8 @@ final class RaftLeadership {
         }
         answerReads();
         handOver();
-        // Only what the newest message has brought is worth another: else they would become more and more.
+        // Only the response to the latest request triggers another, or the number of requests in flight would keep
+        // growing.
         if (sent.number == its.sent && its.next <= log.last() && progress.get(its.id) == its) {
             send(its.id);
         }
@@ -212,7 +217,10 @@ final class RaftLeadership {
         settle();
     }
 
-    /** Ends a change of members whose first half is agreed upon; goes, if it is none of them any more. */
+    /**
+     * Leaves joint consensus once the joint configuration is committed, and steps down if the final one excludes this
+     * node.
+     */
     private void settle() {
         if (over || log.confIndex() > peer.committed()) {
             return;
@@ -227,7 +235,7 @@ final class RaftLeadership {
         }
     }
 
-    /** The peer has carried out an entry. */
+    /** Called when the peer has applied an entry. */
     void applied(RaftEntry entry, @Nullable Reply reply) {
         if (entry.index() == first) {
             machine.later(0, peer.listeners()::wakeAll);
@@ -238,9 +246,8 @@ final class RaftLeadership {
         }
     }
 
-    // ---- What is asked of it
 
-    /** Whether it takes the command. */
+    /** Appends a command. Returns false if the leader is not ready. */
     boolean propose(Command command, Consumer<RaftPeer.Answer> answer) {
         if (!isReady()) {
             return false;
@@ -255,7 +262,10 @@ final class RaftLeadership {
         return true;
     }
 
-    /** Tells the place up to which a read must see everything, once it is sure that nobody else has led meanwhile. */
+    /**
+     * Passes the read index to the callback once a quorum has confirmed the leadership, or -1 if the leader is not
+     * ready.
+     */
     void read(LongConsumer then) {
         if (!isReady()) {
             then.accept(-1);
@@ -281,7 +291,7 @@ final class RaftLeadership {
         }
     }
 
-    /** Hands leadership over, if that one catches up soon. */
+    /** Transfers the leadership, if the target catches up in time. */
     void transfer(String to) {
         if (isReady() && !to.equals(id) && log.conf().voters().contains(to)) {
             world.note(() -> id + "   wants " + to + " to lead");
@@ -299,9 +309,8 @@ final class RaftLeadership {
         }
     }
 
-    // ---- Members
 
-    /** Changes the members if they are these now; whether it tries. */
+    /** Starts a membership change if the configuration is the expected one. Returns whether it was started. */
     boolean change(RaftConf expected, RaftConf next) {
         RaftConf now = log.conf();
         if (!isReady() || log.confIndex() > peer.committed() || !now.isStable() || !now.equals(expected)

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one node keeps when its process ends: term, vote, log, snapshot, and how it came to have them. The first place is 1. */
+/** A simulated node's persistent Raft state: term, vote, log and snapshot. Log indexes start at 1. */
 final class RaftLog {
     private final List<RaftEntry> entries = new ArrayList<>();
     private long term;
@@ -13,16 +13,16 @@ final class RaftLog {
     private long baseTerm;
     private RaftConf baseConf = RaftConf.NOBODY;
     private byte @Nullable [] snapshot;
-    /** Up to where it would be there after a crash. */
+    /** The last index that would survive a crash. */
     private long written;
     private boolean open;
 
-    /** Whether this node takes part: else it has forgotten, or has never known. */
+    /** Whether the node has a log. False for a new node, and for one that has lost its log. */
     boolean isOpen() {
         return open;
     }
 
-    /** Begins an empty one. */
+    /** Creates an empty log with the initial configuration. */
     void open(RaftConf begun) {
         forget();
         baseConf = begun;
@@ -41,7 +41,7 @@ final class RaftLog {
         open = false;
     }
 
-    /** The process has ended: what was not written yet is gone. */
+    /** Drops the entries that were not yet durable. */
     void crash() {
         truncate(Math.max(written, base) + 1);
     }
@@ -55,7 +55,7 @@ final class RaftLog {
         return vote;
     }
 
-    /** A higher term: nobody has this node's vote in it yet. */
+    /** Moves to a higher term, and clears the vote. */
     void raise(long next) {
         term = next;
         vote = null;
@@ -65,7 +65,7 @@ final class RaftLog {
         vote = candidate;
     }
 
-    /** The last place before the entries: that of the snapshot. */
+    /** The snapshot's last index, which precedes the first retained entry. */
     long base() {
         return base;
     }
@@ -98,7 +98,7 @@ final class RaftLog {
         written = Math.max(written, index);
     }
 
-    /** The term of this place; -1 if that is not known. */
+    /** The term of the entry at an index; -1 if unknown. */
     long termAt(long index) {
         if (index == base) {
             return baseTerm;
@@ -112,7 +112,7 @@ final class RaftLog {
         return index <= base || index > last() ? null : entries.get((int) (index - base - 1));
     }
 
-    /** Up to so many from this place on. */
+    /** Up to {@code most} entries, starting at an index. */
     List<RaftEntry> from(long index, int most) {
         int start = (int) (index - base - 1);
         return List.copyOf(entries.subList(start, Math.min(entries.size(), start + most)));
@@ -132,12 +132,12 @@ final class RaftLog {
         }
     }
 
-    /** Who belongs to the group, by the newest entry that says it. */
+    /** The latest configuration in the log. */
     RaftConf conf() {
         return confAt(last());
     }
 
-    /** The place of the entry that says who belongs to the group. */
+    /** The index of the latest configuration entry. */
     long confIndex() {
         for (int i = entries.size() - 1; i >= 0; i--) {
             if (entries.get(i).conf() != null) {
@@ -157,7 +157,7 @@ final class RaftLog {
         return baseConf;
     }
 
-    /** Replaces what lies before this place, and itself, by a state. */
+    /** Replaces the entries up to and including an index with a snapshot. */
     void compact(long index, byte[] state) {
         long termThere = termAt(index);
         baseConf = confAt(index);
@@ -167,7 +167,9 @@ final class RaftLog {
         snapshot = state;
     }
 
-    /** Replaces what lies before this place, and itself, by a state that a leader has sent; what follows stays if it does follow. */
+    /**
+     * Installs a leader's snapshot. Later entries are kept only if the log matches the snapshot's last index and term.
+     */
     void install(long index, long termThere, RaftConf conf, byte[] state) {
         if (termAt(index) == termThere && index >= base) {
             entries.subList(0, (int) (index - base)).clear();

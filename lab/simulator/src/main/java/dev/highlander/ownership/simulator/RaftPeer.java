@@ -24,9 +24,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One process's part in a group: follows, stands for election, leads; and carries out with the real state and clock what is agreed upon. */
+/**
+ * A simulated Raft server in the role of follower, candidate or leader. It applies committed entries to the production
+ * state machine and group clock.
+ */
 final class RaftPeer {
-    /** As in {@code RaftNode}. */
+    /** The interval at which {@code RaftNode} adjusts election timeouts. */
     private static final Duration BETWEEN_ADJUSTMENTS = Duration.ofMillis(500);
 
     private final RaftGroup group;
@@ -35,7 +38,7 @@ final class RaftPeer {
     private final RaftRules rules;
     private final Machine machine;
     private final RaftLog log;
-    /** When the entries arrived that are not applied yet. */
+    /** The arrival time of each entry that has not been applied yet. */
     private final Map<RaftEntry, Long> received = new HashMap<>();
     private final String id;
     private final int incarnation;
@@ -65,12 +68,12 @@ final class RaftPeer {
         LEADER
     }
 
-    /** What becomes of a command. */
+    /** The outcome of a proposal. */
     sealed interface Answer {
-        /** It has been carried out. */
+        /** The command was applied. */
         record Done(Reply reply) implements Answer {}
 
-        /** It was not, or that is not known: another may lead, if it is said who. */
+        /** The command was rejected or its outcome is unknown. The leader hint may be null. */
         record Elsewhere(@Nullable String leader) implements Answer {}
     }
 
@@ -111,7 +114,7 @@ final class RaftPeer {
         return host;
     }
 
-    /** Whether its process is still there. */
+    /** Whether this peer's process is still running. */
     boolean isAlive() {
         return machine.isUp() && machine.incarnation() == incarnation;
     }
@@ -132,7 +135,7 @@ final class RaftPeer {
         return state;
     }
 
-    /** Whom it follows, or itself; null if it knows of nobody. */
+    /** The leader's id; null if unknown. */
     @Nullable
     String leader() {
         return leader;
@@ -143,7 +146,7 @@ final class RaftPeer {
         return leadership;
     }
 
-    /** Whether it leads and takes commands, as far as it knows. */
+    /** Whether this peer believes that it is the leader, and accepts commands. */
     boolean leads() {
         return leadership != null && leadership.isReady();
     }
@@ -161,9 +164,8 @@ final class RaftPeer {
                 Set.copyOf(conf.electors()), Set.copyOf(conf.listeners()), log.last() - 1);
     }
 
-    // ---- Its life
 
-    /** Goes on where its log ends. */
+    /** Restores the latest snapshot, and starts as a follower. */
     void resume() {
         byte[] kept = log.snapshot();
         if (kept != null) {
@@ -172,7 +174,7 @@ final class RaftPeer {
         follow(log.term(), null);
     }
 
-    /** Has left, and forgets everything. */
+    /** Leaves the group, and discards the log and state. */
     void leave() {
         end(null);
         role = Role.FOLLOWER;
@@ -191,7 +193,6 @@ final class RaftPeer {
         group.agreement().restored(applied, kept, id);
     }
 
-    // ---- Elections
 
     Timeouts timeouts() {
         return timeouts;
@@ -231,7 +232,7 @@ final class RaftPeer {
         wait(timeouts.shortest().toNanos(), timeouts.longest().toNanos());
     }
 
-    /** Its leader's port refuses: the process has gone. */
+    /** Campaigns at once if the leader's port refuses connections, which indicates a crash. */
     void refused(String by) {
         if (log.isOpen() && role == Role.FOLLOWER && by.equals(leader)) {
             world.note(() -> id + "   is refused by " + by);
@@ -240,7 +241,7 @@ final class RaftPeer {
         }
     }
 
-    /** Its leader asks it to take over. */
+    /** Handles the leader's TimeoutNow request. */
     void takeOver(String from, long term) {
         if (log.isOpen() && role == Role.FOLLOWER && term == log.term() && from.equals(leader)) {
             stand(false);
@@ -248,9 +249,9 @@ final class RaftPeer {
     }
 
     /**
-     * Stands for election.
+     * Starts an election.
      *
-     * @param asksFirst whether it asks before it begins a new term: then who can't win disturbs nobody
+     * @param asksFirst whether to run a pre-vote first, so that a node that cannot win does not raise the term
      */
     private void stand(boolean asksFirst) {
         waitAnElection();
@@ -353,10 +354,10 @@ final class RaftPeer {
     }
 
     /**
-     * Goes on as a follower.
+     * Becomes a follower.
      *
-     * @param term this or a higher one
-     * @param whom who leads in it; null if that is not known
+     * @param term the current term or a higher one
+     * @param whom the leader of that term; null if unknown
      */
     void follow(long term, @Nullable String whom) {
         boolean higher = term > log.term();
@@ -390,7 +391,8 @@ final class RaftPeer {
         world.note(() -> id + "   leads no more in term " + over.term());
         over.end(next);
         if (log.term() > over.term() && world.chance(0.2)) {
-            // A command that had been let in as by a leader gets its time only now; that it can't be put into the log any more is found later.
+            // Model a race: a command accepted while this node led is timestamped only after the term has changed, and
+            // rejected later.
             rules.stamp(clock, log.term(), machine);
         }
     }
@@ -403,13 +405,12 @@ final class RaftPeer {
         }
     }
 
-    // ---- Following
 
-    /** What a leader sends: its log from one place on, and how much of it is agreed upon. */
+    /** An AppendEntries request. */
     record Append(long term, long before, long termBefore, List<RaftEntry> entries, long committed,
             RaftLeadership.Sent sent) {}
 
-    /** A leader's state, for who lacks more than its log has. Nobody changes its bytes, and nobody compares it. */
+    /** An InstallSnapshot request. The byte array is never modified or compared. */
     @SuppressWarnings("ArrayRecordComponent")
     record Install(long term, long index, long termThere, RaftConf conf, byte[] state,
             RaftLeadership.Sent sent) {}
@@ -470,7 +471,7 @@ final class RaftPeer {
             world.count(Occurrence.STATES_SENT);
             log.install(install.index, install.termThere, install.conf, install.state);
             restore(install.state);
-            // Releases that it has taken in have woken nobody.
+            // The snapshot may include releases of which no candidate was notified.
             machine.later(0, listeners::wakeAll);
         }
         acknowledge(from, true, install.index, install.sent);
@@ -495,7 +496,7 @@ final class RaftPeer {
         }
     }
 
-    /** Runs something once the log is kept up to this place, unless it was replaced meanwhile. */
+    /** Runs an action once the log is durable up to an index, unless that entry has been overwritten by then. */
     void write(long index, Runnable then) {
         long delay = index <= log.written() ? 0 : host.writeTime();
         if (delay == 0) {
@@ -512,9 +513,8 @@ final class RaftPeer {
         });
     }
 
-    // ---- Carrying out
 
-    /** All up to this place is agreed upon. */
+    /** Advances the commit index, and applies the newly committed entries. */
     void commit(long index) {
         if (index <= committed) {
             return;
@@ -556,9 +556,8 @@ final class RaftPeer {
         host.applied(this);
     }
 
-    // ---- What is asked of it
 
-    /** Puts a command into the log, if it leads. */
+    /** Appends a command if this peer is the leader, and otherwise responds with a leader hint. */
     void propose(Command command, Consumer<Answer> answer) {
         if (leadership == null || !leadership.propose(command, answer)) {
             answer.accept(new Answer.Elsewhere(leader));

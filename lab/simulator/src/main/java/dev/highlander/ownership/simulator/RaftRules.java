@@ -9,44 +9,45 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The rules on which a group's promises rest: those of Raft (D. Ongaro and J. Ousterhout, "In search of an understandable consensus
- * algorithm", 2014), and our own. Not final, so that the tests can break one at a time and see it found.
+ * The safety rules of the Raft model: those of the paper (D. Ongaro and J. Ousterhout, "In search of an understandable
+ * consensus algorithm", 2014), and Highlander's own. Mutation tests override one rule at a time, to verify that the
+ * simulator detects it.
  */
 class RaftRules {
-    /** Whether term and vote are kept before they are told. */
+    /** Whether a vote is persisted before it is sent. */
     boolean keepsVotes() {
         return true;
     }
 
-    /** Whether only a candidate is voted for whose log is as good as the own one. */
+    /** Whether a node votes only for candidates whose log is at least as up-to-date as its own. */
     boolean comparesLogs() {
         return true;
     }
 
-    /** Whether entries are acknowledged only once they would be there after a crash. */
+    /** Whether entries are acknowledged only once they are durable. */
     boolean acknowledgesWhatIsWritten() {
         return true;
     }
 
-    /** Whether a leader asks a majority whether it still leads before it answers a read. */
+    /** Whether a leader confirms its leadership with a quorum before it serves a read. */
     boolean confirmsReads() {
         return true;
     }
 
     /**
-     * The group's time for a command that this node is about to put into the log.
+     * The timestamp, in group time, for a command that this node is about to append.
      *
-     * @param term this node's term: it leads in it, or has led until a moment ago
+     * @param term this node's current term; it may just have lost the leadership
      */
     long stamp(GroupClock clock, long term, Machine machine) {
         return clock.now(machine.nanos());
     }
 
     /**
-     * A command is carried out.
+     * Updates the group clock when a command is applied.
      *
-     * @param own whether this process has stamped it
-     * @param received when this process first had the entry
+     * @param own whether this process timestamped it
+     * @param received when this process received the entry
      */
     void carriedOut(GroupClock clock, Stamp stamp, boolean own, long received) {
         clock.carriedOut(stamp, own, received);

@@ -10,24 +10,24 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol over Redis as a model of {@code lease.lua}: each step is one script, which nothing interrupts.
- *
+ * Models the Redis lease protocol of {@code lease.lua}. Each request is one atomic script.
  * <ol>
- * <li>What is known of a lease stands in one hash, which never expires: the newest epoch, who got it, whether it has been given back
- * and for whom it is then kept, and until when, in whole milliseconds of the server's wall clock. The key that expires, which shows the
- * lease to others, says nothing that the hash doesn't.
- * <li>A holder is granted the next epoch if nobody's time runs. Asked again by the same claim it is the same grant, prolonged.
- * <li>A renewal that arrives after the end is lost, and the claim with it: somebody who doesn't know of epochs may have come and gone.
- * <li>A claim that was given back or lost is spent.
+ * <li>A lease's state is one hash without a TTL: the latest epoch, its holder, whether it was released, the successor,
+ *     and the expiry in whole milliseconds of the server's wall clock. The real store's expiring key, which shows the
+ *     lease to other clients, adds no information.
+ * <li>A candidate gets the next epoch if the lease is neither held nor reserved. A repeated request from the same claim
+ *     extends the same grant.
+ * <li>A renewal after the expiry fails and ends the claim, because a client that ignores epochs may have held the key
+ *     in between.
+ * <li>A released or lost claim cannot acquire the lease again.
  * </ol>
  */
 public class RedisScripts extends ServerRules<RedisScripts.Hash> {
     private static final long MILLI = 1_000_000;
 
-    /** Makes the scripts. */
     RedisScripts() {}
 
-    /** What is known of one lease. */
+    /** The hash of one lease. */
     static final class Hash {
         final LeaseName lease;
         Epoch epoch = Epoch.NONE;
@@ -36,7 +36,10 @@ public class RedisScripts extends ServerRules<RedisScripts.Hash> {
         boolean released;
         @Nullable
         String successor;
-        /** The last millisecond in which it is held, or the first in which it is kept for nobody. */
+        /**
+         * The last millisecond in which the lease is held or, after a release, the first in which it is no longer
+         * reserved.
+         */
         long until = Long.MIN_VALUE;
 
         Hash(LeaseName lease) {
@@ -158,7 +161,7 @@ public class RedisScripts extends ServerRules<RedisScripts.Hash> {
         return !hash.released && holder.equals(hash.holder) && epoch.equals(hash.epoch);
     }
 
-    /** Never shortens: a request that was overtaken by a later one must not take time away. */
+    /** Extends the lease but never shortens it, since requests may be reordered. */
     private static void prolong(Hash hash, long millis, Duration ttl) {
         hash.until = Math.max(hash.until, millis + ceiling(ttl));
     }

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A process's connection to a server that carries out whole requests, over the network. An answer that is lost never comes: the
- * elector has its own patience.
+ * A process's network connection to a {@link LeaseServer}. If a message is lost, the request never completes, and the
+ * elector's own timeout applies.
  */
 final class RemoteStore implements StoreModel.Connection {
     private final World world;
@@ -26,7 +26,7 @@ final class RemoteStore implements StoreModel.Connection {
     private final int incarnation;
     private final Network.Link toStore;
     private final Network.Link fromStore;
-    /** All connections of the store, this one among them until its process ends. */
+    /** All connections to the store, including this one until its process exits. */
     private final List<RemoteStore> connections;
     private final Map<LeaseName, Epoch> seen = new HashMap<>();
     private Session session;
@@ -87,8 +87,8 @@ final class RemoteStore implements StoreModel.Connection {
     }
 
     /**
-     * Notices, some time later, that its session has ended, and begins another, with a wake-up for all that it may have missed. What was
-     * recorded under the old session is recorded under the new, and only then the old one is left.
+     * Opens a new session after a delay, and wakes all watchers, which may have missed notifications. Leases are
+     * rebound to the new session before the old one is closed.
      */
     void reconnect(Supplier<? extends LeaseServer> where, long delay) {
         machine.later(delay, () -> {
@@ -110,7 +110,7 @@ final class RemoteStore implements StoreModel.Connection {
         boolean open = old.isOpen();
         before.closed(old);
         if (open) {
-            // It is the client that leaves, and goes on: no sign of its end.
+            // The client closed this session while still alive, which the server may mistake for an exit.
             old.cutOff();
         }
     }
@@ -123,7 +123,8 @@ final class RemoteStore implements StoreModel.Connection {
     @Override
     public void crashed() {
         connections.remove(this);
-        // A process's end is told by its host. If the host goes down with it, or the message is lost, the server learns nothing.
+        // The host closes a crashed process's connections. If the host fails too, or the packet is lost, the server is
+        // not notified.
         if (world.chance(0.7)) {
             Session last = session;
             network.send(toStore, last.server().machine(), Machine.ANY, () -> last.server().closed(last));

@@ -7,11 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A primary with a replica that may take its place, and the clients' connections to whichever they take for the primary.
+ * Models a primary with a replica and their clients' connections, and injects restarts, failovers, split brains, clock
+ * steps and session failures. {@link ServerRules} defines what each request does.
  *
- * <p>What one step does say the {@link ServerRules}; this is about everything that goes wrong around them.
- *
- * @param <R> what a server keeps of one lease
+ * @param <R> the record stored for each lease
  */
 final class ReplicatedStore<R> implements StoreModel {
     private final Stage stage;
@@ -19,7 +18,7 @@ final class ReplicatedStore<R> implements StoreModel {
     private final ServerRules<R> rules;
     private final List<RemoteStore> connections = new ArrayList<>();
     private DatabaseServer<R> primary;
-    /** Was the primary, and doesn't know that it is not any more. */
+    /** A former primary that still serves clients during a split brain. */
     private @Nullable DatabaseServer<R> deposed;
     private int servers = 1;
 
@@ -93,7 +92,7 @@ final class ReplicatedStore<R> implements StoreModel {
         comeUpAfter(away);
     }
 
-    /** The primary is gone for good; some time later its replica is in its place, with what it had been sent. */
+    /** Fails the primary permanently. After a delay, the replica takes over with the writes that it has received. */
     private void failOver(long away, boolean may) {
         if (!may || !primary.machine().isUp() || deposed != null) {
             return;
@@ -105,7 +104,7 @@ final class ReplicatedStore<R> implements StoreModel {
         comeUpAfter(away);
     }
 
-    /** The replica takes the primary's place, which goes on serving some of its clients for a while. */
+    /** Causes a split brain: the replica is promoted while the old primary still serves some clients. */
     private void split(long until, boolean may) {
         if (!may || !primary.machine().isUp() || deposed != null) {
             return;
@@ -128,7 +127,7 @@ final class ReplicatedStore<R> implements StoreModel {
 
     private DatabaseServer<R> promote(boolean oldGoesOn) {
         DatabaseServer<R> old = primary;
-        // Its clock agrees with the old one's unless clocks are a trouble of this schedule.
+        // The two servers' clocks agree unless this scenario includes clock steps.
         long ahead = stage.scenario().servers().jumps() && world.chance(0.5) ? stage.scenario().drawJump(world) : 0;
         primary = new DatabaseServer<>(old, "store-" + ++servers, 0);
         primary.machine().jump(old.machine().wall() - primary.machine().wall() + ahead);
@@ -167,7 +166,10 @@ final class ReplicatedStore<R> implements StoreModel {
         primary.stallReplica(duration);
     }
 
-    /** Ends the session of a process that goes on: by an administrator's hand, or by something on the way that nobody counts. */
+    /**
+     * Ends a live process's session, either by an administrator's kill or by a network cut that the server cannot tell
+     * from an exit.
+     */
     private void endSession(boolean onTheWay) {
         if (connections.isEmpty() || !primary.machine().isUp()) {
             return;

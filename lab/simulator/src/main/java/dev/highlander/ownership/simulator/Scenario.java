@@ -7,19 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a schedule is about, drawn from its seed.
+ * The parameters of one simulation, drawn from its seed.
  *
- * @param machines how many nodes there are: 2 to 7
- * @param drift by what part clocks may differ, as the electors are told
+ * @param machines the number of nodes, from 2 to 7
+ * @param drift the bound on relative clock drift with which the electors are configured
  * @param topics the leases
- * @param storm how bad the network is while there are faults
- * @param faultEvery how often something is done to somebody, on the average, in nanoseconds
- * @param actEvery how often an owner acts, as a part of its lease's time to live
- * @param pauseInAct probability that the machine stands still between a check and its effect
- * @param suspends whether hosts are suspended, so that their clocks break the drift bound
- * @param losesData whether the store may lose its data
- * @param troubled how long there are faults, in nanoseconds
- * @param servers what becomes of stores that run on more than one machine, by wall clocks, or with sessions
+ * @param storm the network conditions during the fault phase
+ * @param faultEvery the mean interval between faults, in nanoseconds
+ * @param actEvery the mean interval between an owner's actions, as a fraction of the TTL
+ * @param pauseInAct the probability of a pause between an ownership check and its write
+ * @param suspends whether hosts can be suspended, which breaks the drift bound
+ * @param losesData whether the store can lose data
+ * @param troubled the length of the fault phase, in nanoseconds
+ * @param servers the settings and faults of replicated stores
  */
 record Scenario(int machines, double drift, List<Topic> topics, Network.Weather storm, long faultEvery, double actEvery,
         double pauseInAct, boolean suspends, boolean losesData, long troubled,
@@ -28,15 +28,15 @@ record Scenario(int machines, double drift, List<Topic> topics, Network.Weather 
     private static final List<Long> TTLS = List.of(500L, 500L, 1_000L, 2_000L, 5_000L, 15_000L, 30_000L);
 
     /**
-     * One lease.
+     * One lease and its candidates.
      *
      * @param lease its name
-     * @param ttl its time to live, the longest if the candidates are not configured alike
-     * @param margin what is taken off each deadline: at times nothing, so that nothing hides behind it
-     * @param drain how long a hand-over waits
-     * @param candidates which nodes want it
+     * @param ttl its TTL; an upper bound if the candidates' TTLs differ
+     * @param margin the safety margin of each deadline; sometimes zero, so that it cannot mask a bug
+     * @param drain how long a handover waits for actions in flight
+     * @param candidates the numbers of the nodes that compete for it
      * @param priorities their priorities
-     * @param ttls their times to live, mostly all the same
+     * @param ttls their TTLs, which are usually equal
      */
     record Topic(LeaseName lease, Duration ttl, Duration margin, Duration drain, List<Integer> candidates,
             List<Integer> priorities, List<Duration> ttls) {
@@ -52,14 +52,14 @@ record Scenario(int machines, double drift, List<Topic> topics, Network.Weather 
     }
 
     /**
-     * What a store of several servers is like.
+     * The settings and faults of a replicated store.
      *
-     * @param synchronous whether an answer waits until the replica has what it tells of
-     * @param lag how far the replica usually is behind, at most, in nanoseconds
-     * @param failsOver whether a replica may take the place of its primary
-     * @param jumps whether the servers' wall clocks may be set
-     * @param sessions whether sessions are kept, so that their end can be noticed
-     * @param cutsSessions whether something between client and server may end a session of a process that goes on
+     * @param synchronous whether responses wait for replication
+     * @param lag the usual maximum replication lag, in nanoseconds
+     * @param failsOver whether a replica can be promoted
+     * @param jumps whether the servers' wall clocks can be stepped
+     * @param sessions whether clients have dedicated sessions, whose end the server can detect
+     * @param cutsSessions whether the network can close a live process's session
      */
     record Servers(boolean synchronous, long lag, boolean failsOver, boolean jumps, boolean sessions,
             boolean cutsSessions) {
@@ -71,7 +71,7 @@ record Scenario(int machines, double drift, List<Topic> topics, Network.Weather 
 
     static Scenario draw(World world, StoreKind store) {
         int machines = store.drawNodes(world);
-        // A common time scale, so that what happens to one lease matters to the other.
+        // All leases use similar TTLs, so that the same faults affect them all.
         long ttl = TTLS.get((int) world.between(0, TTLS.size() - 1)) * MILLI;
         List<Topic> topics = new ArrayList<>();
         int count = world.chance(0.6) ? 1 : (int) world.between(2, 3);
@@ -86,23 +86,26 @@ record Scenario(int machines, double drift, List<Topic> topics, Network.Weather 
                 Servers.draw(world, ttl));
     }
 
-    /** The longest time to live. */
+    /** The longest TTL, in nanoseconds. */
     long ttl() {
         return topics.stream().mapToLong(topic -> topic.ttl().toNanos()).max().orElseThrow();
     }
 
-    /** The drift of one machine in millionths: any two differ by less than the bound, and often by nearly as much. */
+    /**
+     * Draws a machine's drift in parts per million. Any two differ by less than the bound, and often by almost that
+     * much.
+     */
     long drawDrift(World world) {
         long most = (long) (drift * 1_000_000 * 0.49);
         return world.chance(0.5) ? (world.chance(0.5) ? most : -most) : world.between(-most, most);
     }
 
-    /** By how much a machine's wall clock is ahead: hosts are configured badly. */
+    /** Draws the error of a machine's wall clock. */
     long drawWallOffset(World world) {
         return world.chance(0.4) ? 0 : drawJump(world);
     }
 
-    /** By how much a wall clock is set. */
+    /** Draws the size of a wall clock step. */
     long drawJump(World world) {
         long amount = world.skewed(ttl() / 50, 2 * ttl());
         return world.chance(0.5) ? amount : -amount;

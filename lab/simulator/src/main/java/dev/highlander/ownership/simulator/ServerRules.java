@@ -6,21 +6,21 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 
 /**
- * What a server does in one atomic step with what it keeps of one lease. Instants are what the server's wall clock shows, in nanoseconds.
+ * Defines a database's atomic operations on a lease record. Times are nanoseconds of the server's wall clock.
  *
- * @param <R> what it keeps of one lease; mutable
+ * @param <R> the mutable record stored for each lease
  */
 abstract class ServerRules<R> {
-    /** What is kept of a lease that nobody ever held. */
+    /** The record of a lease that was never held. */
     abstract R untouched(LeaseName lease);
 
-    /** The same again, as a replica gets it. */
+    /** Copies a record for replication. */
     abstract R copy(R kept);
 
     /**
-     * Carries out one step.
+     * Executes one request.
      *
-     * @param session of who asks
+     * @param session the caller's session
      */
     LeaseAnswer apply(R kept, LeaseRequest request, long now, Session session) {
         return switch (request) {
@@ -42,12 +42,12 @@ abstract class ServerRules<R> {
 
     abstract Lease read(R kept, long now);
 
-    /** Whether leases are bound to sessions, whose end is then told to those who wait. */
+    /** Whether leases are bound to sessions. If so, candidates are notified when a session ends. */
     abstract boolean bindsSessions();
 
-    /** A process records under its next session what was recorded under one before. */
+    /** Rebinds a lease from a process's old session to its new one. */
     void moved(R kept, Session from, Session to, long now) {}
 
-    /** Whether an answer to a reader, too, waits until the replica has all that it tells of. */
+    /** Whether reads also wait for the replication of the data that they return. */
     abstract boolean readsWhatIsReplicated();
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** A client's session at one server, as both ends of it know it. */
+/** The client-side and server-side state of one simulated database session. */
 final class Session {
     private final LeaseServer server;
     private final Machine client;
@@ -20,7 +20,7 @@ final class Session {
     private boolean severed;
     private boolean cutOff;
 
-    /** Who wants to be woken for a lease. */
+    /** A subscription to a lease's changes. */
     record Watch(LeaseName lease, Consumer<LeaseName> listener) {}
 
     Session(LeaseServer server, Machine client, Network.Link toClient, List<Watch> watches,
@@ -45,12 +45,12 @@ final class Session {
         return watches;
     }
 
-    /** The highest epoch of each lease that the client has been told, on any of its sessions. */
+    /** The highest epoch of each lease that the client has seen, on any of its sessions. */
     Map<LeaseName, Epoch> seen() {
         return seen;
     }
 
-    /** Whether the server has not noticed its end. */
+    /** Whether the server still considers the session open. */
     boolean isOpen() {
         return open;
     }
@@ -68,30 +68,30 @@ final class Session {
         listed = false;
     }
 
-    /** Whether all of the client's connections to the server have ended with it. */
+    /** Whether all of the client's connections to the server ended along with this session. */
     boolean isSevered() {
         return severed;
     }
 
-    /** Ends with its server, and so does everything else between the two. */
+    /** Ends the session and all of the client's other connections, as a server crash does. */
     void sever() {
         open = false;
         listed = false;
         severed = true;
     }
 
-    /** Something between the two ended it, and the server takes that for the end of the client. */
+    /** Ends the session in a way that the server takes for the client's exit. */
     void cutOff() {
         open = false;
         cutOff = true;
     }
 
-    /** Whether the server is wrong about the end of the client: the process goes on. */
+    /** Whether the server believes that the client has exited although it is still running. */
     boolean isMistakenForDead() {
         return cutOff && client.isUp() && client.incarnation() == incarnation;
     }
 
-    /** Sends a wake-up to everybody in the process who wants one; it may be lost. */
+    /** Sends a notification, which may be lost, to each subscriber of the lease. */
     void wake(LeaseName lease, Network network) {
         for (Watch watch : watches) {
             if (watch.lease.equals(lease)) {

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Kubernetes' objects once more, with all leases held in sessions: the real {@link SessionLeaseStore} between each elector and the API. */
+/**
+ * The Kubernetes model with all leases held in sessions. The production {@link SessionLeaseStore} sits between each
+ * elector and the API server.
+ */
 final class SessionStore implements StoreModel {
     private static final Duration WINDOW = Duration.ofMillis(50);
 
@@ -35,7 +38,7 @@ final class SessionStore implements StoreModel {
         return new InSessions(connection, inSessions(connection, client));
     }
 
-    /** As it is done with the command line: by who knows of sessions. */
+    /** Advances the epoch through a session-aware client, as the CLI does. */
     @Override
     public void advance(LeaseName lease, Epoch atLeast) {
         var _ = operator.advance(lease, atLeast);
@@ -61,7 +64,7 @@ final class SessionStore implements StoreModel {
                 stage.world().random(), WINDOW);
     }
 
-    /** A process's connection, and what its electors see of it. */
+    /** A process's connection, and the session store on top of it that its electors use. */
     private record InSessions(Connection connection, LeaseStore store) implements Connection {
         @Override
         public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch) {

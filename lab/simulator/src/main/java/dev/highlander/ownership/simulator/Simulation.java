@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One schedule: a handful of nodes, a store, a target, trouble, then peace, then the end.
- *
+ * Runs one seeded schedule with a few nodes, a store and a fenced target. It has three phases:
  * <ol>
- * <li>Trouble: machines stand still and crash, links are cut, messages are lost, doubled, late and overtaken, the store goes away,
- * owners are asked to hand over. At no instant may there be two owners, and no effect of an old one may be accepted.
- * <li>Peace: two times to live later somebody must own each lease, and stay; four if the store has lost data, and without an operator.
- * <li>The end: all are told to stop; each must, and must have been told of as many losses as gains.
+ * <li>Faults: machines pause and crash, links are cut, messages are dropped, duplicated, delayed and reordered, the
+ *     store fails, and owners hand over. There must never be two owners, and the target must accept no stale write.
+ * <li>Recovery: within two TTLs, each lease must have a stable owner. After data loss the limit is four TTLs, without
+ *     an operator's help.
+ * <li>Shutdown: every elector must stop, and must have reported a loss for each gain.
  * </ol>
  */
 public final class Simulation {
@@ -42,18 +42,13 @@ public final class Simulation {
         disturbances = new Disturbances(stage, store, nodes);
     }
 
-    /**
-     * Runs the schedule of a seed. The same seed and options always give the same result.
-     *
-     * @param seed any number
-     * @param options how
-     */
+    /** Runs the schedule of a seed. The same seed and options always give the same result. */
     public static SimulationResult run(long seed, SimulationOptions options) {
         Simulation simulation = new Simulation(seed, options);
         try {
             simulation.run();
         } catch (RuntimeException e) {
-            // Whatever is thrown is a finding; the seed tells the rest.
+            // Any exception is a violation, which the seed reproduces.
             StackTraceElement[] trace = e.getStackTrace();
             simulation.witness.violated(Violation.Rule.NO_ERROR, e + (trace.length > 0 ? " at " + trace[0] : ""));
         }
@@ -69,12 +64,13 @@ public final class Simulation {
         world.runUntil(scenario.troubled());
 
         disturbances.end();
-        // What was sent before may still be on its way, and a lease that a clock set back made longer lasts as long as that.
+        // Wait for messages in flight, and for leases that a backward clock step has extended.
         long overhang = store.overhang();
         world.runUntil(world.now() + Math.max(scenario.storm().latest(), ttl) + overhang);
         world.runUntil(world.now() + 2 * ttl + ttl / 20 + SETTLING);
         if (witness.anyDisturbed()) {
-            // One lease is waited out for the epoch that a candidate remembers, and one more if the target knows a higher one.
+            // Candidates wait one TTL for the epoch that they remember, and another if the target has seen a higher
+            // one.
             world.runUntil(world.now() + 2 * ttl + ttl / 5 + SETTLING);
         }
         store.checkWell();

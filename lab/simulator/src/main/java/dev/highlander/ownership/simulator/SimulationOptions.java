@@ -1,29 +1,31 @@
 package dev.highlander.ownership.simulator;
 
 /**
- * How simulations are run.
+ * The options of a simulation.
  *
- * @param history whether to keep what happened, to be printed; costs a multiple of the time
- * @param candidates what is put to the test
- * @param store over which store's protocol
+ * @param history whether to record an event trace, which makes it several times slower
+ * @param candidates the system under test
+ * @param store the store to model
  */
 public record SimulationOptions(boolean history, Candidates candidates, StoreKind store) {
-    /** The real electors over the in-process store, without history: a seed that fails is run again with it. */
+    /**
+     * The production electors on the in-process store, without a history. A campaign replays failing seeds with one.
+     */
     public static SimulationOptions standard() {
         return new SimulationOptions(false, Candidates.REAL, StoreKind.MEMORY);
     }
 
-    /** The same with history. */
+    /** Returns a copy that records the history. */
     public SimulationOptions withHistory() {
         return new SimulationOptions(true, candidates, store);
     }
 
-    /** The same with something else put to the test. */
+    /** Returns a copy with another system under test. */
     public SimulationOptions withCandidates(Candidates other) {
         return new SimulationOptions(history, other, store);
     }
 
-    /** The same over another store. */
+    /** Returns a copy with another store. */
     public SimulationOptions withStore(StoreKind other) {
         return new SimulationOptions(history, candidates, other);
     }

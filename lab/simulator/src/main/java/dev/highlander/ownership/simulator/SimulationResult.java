@@ -4,31 +4,31 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * What became of one seed.
+ * The result of one simulation.
  *
  * @param seed the seed
- * @param store whose protocol was put to the test
- * @param scenario what was drawn from it, for people
- * @param virtualSeconds how long the schedule took in its own time
- * @param violations the broken promises, at most ten; empty if all were kept
- * @param tally what happened how often
- * @param history the last of what happened, one line an event; empty if none was kept
+ * @param store the modelled store
+ * @param scenario a description of the parameters drawn from the seed
+ * @param virtualSeconds the simulated duration
+ * @param violations the first ten invariant violations
+ * @param tally the event counts
+ * @param history the end of the event trace, one line per event; empty unless recorded
  */
 public record SimulationResult(long seed, StoreKind store, String scenario, double virtualSeconds,
         List<Violation> violations,
         Tally tally,
         List<String> history) {
-    /** Whether every promise was kept. */
+    /** Whether no invariant was violated. */
     public boolean passed() {
         return violations.isEmpty();
     }
 
-    /** The command that runs this very schedule again. */
+    /** The command that replays this schedule. */
     public String command() {
         return "./highlander bench simulate --store " + store.label() + " --seed " + seed;
     }
 
-    /** Everything there is to say, on several lines: history first, then what was broken, and how to see it again. */
+    /** A multi-line report with the history, the violations and the replay command. */
     public String report() {
         StringJoiner report = new StringJoiner("\n");
         report.add(store.label() + ", seed " + seed + ": " + scenario);

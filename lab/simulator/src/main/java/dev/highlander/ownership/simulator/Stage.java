@@ -4,13 +4,13 @@ import dev.highlander.ownership.LeaseName;
 import java.util.List;
 
 /**
- * What all parts of a schedule share.
+ * The objects that all components of one simulation share.
  *
- * @param world true time and chance
- * @param network what carries messages
- * @param witness who sees everything
- * @param scenario what was drawn from the seed
- * @param candidates what is put to the test
+ * @param world the event loop and random source
+ * @param network the simulated network
+ * @param witness the invariant checker
+ * @param scenario the parameters drawn from the seed
+ * @param candidates the system under test
  */
 record Stage(World world, Network network, Witness witness, Scenario scenario, Candidates candidates) {
     List<LeaseName> leases() {

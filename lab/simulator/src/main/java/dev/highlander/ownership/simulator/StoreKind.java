@@ -2,32 +2,35 @@ package dev.highlander.ownership.simulator;
 
 import java.util.Locale;
 
-/** Whose protocol a simulation puts to the test. */
+/** The lease stores that the simulator can model. */
 public enum StoreKind {
     /** The real in-process table, behind a network. */
     MEMORY,
-    /** Scripts on keys with expiry and a counter without, on a primary with a replica. */
+    /** Redis: atomic scripts on a primary with a replica. */
     REDIS,
-    /** Rows judged by the database's clock, with leases bound to sessions, on a primary with a standby. */
+    /** PostgreSQL: rows that expire by the database's clock and are bound to sessions, on a primary with a standby. */
     POSTGRES,
-    /** Objects that change by compare-and-swap; who waits judges by its own clock. */
+    /** Kubernetes Leases: updates by compare-and-swap, with expiry measured by each client's own clock. */
     KUBERNETES,
-    /** The same objects, with all leases held in sessions, by the real code for that. */
+    /** Kubernetes Leases held in sessions, using the production session layer. */
     SESSIONS,
-    /** The nodes themselves, as a Raft group, with the real state machine, clock and rules of admission. */
+    /** A Raft group of the candidates, with the production state machine, clock and admission rules. */
     RAFT;
 
-    /** As it is written on the command line. */
+    /** The name on the command line. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** How many nodes there are. */
+    /** Draws the number of nodes. */
     int drawNodes(World world) {
         return this == RAFT ? (world.chance(0.6) ? 3 : 5) : (int) world.between(2, 7);
     }
 
-    /** How probable it is of a node that it wants a lease. Among nodes of a group all want what is owned by who leads. */
+    /**
+     * Draws the probability that a node competes for a lease. All nodes compete for a lease that follows the Raft
+     * leader.
+     */
     double drawWanted(World world) {
         return this == RAFT && world.chance(0.7) ? 1 : 0.8;
     }

@@ -6,44 +6,47 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStore;
 import java.util.List;
 
-/** A store and its protocol as a model: the machines it runs on, its clients' side, and what can happen to it. */
+/** A model of a lease store: its servers, its client protocol and its faults. */
 interface StoreModel {
     /**
-     * Opens the connection of a process that has just begun.
+     * Connects a process that has just started.
      *
-     * @param client where the process runs
-     * @param toStore what its requests travel on
-     * @param fromStore what answers and wake-ups travel on
+     * @param client the process's machine
+     * @param toStore the link for requests
+     * @param fromStore the link for responses and notifications
      */
     Connection connect(Machine client, Network.Link toStore, Network.Link fromStore);
 
-    /** Raises a lease's epoch at the store itself, if it is there: what an operator does about an epoch regression. */
+    /** Advances a lease's epoch if the store is up, as an operator does after an epoch regression. */
     void advance(LeaseName lease, Epoch atLeast);
 
-    /** Does one of the things, drawn by lot, that happen to a store of this kind. */
+    /** Injects a random fault that is typical of this store. */
     void strike();
 
-    /** Ends everything that was done to it: one server, up, that answers. */
+    /** Heals all faults, leaving a single healthy primary. */
     void recover();
 
-    /** How much longer than its time to live it can take now until a lease is free: a clock was set back, nobody leads yet. In nanoseconds. */
+    /**
+     * How much longer than its TTL a lease may now take to become free, in nanoseconds, because a clock was set back or
+     * a leader must be elected.
+     */
     long overhang();
 
-    /** Told of the nodes, if it is made of them. */
+    /** Provides the nodes to a store that runs on them. */
     default void inhabit(List<Node> inhabitants) {}
 
-    /** Says what is wrong with it, long after the last fault. */
+    /** Checks the store's liveness invariants after the recovery phase. */
     default void checkWell() {}
 
-    /** A process's way to the store. */
+    /** A process's connection to the store. */
     interface Connection extends LeaseStore {
-        /** The process has ended: nothing more arrives, and the store may or may not be told. */
+        /** Called when the process crashes. The store may or may not notice. */
         void crashed();
 
-        /** This elector of the process uses it. */
+        /** Registers an elector that uses this connection. */
         default void elects(LeaseName lease, Elector elector) {}
 
-        /** Wakes whoever waits, for nothing. */
+        /** Sends a spurious wake-up to all waiting candidates. */
         void wakeForNothing();
     }
 }

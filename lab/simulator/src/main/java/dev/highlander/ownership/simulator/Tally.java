@@ -3,16 +3,17 @@ package dev.highlander.ownership.simulator;
 import java.util.Locale;
 import java.util.StringJoiner;
 
-/** How often each {@link Occurrence} occurred. Not thread-safe. */
-// Counted for every event of millions of schedules: an array by ordinal, never stored or sent.
+/** A counter for each {@link Occurrence}. Not thread-safe. */
+// Indexing by ordinal is fast enough for every event of millions of schedules, and safe because the array is never
+// serialized.
 @SuppressWarnings("EnumOrdinal")
 public final class Tally {
     private final long[] counts = new long[Occurrence.values().length];
 
-    /** Makes an empty tally. */
+    /** Creates an empty tally. */
     public Tally() {}
 
-    /** How often this occurred. */
+    /** The count of one kind of event. */
     public long of(Occurrence occurrence) {
         return counts[occurrence.ordinal()];
     }

@@ -6,7 +6,10 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LocalFence;
 
-/** What the owners act upon: it remembers the highest epoch it has seen and refuses lower ones. Never fails, never forgets. */
+/**
+ * The fenced resource to which owners write. It rejects epochs below the highest that it has seen, and never fails or
+ * loses data.
+ */
 final class Target {
     private final World world;
     private final Machine machine;
@@ -29,7 +32,7 @@ final class Target {
         return answer;
     }
 
-    /** Whether it accepts the effect. */
+    /** Attempts a write, and returns whether it was accepted. */
     boolean effect(LeaseName lease, HolderId holder, Epoch epoch) {
         boolean accepted = fence.admit(lease, epoch);
         world.note(() -> "target   effect on " + lease + " with epoch " + epoch + " of " + holder

@@ -2,7 +2,10 @@ package dev.highlander.ownership.simulator;
 
 import dev.highlander.ownership.Ownership;
 
-/** One ownership as the witness sees it: from the announcement of the gain to that of the loss and the end of what it began. */
+/**
+ * One ownership as the invariant checker tracks it, from the gain until the loss has been reported and all its actions
+ * have finished.
+ */
 final class Tenancy {
     private final Machine machine;
     private final Ownership ownership;
@@ -23,7 +26,7 @@ final class Tenancy {
         return ownership;
     }
 
-    /** Whether, at this instant, its machine would find that it may act, or is acting. A machine that stands still counts too. */
+    /** Whether the owner, by its own clock, may act now or is still acting. A paused owner counts too. */
     boolean believes() {
         return (open || (inFlight > 0 && machine.nanos() - busyUntil < 0))
                 && machine.nanos() - ownership.deadline() < 0;
@@ -41,7 +44,7 @@ final class Tenancy {
         open = false;
     }
 
-    /** An action begins that takes up to so many nanoseconds. */
+    /** Records the start of an action that takes at most {@code bound} nanoseconds. */
     void begin(long bound) {
         busyUntil = inFlight == 0 ? machine.nanos() + bound : Math.max(busyUntil, machine.nanos() + bound);
         inFlight++;

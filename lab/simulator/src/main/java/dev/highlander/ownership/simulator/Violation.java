@@ -1,46 +1,46 @@
 package dev.highlander.ownership.simulator;
 
 /**
- * A promise that was broken.
+ * A violation of an invariant.
  *
- * @param rule which promise
- * @param at when, in seconds since the beginning of the schedule
- * @param what who did what, and what was expected
+ * @param rule the invariant
+ * @param at the simulated time, in seconds
+ * @param what a description of the violation
  */
 public record Violation(Rule rule, double at, String what) {
-    /** What is promised. */
+    /** The invariants that the simulator checks. */
     public enum Rule {
-        /** At no instant of true time do two believe that they may act on one lease. */
+        /** Mutual exclusion: two processes never believe at the same time that they own a lease. */
         ONE_OWNER,
-        /** A store never gives an epoch twice nor a lower one after a higher one, while it keeps its data. */
+        /** A store grants strictly increasing epochs, unless it loses data. */
         EPOCHS_GROW,
-        /** Once an owner has been told of its epoch, its target accepts no effect of a lower one. */
+        /** Once an owner has been notified of its epoch, the target rejects writes with lower ones. */
         STALE_IS_REFUSED,
-        /** Every gain is announced once, then its loss once, and so on. */
+        /** A listener's gain and loss callbacks strictly alternate. */
         TOLD_IN_PAIRS,
-        /** Two times to live after the faults have stopped, somebody owns. */
+        /** Each lease has an owner two TTLs after the last fault. */
         SOMEBODY_OWNS,
-        /** Without faults the owner stays. */
+        /** The owner does not change without a fault. */
         OWNER_STAYS,
-        /** Nobody says that the store lost data when it didn't. */
+        /** No elector reports data loss unless it happened. */
         NO_FALSE_ALARM,
-        /** An elector that is told to stop stops. */
+        /** An elector stops when asked to. */
         STOPS,
-        /** Of a group of nodes at most one leads in a term. */
+        /** Election safety: a Raft group has at most one leader per term. */
         ONE_LEADER,
-        /** What a group has agreed upon is never lost, and every later leader has it. */
+        /** Leader completeness: a committed entry is never lost, and every later leader has it. */
         COMMITTED_STAYS,
-        /** After the same entries all nodes are in the same state. */
+        /** State machine safety: nodes that have applied the same entries have the same state. */
         STATES_AGREE,
-        /** A read tells at least what anybody had been told of before it was asked. */
+        /** Linearizability: a read reflects every write that any client had observed before it started. */
         READS_ARE_NEW,
-        /** Long after the faults have stopped one node leads, and all vote that take part. */
+        /** After recovery, a Raft group has one leader, and every participating node is a voter. */
         SOMEBODY_LEADS,
-        /** Long after the faults have stopped, what is to be owned by who leads is. */
+        /** After recovery, only the Raft leader owns the leases that follow the leadership. */
         OWNER_LEADS,
-        /** Nothing throws what nobody expects. */
+        /** No unexpected exception is thrown. */
         NO_ERROR,
-        /** Once an elector has noticed that the store lost its data, nobody becomes the owner while an owner from before may act. */
+        /** Once an elector has detected data loss, no new owner starts while a previous owner may still act. */
         FORGOTTEN_OWNER_IS_WAITED_OUT
     }
 

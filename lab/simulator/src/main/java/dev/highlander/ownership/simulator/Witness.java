@@ -13,33 +13,32 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Sees everything at its instant of true time, which nobody inside the schedule can, and says what promise was broken.
+ * Checks the lease invariants, using a global view of simulated time that no simulated process has.
  *
- * <p>Between owners whose leases rest on different {@link Life lives} of the store only the fence is checked, unless a failover lies
- * between them, or an elector has noticed the loss of data: then the older owner must be waited out. The same for a host whose monotonic clock stood still while it
- * was suspended.
+ * <p>If two owners' leases come from different {@link Life generations} of the store, only fencing is checked. The same
+ * applies to a host whose clock was suspended. After a failover, or once an elector has detected data loss, a new owner
+ * must also wait for the old lease to expire.
  */
 final class Witness {
     private static final int ENOUGH = 10;
 
     private final World world;
     private final Map<LeaseName, Dossier> records = new HashMap<>();
-    /** In which life of the store each grant was made or last prolonged. */
+    /** The store generation in which each grant was made or last renewed. */
     private final Map<Grant, Life> lives = new HashMap<>();
     private final List<Violation> violations = new ArrayList<>(0);
 
-    /** What a store said to somebody. */
     private record Grant(LeaseName lease, HolderId holder, Epoch epoch) {}
 
-    /** What is known of one lease. */
+    /** The checker's state for one lease. */
     private static final class Dossier {
         final Map<Epoch, HolderId> owned = new HashMap<>();
         final List<Tenancy> tenancies = new ArrayList<>(4);
         Epoch highestOwned = Epoch.NONE;
         Epoch highestAccepted = Epoch.NONE;
-        /** Whether a life of it has ended. */
+        /** Whether the lease has had more than one store generation. */
         boolean disturbed;
-        /** Whether the store has forgotten any of its epochs. */
+        /** Whether the store has lost any of the lease's epochs. */
         boolean epochsLost;
         boolean mustStay;
         int losses;
@@ -47,7 +46,7 @@ final class Witness {
         List<Tenancy> forgotten = List.of();
         /** Whether the store or an elector has noticed that loss. */
         boolean noticed;
-        /** Whether something has happened that waiting out a lease does not cover. */
+        /** Whether a fault has occurred against which waiting for the old lease does not protect. */
         boolean excused;
     }
 
@@ -66,7 +65,7 @@ final class Witness {
         }
     }
 
-    /** A store's answer to a request leaves. */
+    /** Records a response at the moment when the store sends it. */
     void answered(LeaseRequest request, LeaseAnswer answer, Life life) {
         if (request instanceof LeaseRequest.Acquire acquire && answer instanceof LeaseAnswer.Granted(Epoch epoch)) {
             granted(acquire.lease(), acquire.holder(), epoch, life);
@@ -87,16 +86,16 @@ final class Witness {
         lives.put(new Grant(lease, holder, epoch), life);
     }
 
-    /** From now on leases may end before their time that were prolonged before. */
+    /** Starts a new generation, because existing leases may now expire early. */
     Life hurried(LeaseName lease, Life life) {
         dossier(lease).disturbed = true;
         return life.hurried();
     }
 
     /**
-     * The store has gone back to an earlier state of a lease.
+     * Starts a new generation, because the store has rolled the lease back.
      *
-     * @param kept the highest epoch that it still knows
+     * @param kept the highest epoch that it still has
      */
     Life rolledBack(LeaseName lease, Life life, Epoch kept) {
         Dossier dossier = dossier(lease);
@@ -106,26 +105,26 @@ final class Witness {
         return life.rolledBack(kept);
     }
 
-    /** That was a failover, which the store itself waits out. */
+    /** Marks the rollback as a failover, after which the store itself must wait for the old lease to expire. */
     void failedOver(LeaseName lease) {
         dossier(lease).noticed = true;
     }
 
-    /** The same, while another server goes on granting epochs that this one will not know. */
+    /** Records a rollback during a split brain, in which the old primary keeps granting epochs. */
     Life split(LeaseName lease, Life life, Epoch kept) {
         dossier(lease).epochsLost = true;
         excused(lease);
         return rolledBack(lease, life, kept);
     }
 
-    /** Epochs may have been heard of that were never granted. */
+    /** Records that clients may have seen epochs whose grants were never acknowledged. */
     void unheard(LeaseName lease) {
         dossier(lease).disturbed = true;
     }
 
     /**
-     * Waiting out a lease promises nothing here: an operator, a second primary or a clock that is set may end the wait early, and an owner
-     * that renews only its session does not notice that its lease is forgotten.
+     * Disables the check that a lost lease is allowed to expire first. An operator, a second primary or a clock step
+     * can end that wait early, and an owner that renews only its session does not notice that its lease was lost.
      */
     void excused(LeaseName lease) {
         dossier(lease).excused = true;
@@ -158,7 +157,7 @@ final class Witness {
         dossier.tenancies.removeIf(Tenancy::isOver);
     }
 
-    /** An owner begins or ends to act at this instant. */
+    /** Checks mutual exclusion at the start or end of an owner's action. */
     void acting(Tenancy tenancy) {
         checkAlone(dossier(tenancy.ownership().lease()), tenancy);
     }
@@ -184,25 +183,25 @@ final class Witness {
         checkAlarm(machine, lease, message);
     }
 
-    /** An owner gives its lease up because its target refuses it. */
+    /** Records that an owner gave up its lease because the target rejected its epoch. */
     void superseded(Tenancy tenancy) {
         checkAlarm(tenancy.machine(), tenancy.ownership().lease(), tenancy + " was superseded");
     }
 
     private void checkAlarm(Machine machine, LeaseName lease, String message) {
-        // Who believes in a lease that is another's by now, because its clock stood still or the store's was set ahead, can't tell
-        // that from a lost epoch.
+        // After a suspension, or a forward step of the store's clock, an owner cannot tell a normal takeover from data
+        // loss.
         if (!dossier(lease).disturbed && !machine.clockStoodStill()) {
             violated(Violation.Rule.NO_FALSE_ALARM, lease + ": " + message);
         }
     }
 
-    /** Whether electors may have to wait out a lease before one of them owns. */
+    /** Whether electors may have to wait for an old lease to expire before one becomes the owner. */
     boolean anyDisturbed() {
         return records.values().stream().anyMatch(dossier -> dossier.disturbed);
     }
 
-    /** Two times to live after the last fault, and the time to recover from a loss of data. */
+    /** Checks that a lease has an effective owner after the recovery phase. */
     void checkOwned(LeaseName lease) {
         Dossier dossier = dossier(lease);
         List<Tenancy> owners = dossier.tenancies.stream().filter(each -> each.isOpen() && each.believes()).toList();
@@ -215,13 +214,13 @@ final class Witness {
         dossier.mustStay = !dossier.epochsLost;
     }
 
-    /** Where it is believed now that the lease is owned. */
+    /** The machines that currently believe that they own the lease. */
     List<Machine> owners(LeaseName lease) {
         return dossier(lease).tenancies.stream().filter(each -> each.isOpen() && each.believes())
                 .map(Tenancy::machine).toList();
     }
 
-    /** The end has come and owners may go. */
+    /** Allows the owner to lose the lease, for the shutdown phase. */
     void release(LeaseName lease) {
         dossier(lease).mustStay = false;
     }

@@ -5,7 +5,9 @@ import org.slf4j.Marker;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 
-/** The log of a simulated process: an unexpected exception in it is a violation, nothing else is kept. */
+/**
+ * The logger of a simulated process. It reports errors with an exception as violations, and discards everything else.
+ */
 final class WitnessLog extends LegacyAbstractLogger {
     private final transient World world;
     private final transient Witness witness;

@@ -8,12 +8,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * True time, chance, and what happens next. One thread; everything in it is a function of the seed.
+ * The simulation's event loop, with its clock and random source. It is single-threaded, and fully determined by the
+ * seed.
  *
- * <p>Times are nanoseconds since the beginning of the schedule.
+ * <p>Times are nanoseconds since the start of the schedule.
  */
 final class World {
-    /** Enough to see what led to a violation without keeping a whole long run in memory. */
+    /** The number of trace lines to keep: enough to explain a violation, without holding a whole run in memory. */
     private static final int REMEMBERED = 4000;
 
     private final SplittableRandom random;
@@ -44,7 +45,7 @@ final class World {
         tally.add(occurrence, 1);
     }
 
-    /** Notes what happens, if anybody will read it. */
+    /** Adds a line to the trace, if one is being recorded. */
     void note(Supplier<String> line) {
         if (recording) {
             if (history.size() == REMEMBERED) {
@@ -64,17 +65,17 @@ final class World {
         return event;
     }
 
-    /** Something that happens after a stretch of time to no machine. */
+    /** Schedules an action that belongs to no machine, so pauses and crashes do not affect it. */
     void fate(long delay, Runnable action) {
         schedule(now + delay, null, 0, action);
     }
 
-    /** Something that was held up happens now, in an order drawn anew. */
+    /** Requeues a deferred event for now, with a new random tie-breaker. */
     void again(EventQueue.Event event) {
         queue.add(event, now, random.nextInt());
     }
 
-    /** Lets everything happen that happens until {@code end}. */
+    /** Runs all events that are due by {@code end}. */
     void runUntil(long end) {
         for (EventQueue.Event event = queue.next(end); event != null; event = queue.next(end)) {
             now = event.time();
@@ -93,14 +94,14 @@ final class World {
         return probability > 0 && random.nextDouble() < probability;
     }
 
-    /** Any of {@code from} to {@code to}, both included, each as likely. */
+    /** A uniformly distributed value from {@code from} to {@code to}, inclusive. */
     long between(long from, long to) {
         return from >= to ? from : random.nextLong(from, to + 1);
     }
 
     /**
-     * Any of {@code from} to {@code to}, each order of magnitude as likely: short ones often, long ones at times. By StrictMath, so that a
-     * seed means the same on every machine.
+     * A log-uniformly distributed value from {@code from} to {@code to}. It uses StrictMath, so that a seed gives the
+     * same result on every platform.
      */
     long skewed(long from, long to) {
         return from >= to ? from : (long) (from * StrictMath.pow((double) to / from, random.nextDouble()));

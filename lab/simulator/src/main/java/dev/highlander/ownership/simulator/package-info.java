@@ -1,8 +1,9 @@
 /**
- * Virtual time and seeded faults around the real elector and the real store rules.
+ * A deterministic simulator that runs the production elector against models of each store, with virtual time and seeded
+ * faults.
  *
- * <p>In: a seed. Out: a {@link dev.highlander.ownership.simulator.SimulationResult}: what was broken, if anything, with the history
- * that led to it, and what happened on the way. The same seed always gives the same schedule.
+ * <p>A seed yields a {@link dev.highlander.ownership.simulator.SimulationResult} with any invariant violations, the
+ * history that led to them, and event counts. The same seed always gives the same schedule.
  */
 @NullMarked
 package dev.highlander.ownership.simulator;
