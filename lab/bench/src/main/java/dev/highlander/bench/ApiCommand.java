@@ -31,7 +31,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures an API server beside a bare one that does no more than carry objects. */
+/** {@code bench api}: benchmarks an API server against a minimal baseline server or kube-apiserver. */
 @Command(name = "api", mixinStandardHelpOptions = true, description = {
     "Benchmarks an API server against a minimal baseline.",
     "It starts Highlander's API server, or uses --server. The baseline (\"bare\") runs on the same machine with "
@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
 public final class ApiCommand implements Callable<Integer> {
     private static final int SECONDS = 4;
     private static final int ROUNDS = 3;
-    /** A JVM compiles what is hot for several seconds, the longer the fewer processors there are. */
+    /** The minimum warm-up in seconds. JIT compilation takes several seconds, and longer with few CPUs. */
     private static final int LEAST_WARM_UP = 3;
     private static final int WARM_UP_ROUNDS = 4;
 
@@ -114,7 +114,7 @@ public final class ApiCommand implements Callable<Integer> {
     boolean startUpCache = true;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

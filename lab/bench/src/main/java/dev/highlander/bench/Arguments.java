@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Checks what a benchmark's command line says, and tells in the same words for all of them what was expected. */
+/** Validates command-line options, with the same error messages for all benchmarks. */
 record Arguments(CommandSpec command) {
     private static final Duration LONGEST_TTL = Duration.ofMinutes(1);
 
-    /** What to throw for a mistake. */
+    /** Creates a usage error. */
     ParameterException wrong(String message) {
         return new ParameterException(command.commandLine(), message);
     }
 
     /**
-     * A number of an option.
+     * Validates and returns a numeric option.
      *
      * @throws ParameterException unless it is from {@code least} to {@code most}
      */
@@ -32,9 +32,9 @@ record Arguments(CommandSpec command) {
     }
 
     /**
-     * A lease's time to live.
+     * Converts a lease TTL given in seconds.
      *
-     * @throws ParameterException if there can be no such lease, or nobody would wait for its end
+     * @throws ParameterException unless it is from 0.5 to 60 seconds
      */
     Duration timeToLive(String option, double seconds) {
         Duration life = Duration.ofNanos((long) (seconds * 1e9));
@@ -45,11 +45,11 @@ record Arguments(CommandSpec command) {
     }
 
     /**
-     * Those that an option names, in its order.
+     * Resolves the names in a list option, keeping their order.
      *
-     * @param words what it says; null if it is not given, which means all
-     * @param id how each is called
-     * @throws ParameterException if there is none of a name
+     * @param words the option's values; null selects all choices
+     * @param id returns a choice's name
+     * @throws ParameterException if a name is unknown
      */
     <T> List<T> some(String option, @Nullable List<String> words, List<T> all, Function<T, String> id) {
         return words == null ? all : words.stream().map(word -> one(option, word, all, id)).toList();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures a whole cluster with many nodes. */
+/** {@code bench cluster}: benchmarks a whole cluster with many simulated nodes. */
 @Command(name = "cluster", mixinStandardHelpOptions = true, description = {
     "Benchmarks a whole cluster: scheduling on simulated nodes, a Deployment's rollout, memory and restart time.",
     "It starts a temporary cluster in a separate process."}, footer = {
@@ -73,7 +73,7 @@ public final class ClusterCommand implements Callable<Integer> {
     boolean startUpCache = true;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

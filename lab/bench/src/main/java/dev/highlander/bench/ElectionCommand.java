@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures ownership on each store, beside the libraries that people use for it. */
+/** {@code bench election}: benchmarks leader election on each lease store, and compares it with other libraries. */
 @Command(name = "election", mixinStandardHelpOptions = true, description = {
     "Benchmarks leader election on each lease store, beside Redisson, ShedLock and fabric8's LeaderElector.",
     "It measures lease latency, the gap after a hand-over, a kill or a partition, and the cost of holding leases.",
@@ -94,7 +94,7 @@ public final class ElectionCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

@@ -21,7 +21,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures overlap and gap of guarded workloads under faults. */
+/**
+ * {@code bench failover}: injects faults into guarded workloads, and measures how long a program runs twice (overlap)
+ * or not at all (gap).
+ */
 @Command(name = "failover", mixinStandardHelpOptions = true, description = {
     "Injects faults into guarded workloads, and measures whether a program runs twice (overlap) or not at all (gap).",
     "It starts a cluster of its own. Needs Linux."}, footer = {"", "Examples:",
@@ -76,7 +79,7 @@ public final class FailoverCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

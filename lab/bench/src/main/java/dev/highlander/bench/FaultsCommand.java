@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Puts ownership on real stores through real faults, and counts what comes of it. */
+/** {@code bench faults}: injects faults into leader election on real stores, and checks for split brain. */
 @Command(name = "faults", mixinStandardHelpOptions = true, description = {
     "Injects faults into leader election on real lease stores.",
     "Two contender processes write to a witness while they hold the lease. One of them, or the store, is killed, paused "
@@ -66,7 +66,7 @@ public final class FaultsCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The options that name somebody's stores in place of those that a benchmark would start. */
+/** The options that point a benchmark at existing stores instead of temporary ones. */
 final class GivenStores {
     @Option(names = "--redis-uri", paramLabel = "URI", description = "Use this Redis instead of starting one: redis://…")
     @Nullable
@@ -29,9 +29,9 @@ final class GivenStores {
     }
 
     /**
-     * The store of a kind that is given, if one is.
+     * The given address for a kind of store; null if there is none.
      *
-     * @throws ParameterException if it is not the address of one
+     * @throws ParameterException if the address is invalid
      */
     @Nullable
     StoreAddress address(StoreKind kind, Arguments arguments) {
@@ -46,10 +46,10 @@ final class GivenStores {
     }
 
     /**
-     * Makes sure that nobody waits for figures of a store that is not measured.
+     * Rejects an address for a store that will not be measured.
      *
-     * @param chosen the names of the kinds that are
-     * @throws ParameterException if one is given that is not among them
+     * @param chosen the ids of the selected stores
+     * @throws ParameterException if an address is given for any other store
      */
     void checkAmong(List<String> chosen, Arguments arguments) {
         for (StoreKind kind : StoreKind.values()) {

@@ -22,7 +22,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Measures single steps with JMH. */
+/** {@code bench jmh}: runs the JMH microbenchmarks. */
 @Command(name = "jmh", mixinStandardHelpOptions = true, description = {"Runs microbenchmarks with JMH.",
     "They cover leases, the store, watches, requests without a network, objects and controllers.",
     "Each runs in forked JVMs with this one's flags. Lower is better."}, footer = {"", "Examples:",
@@ -70,7 +70,7 @@ public final class JmhCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override
@@ -140,7 +140,7 @@ public final class JmhCommand implements Callable<Integer> {
         return round;
     }
 
-    /** JMH writes to streams, picocli has writers. */
+    /** Adapts picocli's writer to the stream that JMH needs. */
     private static PrintStream stream(PrintWriter writer) {
         return new PrintStream(new OutputStream() {
             @Override

@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Compares ways to run an operator more than once. */
+/** {@code bench operators}: compares ways to run several replicas of an operator. */
 @Command(name = "operators", mixinStandardHelpOptions = true, description = {
     "Compares ways to run an operator more than once: leader election, static shards, ShardedReconciler.",
     "Real replicas run on a temporary cluster: one is added under load, one is paused for longer than "
@@ -49,7 +49,7 @@ public final class OperatorsCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

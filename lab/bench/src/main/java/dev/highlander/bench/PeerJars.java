@@ -6,16 +6,19 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The option that says where the libraries are that are measured beside ours. They are no part of Highlander. */
+/**
+ * The {@code --peers} option: the directory of the third-party libraries that benchmarks compare with. Highlander does
+ * not ship them.
+ */
 final class PeerJars {
     @Option(names = "--peers", paramLabel = "DIR", description = "The directory with the jars of the compared libraries. Default: lab/bench/peers/target/lib in the clone.")
     @Nullable
     Path folder;
 
     /**
-     * Where they are, or should be; null if nobody knows.
+     * The given directory, or the default one, which may not exist; null if {@code highlander.home} is not set either.
      *
-     * @throws ParameterException if the given folder is none
+     * @throws ParameterException if the given path is not a directory
      */
     @Nullable
     Path find(Arguments arguments) {

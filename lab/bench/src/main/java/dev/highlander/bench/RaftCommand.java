@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures Raft on three nodes in processes of their own, beside etcd. */
+/** {@code bench raft}: benchmarks three Raft nodes in separate processes, and compares them with etcd. */
 @Command(name = "raft", mixinStandardHelpOptions = true, description = {
     "Benchmarks three Raft nodes, each in its own process.",
     "It measures the write outage when the leader is killed or transfers leadership, the idle cost, "
@@ -76,7 +76,7 @@ public final class RaftCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

@@ -26,7 +26,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Puts a Raft group through real faults, and holds what clients and nodes saw against what is promised. */
+/**
+ * {@code bench raft-faults}: injects faults into a real Raft group, and checks the recorded history against its
+ * guarantees.
+ */
 @Command(name = "raft-faults", mixinStandardHelpOptions = true, description = {
     "Injects faults into a group of Raft nodes.",
     "Nodes are separate processes, in network namespaces where that is permitted. While clients write and read, the "
@@ -68,7 +71,7 @@ public final class RaftFaultsCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * What all commands do that start processes and report in the end: tell progress on standard error, print a table, write a file, and keep the
- * processes' logs if something failed. A run that is interrupted prints what it has, if it says so.
+ * The common frame of the benchmark commands. It prints progress to standard error and the result table to standard
+ * output, writes the JSON file, and keeps the child processes' logs after a failure. A run can register a partial
+ * report, which is printed if it is interrupted.
  */
 final class ReportedRun {
-    /** As shells have it for a program that Ctrl-C has ended; the process itself ends with what its signal says. */
+    /** The conventional exit code after Ctrl-C. The process's actual exit code depends on the signal. */
     private static final int INTERRUPTED = 130;
 
     private final CommandSpec spec;
@@ -31,39 +32,39 @@ final class ReportedRun {
     }
 
     /**
-     * A report.
+     * A benchmark's results.
      *
-     * @param table for people
-     * @param json for programs; made only if it is asked for
+     * @param table the text for standard output
+     * @param json creates the JSON for {@code --out}
      */
     record Report(String table, Supplier<String> json) {}
 
     /**
-     * How it ended.
+     * The result of a run.
      *
-     * @param code the command's exit code; with 1 the logs are kept
+     * @param code the command's exit code; 1 keeps the logs
      */
     record Outcome(Report report, int code) {}
 
     /**
-     * What a run is given.
+     * The environment of a run.
      *
-     * @param folder where processes log
-     * @param progress told in a line what happens
-     * @param soFar takes what is to be printed if the run is interrupted
+     * @param folder the temporary directory for logs
+     * @param progress receives progress messages
+     * @param soFar registers the partial report to print on interruption
      */
     record Place(Path folder, TimeSource time, Consumer<String> progress, Consumer<Supplier<Report>> soFar) {}
 
-    /** A run. */
+    /** The body of a benchmark. */
     interface Work {
         Outcome run(Place place) throws ElectionException, IOException, InterruptedException;
     }
 
     /**
-     * Runs it.
+     * Runs a benchmark and reports its results.
      *
-     * @param name of the folder for logs
-     * @param logs what is in it, as a sentence begins that says where it is
+     * @param name the prefix of the temporary directory
+     * @param logs the start of the sentence that says where the logs were kept
      * @return the exit code
      */
     int call(String name, String logs, Work work) throws InterruptedException {
@@ -72,7 +73,7 @@ final class ReportedRun {
             Outcome outcome = work.run(new Place(folder.path(), time, this::progress,
                     soFar -> interrupted[0] = AtExit.add(() -> printInterrupted(soFar))));
             if ((outcome.code() != 0 && AtExit.awaitEnding()) || !cancel(interrupted[0])) {
-                // What there is to print is printed already, or about to be.
+                // The shutdown hook prints the partial report.
                 return INTERRUPTED;
             }
             print(outcome.report());
@@ -89,7 +90,7 @@ final class ReportedRun {
             tell("highlander: " + e.getMessage());
             return 1;
         } catch (RuntimeException e) {
-            // What a run stumbles over while all that it had started is ended is no news.
+            // Exceptions are expected while the shutdown hook kills the child processes.
             if (AtExit.awaitEnding()) {
                 return INTERRUPTED;
             }
@@ -99,12 +100,12 @@ final class ReportedRun {
         }
     }
 
-    /** Whether the run's own report is to be printed. */
+    /** Cancels the partial report. Returns false if the shutdown hook will print it anyway. */
     private static boolean cancel(AtExit.@Nullable Pending pending) {
         return pending == null || pending.cancel();
     }
 
-    /** What goes on while everything is ended would stand in the middle of what there is to say. */
+    /** Prints progress, except during shutdown, when it would interleave with the partial report. */
     private void progress(String line) {
         if (!AtExit.isEnding()) {
             tell(line);
@@ -117,7 +118,7 @@ final class ReportedRun {
         err.flush();
     }
 
-    /** What half an hour has found is not thrown away because the rest is not waited for. */
+    /** Prints the results so far, so that interrupting a long run does not lose them. */
     private void printInterrupted(Supplier<Report> soFar) {
         tell("highlander: interrupted; this is what was measured until then");
         try {

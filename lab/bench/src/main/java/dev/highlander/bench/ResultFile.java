@@ -7,16 +7,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The option that says where a benchmark's result is written for programs, if anywhere. */
+/** The {@code --out} option: the file for a benchmark's JSON result. */
 final class ResultFile {
     @Option(names = "--out", paramLabel = "FILE", description = "Also write the result as JSON.")
     @Nullable
     Path path;
 
     /**
-     * Makes sure that the file can be written, if there is one.
+     * Checks, before a long run starts, that the file can be written.
      *
-     * @throws ParameterException if it cannot: better before an hour of measuring than after
+     * @throws ParameterException if it cannot
      */
     void check(CommandSpec command) {
         if (path != null && !isWritable(path)) {

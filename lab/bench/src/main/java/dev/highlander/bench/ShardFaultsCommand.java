@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Puts shards through real faults. */
+/** {@code bench shard-faults}: injects faults into real shard workers and managers. */
 @Command(name = "shard-faults", mixinStandardHelpOptions = true, description = {
     "Injects faults into shard workers and managers.",
     "They run as separate processes, and are killed, paused, drained and scaled while objects change. A "
@@ -48,7 +48,7 @@ public final class ShardFaultsCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures shards. */
+/** {@code bench shards}: benchmarks key lookup, shard managers and workers. */
 @Command(name = "shards", mixinStandardHelpOptions = true, description = {
     "Benchmarks shards: key look-up, manager and worker throughput, a key's pause in a move or "
             + "after a worker's loss, and balance, beside jump hash, Maglev, rendezvous hashing and AnchorHash."}, footer = {
@@ -44,7 +44,7 @@ public final class ShardsCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

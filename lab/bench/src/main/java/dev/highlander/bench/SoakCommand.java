@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs guarded workloads under random faults for a long time, and judges them. */
+/** {@code bench soak}: runs guarded workloads under random faults for a long time, and checks their guarantees. */
 @Command(name = "soak", mixinStandardHelpOptions = true, description = {
     "Runs guarded workloads of every kind and an injected chart under random faults, on a real Kubernetes.",
     "scripts/soak starts the cluster and runs this command in it."}, footer = {"", "Examples:",
@@ -43,7 +43,7 @@ public final class SoakCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

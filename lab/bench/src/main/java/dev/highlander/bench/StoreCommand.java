@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures the stores behind the API server, beside etcd. */
+/** {@code bench store}: benchmarks the API server's storage backends, and compares them with etcd. */
 @Command(name = "store", mixinStandardHelpOptions = true, description = {
     "Benchmarks the API server's stores: the journal, PostgreSQL, and PostgreSQL with Redis Streams, "
             + "beside etcd if it is installed. It measures creates and updates a second, and watch latency.",
@@ -55,7 +55,7 @@ public final class StoreCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Measures the singleton controller with many workloads. */
+/** {@code bench workloads}: benchmarks the singleton controller with many workloads. */
 @Command(name = "workloads", mixinStandardHelpOptions = true, description = {
     "Benchmarks the singleton controller with many process workloads: start compared with bare pods, idle cost and takeover.",
     "It starts a temporary cluster in a separate process."}, footer = {
@@ -52,7 +52,7 @@ public final class WorkloadsCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override

@@ -1,7 +1,6 @@
 /**
- * Commands that measure, for the {@code bench} command of the application.
- *
- * <p>In: a command line. Out: a table, JSON if wanted, and an exit code. What is measured and how is in the packages below.
+ * The subcommands of {@code highlander bench}. Each parses its options, runs a benchmark from a subpackage, prints a
+ * table, and optionally writes JSON.
  */
 @NullMarked
 package dev.highlander.bench;

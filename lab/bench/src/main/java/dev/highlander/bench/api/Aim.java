@@ -1,16 +1,16 @@
 package dev.highlander.bench.api;
 
 /**
- * Something that we want to reach, and what was found.
+ * A performance target and the measured value.
  *
- * @param what of which figure
- * @param found what was measured
- * @param bound what it is compared with
- * @param atLeast whether more is better
- * @param unit of both figures, with a space before it if it needs one; empty for ratios
+ * @param what the metric's name
+ * @param found the measured value
+ * @param bound the target value
+ * @param atLeast whether higher is better
+ * @param unit the unit of both values, with a leading space if it needs one; empty for ratios
  */
 public record Aim(String what, double found, double bound, boolean atLeast, String unit) {
-    /** Whether it is reached. */
+    /** Whether the target is met. */
     public boolean reached() {
         return atLeast ? found >= bound : found <= bound;
     }

@@ -14,10 +14,10 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Measures a server beside another.
+ * Benchmarks a server against a baseline server.
  *
- * <p>Both run all the time, and in each phase they have their turns alternately, so that whatever else the machine does happens to both. Only
- * one is under load at a time.
+ * <p>Both run throughout, but only one is under load at a time. Their rounds alternate in each phase, so that
+ * background noise affects both equally.
  */
 public final class Comparison {
     private static final int LATER_WARM_UP_PART = 5;
@@ -28,12 +28,11 @@ public final class Comparison {
     private final Consumer<String> progress;
 
     /**
-     * A comparison.
+     * Creates a comparison.
      *
-     * @param options how much is measured
-     * @param time for measuring
-     * @param clock says when it began
-     * @param progress told in a line what happens
+     * @param time the monotonic clock for measurements
+     * @param clock provides the report's start time
+     * @param progress receives progress messages
      */
     public Comparison(RunOptions options, TimeSource time, InstantSource clock, Consumer<String> progress) {
         this.options = options;
@@ -42,7 +41,7 @@ public final class Comparison {
         this.progress = progress;
     }
 
-    /** A server, what it is called, and its namespace. */
+    /** One of the two servers, with its name and namespace. */
     private record Side(String name, RunningServer server, Target target, OptionalLong residentBefore) {
         ServerFacts facts() {
             return new ServerFacts(name, server.startUp(), residentBefore, server.residentBytes());
@@ -50,16 +49,16 @@ public final class Comparison {
     }
 
     /**
-     * Starts both, measures and ends them.
+     * Starts both servers, runs all phases, and stops the servers.
      *
-     * @param yardstick what the peer is, which decides about the aims
-     * @throws LoadException if one of them does not do what is asked of it; the message names it
+     * @param yardstick the kind of baseline, which determines the targets
+     * @throws LoadException if a server fails; the message names it
      */
     public Report run(ServerUnderTest subject, ServerUnderTest peer, Yardstick yardstick)
             throws LoadException, IOException, InterruptedException {
         Machine machine = Machine.look();
         var began = clock.instant();
-        // Else the first start would be charged with the first handshake of this process, whose code is still cold.
+        // Warm up this process's TLS code, so that its first handshake does not count toward a server's startup time.
         peer.start(time).close();
         try (RunningServer first = start(subject); RunningServer second = start(peer)) {
             Side a = side(subject, first);

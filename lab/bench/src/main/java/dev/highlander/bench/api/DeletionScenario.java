@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Creates by 16 clients, before and while another namespace is deleted.
+ * Measures create throughput with 16 clients, before and during the deletion of another namespace.
  *
- * <p>The load never pauses: the clients create ConfigMaps for a round, and then delete them unmeasured, so that the heap is the same
- * in every round. A round counts for the deletion only if the namespace still exists after it.
+ * <p>The load never pauses: the clients create ConfigMaps for a round, and then delete them unmeasured, so that the
+ * heap is the same in every round. A round counts for the deletion only if the namespace still exists after it.
  */
 final class DeletionScenario {
     private static final ObjectMapper JSON = new ObjectMapper();

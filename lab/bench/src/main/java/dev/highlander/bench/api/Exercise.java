@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Takes a server through all phases, unmeasured: what is recorded meanwhile, such as a start-up cache (JEP 514), then holds all that
- * requests need.
+ * Runs every kind of benchmark request against a server without measuring, so that an AOT cache (JEP 514) recorded
+ * meanwhile covers all request paths.
  */
 public final class Exercise {
     private static final int MOST_REQUESTS = 2_000;
@@ -21,11 +21,11 @@ public final class Exercise {
     private Exercise() {}
 
     /**
-     * Works a server; nothing is left on it afterwards.
+     * Runs the phases, and deletes the objects that they created.
      *
-     * @param kubeconfig the way to it, as an administrator
-     * @param each how long a phase lasts
-     * @throws LoadException if it does not do what is asked of it
+     * @param kubeconfig an administrator's kubeconfig
+     * @param each the duration of each phase
+     * @throws LoadException if a request fails
      */
     public static void run(Path kubeconfig, TimeSource time, Duration each)
             throws IOException, LoadException, InterruptedException {

@@ -6,22 +6,22 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What a phase came to on one server; each figure but the first is the median of its rounds.
+ * The results of one phase on one server. All values except the count are medians of the rounds.
  *
- * @param count how many requests were measured in all rounds
- * @param rate per second
- * @param p50 the median latency in milliseconds
- * @param p90 what nine of ten requests did not exceed, in milliseconds
- * @param p99 what 99 of 100 requests did not exceed, in milliseconds
- * @param max the longest, in milliseconds
- * @param processorMicros microseconds of a processor that the server took for a request; 0 if unknown. Less than anything else it depends
- *        on what else the machine does
+ * @param count the number of measured requests in all rounds
+ * @param rate requests per second
+ * @param p50 the median latency, in milliseconds
+ * @param p90 the 90th percentile, in milliseconds
+ * @param p99 the 99th percentile, in milliseconds
+ * @param max the maximum latency, in milliseconds
+ * @param processorMicros the server's CPU time per request, in microseconds, which is the value least affected by
+ *     background load; 0 if unknown
  */
 public record Figures(long count, double rate, double p50, double p90, double p99, double max,
         double processorMicros) {
     private static final double NANOS_PER_MILLI = 1e6;
 
-    /** The figures of some rounds, at least one. */
+    /** Summarizes one or more rounds. */
     static Figures of(List<Measured> rounds) {
         return new Figures(rounds.stream().mapToLong(round -> round.latencies().count()).sum(),
                 median(rounds, Measured::rate),

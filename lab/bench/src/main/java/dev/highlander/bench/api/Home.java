@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The namespace that a run makes for itself and takes away again. */
+/** A benchmark's temporary namespace, which is deleted on close. */
 public final class Home implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -18,9 +18,9 @@ public final class Home implements AutoCloseable {
     }
 
     /**
-     * Makes the namespace and waits until pods can be created in it, which takes its service account.
+     * Creates the namespace and its default ServiceAccount, and waits until pods can be created in it.
      *
-     * @throws LoadException if there is one of that name already: it may be somebody's
+     * @throws LoadException if the namespace already exists, since it may be in use
      */
     public static Home make(Target target) throws LoadException, InterruptedException {
         byte[] body = Shape
@@ -48,7 +48,10 @@ public final class Home implements AutoCloseable {
         }
     }
 
-    /** An API server by itself has no controller that makes it; where there is one, it may have been first. */
+    /**
+     * Creates the default ServiceAccount, since a standalone API server has no controller for that. A conflict means
+     * that a controller was faster.
+     */
     private void makeAccount() throws LoadException {
         Target.Reply reply = target.ask(BodySink.NOTHING, "POST", target.collection("serviceaccounts"), Shape.ascii(
                 "{\"apiVersion\":\"v1\",\"kind\":\"ServiceAccount\",\"metadata\":{\"name\":\"default\"}}"));

@@ -7,18 +7,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Where a run took place.
+ * The hardware and software on which a benchmark ran.
  *
- * @param processors as the JVM counts them
- * @param model of the processor; empty where unknown
- * @param memory in bytes
+ * @param processors the number of CPUs available to the JVM
+ * @param model the CPU model; empty if unknown
+ * @param memory the total memory, in bytes
  * @param system the operating system and its version
  * @param java the JVM and its version
- * @param disk the file system under the servers' folders
- * @param load the load average of the last minute before the run; negative where unknown
+ * @param disk the file system type of the servers' data directories
+ * @param load the one-minute load average before the run; negative if unknown
  */
 public record Machine(int processors, String model, long memory, String system, String java, String disk, double load) {
-    /** Looks around. */
+    /** Describes the current machine. */
     public static Machine look() {
         java.lang.management.OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         long memory = system instanceof com.sun.management.OperatingSystemMXBean more ? more.getTotalMemorySize() : 0;
@@ -46,7 +46,7 @@ public record Machine(int processors, String model, long memory, String system, 
         }
     }
 
-    /** Writes what it is into a report for programs. */
+    /** Adds these fields to a JSON report. */
     public void describe(ObjectNode node) {
         node.put("processors", processors()).put("model", model()).put("memoryBytes", memory())
                 .put("system", system()).put("java", java()).put("fileSystem", disk())

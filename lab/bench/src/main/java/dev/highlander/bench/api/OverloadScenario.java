@@ -143,7 +143,7 @@ final class OverloadScenario {
         return result.latencies(outcome).percentile(percentile) / 1e6;
     }
 
-    /** Counts what happens to the Leases. */
+    /** Counts the Leases acquired and lost. */
     private static final class Holder implements OwnershipListener {
         final CountDownLatch acquired = new CountDownLatch(LEASES);
         final AtomicInteger lost = new AtomicInteger();

@@ -1,22 +1,22 @@
 package dev.highlander.bench.api;
 
-/** What is measured, in this order. */
+/** The phases of the API benchmark, in the order in which they run. */
 public enum Phase {
-    /** ConfigMaps of 1 KiB, one at a time. */
+    /** One client creates ConfigMaps of 1 KiB. */
     CREATE_1("create-1", "create, 1 client", 1),
-    /** The same by 16 clients. */
+    /** 16 clients create ConfigMaps of 1 KiB. */
     CREATE_16("create-16", "create, 16 clients", 16),
-    /** The same by 64 clients. */
+    /** 64 clients create ConfigMaps of 1 KiB. */
     CREATE_64("create-64", "create, 64 clients", 64),
-    /** Pods that no scheduler takes. */
+    /** 16 clients create pods that are never scheduled. */
     PODS_16("pods-16", "create pods, 16 clients", 16),
-    /** ConfigMaps replaced, each client its own, by compare-and-swap. */
+    /** 16 clients each update their own ConfigMaps, with a resourceVersion precondition. */
     UPDATE_16("update-16", "update, 16 clients", 16),
-    /** Single ConfigMaps read at random. */
+    /** 16 clients get random ConfigMaps. */
     GET_16("get-16", "get, 16 clients", 16),
-    /** A whole collection read at once. */
+    /** 8 clients list a whole collection without pagination. */
     LIST_8("list-8", "list of 5,000, 8 clients", 8),
-    /** A write until all watchers have it. */
+    /** Measures the time from a write until all watchers have received it. */
     WATCH_1000("watch-1000", "seen by 1,000 watchers", 1);
 
     private final String id;
@@ -29,17 +29,17 @@ public enum Phase {
         this.clients = clients;
     }
 
-    /** What it is called in {@code --phases} and in JSON. */
+    /** The name in {@code --phases} and in JSON. */
     public String id() {
         return id;
     }
 
-    /** What it is called in the table. */
+    /** The label in the table. */
     public String title() {
         return title;
     }
 
-    /** How many clients write or read at once. */
+    /** The number of concurrent clients. */
     public int clients() {
         return clients;
     }

@@ -14,20 +14,19 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A phase on one server: what it needs is there between {@link #open} and {@link #close}. */
+/**
+ * The workload of one phase on one server. {@link #open} creates the objects that it needs, and {@link #close} deletes
+ * them.
+ */
 sealed interface PhaseWork extends AutoCloseable {
-    /**
-     * Loads the server once, first to warm it up, then for the record.
-     *
-     * @param warmUp how long the first part is
-     */
+    /** Runs a warm-up of the given length, followed by one measured round. */
     Measured round(Duration warmUp) throws LoadException, InterruptedException;
 
     /** Removes what the phase has left on the server. */
     @Override
     void close() throws LoadException;
 
-    /** Makes what a phase needs on a server. */
+    /** Prepares a phase on a server. */
     static PhaseWork open(Phase phase, Target target, RunOptions options) throws LoadException, InterruptedException {
         return switch (phase) {
             case CREATE_1, CREATE_16, CREATE_64 ->
@@ -42,13 +41,13 @@ sealed interface PhaseWork extends AutoCloseable {
         };
     }
 
-    /** Objects are made, and removed after each round so that every round begins with the same server. */
+    /** Creates objects, and deletes them after each round so that every round starts from the same state. */
     record Creating(Population population, int clients, Target target, RunOptions options) implements PhaseWork {
         @Override
         public Measured round(Duration warmUp) throws LoadException, InterruptedException {
             try (ClosedLoop loop = ClosedLoop.connect(target.endpoint(),
                     Collections.nCopies(clients, population.creator()), target.time())) {
-                // As many rounds as it takes: one alone ends with its objects, long before the time is over.
+                // Repeat until the warm-up time is over, since one run reaches its request limit much sooner.
                 long began = target.time().nanos();
                 for (Duration left = warmUp; left.isPositive(); left = warmUp.minus(target.time().since(began))) {
                     loop.run(left, options.mostRequests());
@@ -66,7 +65,7 @@ sealed interface PhaseWork extends AutoCloseable {
         }
     }
 
-    /** Objects that stay are read or replaced. */
+    /** Reads or updates a fixed set of objects. */
     record Looping(Population population, List<Script> scripts, Target target,
             RunOptions options) implements PhaseWork {
         private static final int OWN_OBJECTS = 16;
@@ -114,7 +113,7 @@ sealed interface PhaseWork extends AutoCloseable {
         public Measured round(Duration warmUp) throws LoadException, InterruptedException {
             try (ClosedLoop loop = ClosedLoop.connect(target.endpoint(), scripts, target.time())) {
                 loop.run(warmUp, Integer.MAX_VALUE);
-                // Nothing grows here, so time alone ends it.
+                // These requests create nothing, so the round needs no request limit.
                 return target.metered(() -> loop.run(options.longest(), Integer.MAX_VALUE));
             }
         }
@@ -125,7 +124,7 @@ sealed interface PhaseWork extends AutoCloseable {
         }
     }
 
-    /** Watches are opened for each round; the writes follow each other. */
+    /** Opens the watches for each round, and then writes sequentially. */
     record Watching(Population population, Target target, RunOptions options) implements PhaseWork {
         private static final int WARM_UP_WRITES = 20;
         private static final int MOST_WRITES = 1_000;

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
-/** Objects {@code prefix0}, {@code prefix1} … of one shape, made and removed by many clients at once. */
+/**
+ * A set of identical objects named {@code prefix0}, {@code prefix1} and so on, which concurrent clients create and
+ * delete.
+ */
 final class Population implements AutoCloseable {
     private static final int CLIENTS = 16;
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -34,22 +37,22 @@ final class Population implements AutoCloseable {
         return prefix;
     }
 
-    /** A client that adds to it. */
+    /** A client script that creates objects. */
     Script creator() {
         return new Scripts.Create(shape, collection(), prefix, size);
     }
 
-    /** A client that removes from it. */
+    /** A client script that deletes objects. */
     Script deleter() {
         return new Scripts.Delete(collection(), prefix, size);
     }
 
-    /** Makes it larger, not measured. */
+    /** Creates more objects, without measuring. */
     void grow(int by) throws LoadException, InterruptedException {
         run(target, creator(), by, prefix);
     }
 
-    /** Removes all of it. */
+    /** Deletes all objects. */
     void clear() throws LoadException, InterruptedException {
         int present = size.get();
         if (present > 0) {

@@ -4,20 +4,19 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a run came to.
+ * The results of an API benchmark.
  *
- * @param began when, by the wall clock
- * @param machine where
- * @param options how
- * @param subject the server that was measured
- * @param peer the one that it is compared with
- * @param yardstick what that one is
- * @param phases in the order of measuring
+ * @param began the start time
+ * @param machine the machine on which it ran
+ * @param options the run's settings
+ * @param subject the server under test
+ * @param peer the baseline server
+ * @param yardstick the kind of baseline
+ * @param phases the results, in the order of measurement
  */
 public record Report(Instant began, Machine machine, RunOptions options, ServerFacts subject, ServerFacts peer,
         Yardstick yardstick,
         List<PhaseResult> phases) {
-    /** Copies the list. */
     public Report {
         phases = List.copyOf(phases);
     }

@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
-/** A report for programs: times in milliseconds unless their name says otherwise, memory in bytes. */
+/**
+ * Formats an API benchmark's report as JSON. Times are in milliseconds unless the key says otherwise, and memory is in
+ * bytes.
+ */
 public final class ReportJson {
     private static final ObjectMapper JSON = new ObjectMapper();
 

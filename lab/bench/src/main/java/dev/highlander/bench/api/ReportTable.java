@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** A report for people. */
+/** Formats an API benchmark's report as a text table. */
 public final class ReportTable {
     private static final double MEBI = 1 << 20;
 
@@ -14,7 +14,7 @@ public final class ReportTable {
 
     private ReportTable() {}
 
-    /** The table, each line ended. */
+    /** Returns the table, ending with a line break. */
     public static String of(Report report) {
         ReportTable table = new ReportTable();
         table.machine(report.machine());

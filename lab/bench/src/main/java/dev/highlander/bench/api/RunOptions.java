@@ -4,17 +4,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How much is measured.
+ * The settings of an API benchmark.
  *
- * @param phases which, in the order of {@link Phase}; not empty
- * @param rounds how often each server has its turn in a phase, 1 or more
- * @param warmUp unmeasured load before the first round of a phase; a fifth of it before each other round
- * @param longest how long a round lasts at most
- * @param mostRequests how many requests a round has at most, so that what it creates stays bounded
- * @param seeded how many objects there are to get
- * @param listed how many objects a list has
- * @param watchers how many watchers there are
- * @param namespace where everything happens; made first and deleted at the end
+ * @param phases the phases, which run in the order of {@link Phase}; not empty
+ * @param rounds the rounds per server and phase; at least 1
+ * @param warmUp the warm-up before a phase's first round; later rounds get a fifth of it
+ * @param longest the maximum duration of a round
+ * @param mostRequests the maximum number of creates in a round, which bounds the stored data
+ * @param seeded the number of objects in the get phase
+ * @param listed the number of objects in the list phase
+ * @param watchers the number of watchers
+ * @param namespace the namespace to use, which is created first and deleted at the end
  */
 public record RunOptions(List<Phase> phases, int rounds, Duration warmUp, Duration longest, int mostRequests,
         int seeded,
@@ -24,7 +24,7 @@ public record RunOptions(List<Phase> phases, int rounds, Duration warmUp, Durati
     private static final int LISTED = 5_000;
     private static final int WATCHERS = 1_000;
 
-    /** Checks the figures. */
+    /** Sorts the phases and validates the counts. */
     public RunOptions {
         phases = phases.stream().distinct().sorted().toList();
         if (phases.isEmpty() || rounds < 1 || mostRequests < 1 || seeded < 1 || listed < 1 || watchers < 1) {
@@ -32,7 +32,7 @@ public record RunOptions(List<Phase> phases, int rounds, Duration warmUp, Durati
         }
     }
 
-    /** The run whose figures can be compared with others'. */
+    /** Options with the standard sizes, so that results are comparable between runs. */
     public static RunOptions of(List<Phase> phases, int rounds, Duration warmUp, Duration longest, String namespace) {
         return new RunOptions(phases, rounds, warmUp, longest, MOST_REQUESTS, SEEDED, LISTED, WATCHERS, namespace);
     }

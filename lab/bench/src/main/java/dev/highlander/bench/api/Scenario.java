@@ -15,11 +15,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** A measurement of all of {@code up} under stress, against the same server without it. */
+/** A stress test of a whole {@code highlander up} cluster, compared with the same cluster without the stress. */
 public enum Scenario {
-    /** Creates while a large namespace is deleted. */
+    /** Measures creates while a large namespace is being deleted. */
     DELETION,
-    /** Ten times the load that the server can serve. */
+    /** Offers ten times the server's peak request rate. */
     OVERLOAD;
 
     private static final int NODES = 100;
@@ -32,7 +32,7 @@ public enum Scenario {
     /**
      * Starts a cluster, measures it, and stops it.
      *
-     * @param flags of the cluster's JVM
+     * @param flags the cluster's JVM flags
      * @param quick whether to use a quarter of the objects, or of the time
      * @param folder the cluster's data directory; the caller removes it
      */

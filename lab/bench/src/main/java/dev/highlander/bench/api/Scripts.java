@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
-/** What the clients of each phase ask. */
+/** The request generators of the API benchmark's phases. */
 final class Scripts {
     private static final byte[] REVISION = ascii("\"resourceVersion\":\"");
 
@@ -43,7 +43,7 @@ final class Scripts {
         }
     }
 
-    /** Deletes the objects of {@link Create}, from the last one. */
+    /** Deletes the objects of {@link Create}, in reverse order. */
     record Delete(String collection, String prefix, AtomicInteger sequence) implements Script {
         @Override
         public void next(RequestBuffer request) {
@@ -56,7 +56,7 @@ final class Scripts {
         }
     }
 
-    /** Asks for the same path again and again. */
+    /** Gets the same path repeatedly. */
     record Read(String path) implements Script {
         @Override
         public void next(RequestBuffer request) {
@@ -82,7 +82,7 @@ final class Scripts {
         }
     }
 
-    /** Replaces objects that are this client's own, one after the other, each time at the revision of the answer before. */
+    /** Updates this client's own objects in turn, each with the resourceVersion from its previous response. */
     static final class Update implements Script {
         private final String collection;
         private final String[] names;
@@ -97,7 +97,7 @@ final class Scripts {
             this.revisions = new byte[count][];
             for (int i = 0; i < count; i++) {
                 names[i] = prefix + (first + i);
-                // Empty: whatever is there now.
+                // An empty resourceVersion makes the first update unconditional.
                 revisions[i] = new byte[0];
             }
         }

@@ -8,12 +8,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A server as a process.
+ * A server's startup time and memory use.
  *
- * @param name what it is called
- * @param startUp from its start until it was ready; empty if it ran already
- * @param residentBefore memory in bytes when it was ready; empty if unknown
- * @param residentAfter memory in bytes after all phases; empty if unknown
+ * @param name its name in the report
+ * @param startUp the time from launch to readiness; empty for an external server
+ * @param residentBefore its RSS in bytes when it became ready; empty if unknown
+ * @param residentAfter its RSS in bytes after all phases; empty if unknown
  */
 public record ServerFacts(String name, Optional<Duration> startUp, OptionalLong residentBefore,
         OptionalLong residentAfter) {
@@ -21,7 +21,7 @@ public record ServerFacts(String name, Optional<Duration> startUp, OptionalLong 
     private static final double START_UP_AIM = 1.5;
     private static final double RESIDENT_AIM = 500;
 
-    /** What we want to reach with our own server. */
+    /** The startup and memory targets, which apply only to Highlander's server. */
     public List<Aim> aims() {
         List<Aim> aims = new ArrayList<>();
         if (OURS.contains(name)) {

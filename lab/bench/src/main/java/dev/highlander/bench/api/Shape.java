@@ -2,7 +2,7 @@ package dev.highlander.bench.api;
 
 import java.nio.charset.StandardCharsets;
 
-/** A kind of object that is created, all alike but for their names. */
+/** A JSON template for objects that differ only in their names. */
 final class Shape {
     /** The size of a ConfigMap's value in bytes. */
     private static final int VALUE = 1024;
@@ -13,7 +13,7 @@ final class Shape {
             ascii("{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\""),
             ascii("\"},\"data\":{\"value\":\"" + PADDING + "\"}}"));
 
-    /** Pods that wait for a scheduler that there is not. */
+    /** Pods that name a nonexistent scheduler, and so stay pending. */
     static final Shape POD = new Shape("pods",
             ascii("{\"apiVersion\":\"v1\",\"kind\":\"Pod\",\"metadata\":{\"name\":\""),
             ascii("""
@@ -31,17 +31,17 @@ final class Shape {
         this.after = after;
     }
 
-    /** The last part of its collection's path. */
+    /** The plural resource name. */
     String resource() {
         return resource;
     }
 
-    /** What comes before the name; not to be changed. */
+    /** The JSON before the name. Callers must not modify it. */
     byte[] before() {
         return before;
     }
 
-    /** What comes after the name; not to be changed. */
+    /** The JSON after the name. Callers must not modify it. */
     byte[] after() {
         return after;
     }

@@ -13,21 +13,21 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A namespace of a server.
+ * The server and namespace to which a benchmark sends requests.
  *
  * @param endpoint the server
- * @param namespace its name
- * @param time for measuring
- * @param processorTime how much of the processors the server has taken since its start, if that can be known
+ * @param namespace the namespace
+ * @param time the monotonic clock for measurements
+ * @param processorTime the server's total CPU time, if available
  */
 public record Target(Endpoint endpoint, String namespace, TimeSource time, Supplier<Optional<Duration>> processorTime) {
-    /** A run of load. */
+    /** A measurement to run against the server. */
     @FunctionalInterface
     public interface Load {
         Measured run() throws LoadException, InterruptedException;
     }
 
-    /** Runs a load, and adds what the server took for it. */
+    /** Runs a measurement, and adds the CPU time that the server used during it. */
     public Measured metered(Load load) throws LoadException, InterruptedException {
         Optional<Duration> before = processorTime.get();
         Measured measured = load.run();
@@ -42,10 +42,10 @@ public record Target(Endpoint endpoint, String namespace, TimeSource time, Suppl
         return "/api/v1/namespaces/" + namespace + "/" + resource;
     }
 
-    /** An answer: its status and the beginning of its body. */
+    /** A response's status code and the beginning of its body. */
     public record Reply(int status, String start) {}
 
-    /** One request on a connection of its own. */
+    /** Sends one request on a new connection. */
     public Reply ask(BodySink sink, String method, String path, byte[]... body) throws LoadException {
         try (Connection connection = Connection.open(endpoint)) {
             connection.request().write(method, path, body);
@@ -57,7 +57,7 @@ public record Target(Endpoint endpoint, String namespace, TimeSource time, Suppl
         }
     }
 
-    /** One request that must succeed. */
+    /** Like {@link #ask}, but throws unless the response is successful. */
     public Reply demand(BodySink sink, String method, String path, byte[]... body) throws LoadException {
         Reply reply = ask(sink, method, path, body);
         if (reply.status() >= 300) {

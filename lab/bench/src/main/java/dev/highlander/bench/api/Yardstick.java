@@ -3,14 +3,17 @@ package dev.highlander.bench.api;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** What a server is measured beside, and what we want to reach beside it. All aims are ratios, the measured server's figure to the other's. */
+/**
+ * The baseline with which a server is compared. Each has its own performance targets, expressed as ratios to the
+ * baseline's results.
+ */
 public enum Yardstick {
-    /** What the machine and the libraries leave anybody. */
+    /** A minimal server, which shows the limit set by the hardware and the libraries. */
     BARE,
     /** kube-apiserver with its etcd. */
     KUBERNETES;
 
-    /** The aims of a phase; there may be none. */
+    /** The targets for a phase, if any. */
     List<Aim> aims(PhaseResult result) {
         return switch (this) {
             case BARE -> switch (result.phase()) {

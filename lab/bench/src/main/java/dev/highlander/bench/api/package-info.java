@@ -1,8 +1,8 @@
 /**
- * The same phases of load against a server and the bare one, in turns, and what came of it.
+ * The API server benchmark, which runs the same load against a server and a baseline in alternating rounds.
  *
- * <p>In: two {@link dev.highlander.bench.server.ServerUnderTest servers} and how long to measure. Out: a
- * {@link dev.highlander.bench.api.Report} with rates, latencies, their ratios and whether our aims are reached, as a table and as JSON.
+ * <p>It takes two {@linkplain dev.highlander.bench.server.ServerUnderTest servers}, and produces a
+ * {@link dev.highlander.bench.api.Report} with throughput, latencies, their ratios, and whether the targets are met.
  */
 @NullMarked
 package dev.highlander.bench.api;

@@ -11,7 +11,10 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** Requests to objects and back; each on a virtual thread that may block. */
+/**
+ * Routes the baseline server's HTTP requests to {@link BareObjects}. Each request runs on a virtual thread and may
+ * block.
+ */
 final class BareHandler extends Handler.Abstract {
     private static final int LIST_BUFFER = 256 << 10;
 
@@ -134,7 +137,7 @@ final class BareHandler extends Handler.Abstract {
         BareWatch watch = objects.watch(path);
         try {
             response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
-            // The client waits for the head, and there may be no event for long.
+            // Flush the headers now, since the client waits for them and the first event may take a long time.
             Content.Sink.write(response, false, ByteBuffer.allocate(0));
             for (byte[] event = watch.next(); event.length > 0; event = watch.next()) {
                 Content.Sink.write(response, false, ByteBuffer.wrap(event));

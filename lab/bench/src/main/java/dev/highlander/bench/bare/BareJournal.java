@@ -13,9 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * One file, one thread, one fsync for all that waits.
+ * The baseline server's write-ahead log: one file and one writer thread, with group commit.
  *
- * <p>It writes zeros ahead of the records, as our own journal does: an fsync that does not change the file's length is cheaper.
+ * <p>Like Highlander's journal, it preallocates the file with zeros, because an fsync is cheaper if the file's length
+ * does not change.
  */
 final class BareJournal implements AutoCloseable {
     private static final int MOST_AT_ONCE = 1024;
@@ -24,12 +25,12 @@ final class BareJournal implements AutoCloseable {
     private final FileChannel file;
     private final BlockingQueue<Waiting> inbox = new ArrayBlockingQueue<>(MOST_AT_ONCE);
     private final Thread writer;
-    /** Used by the writer alone. */
+    /** Confined to the writer thread. */
     private ByteBuffer batch = ByteBuffer.allocateDirect(1 << 20);
     private long position;
     private long allocated;
 
-    /** A record and what is to be done once it is on the disk. */
+    /** A pending record, and the action to run once it is durable. */
     private static final class Waiting {
         final byte[] bytes;
         final Runnable publish;

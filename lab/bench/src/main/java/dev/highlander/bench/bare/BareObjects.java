@@ -17,7 +17,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Objects as their JSON bytes by path, durable before they can be seen, and those who watch. */
+/**
+ * The baseline server's store: serialized JSON objects by path, and their watches. A write becomes visible only once it
+ * is durable.
+ */
 final class BareObjects implements AutoCloseable {
     private final ObjectMapper json = new ObjectMapper();
     private final BareJournal journal;
@@ -32,10 +35,10 @@ final class BareObjects implements AutoCloseable {
     }
 
     /**
-     * Keeps a new object.
+     * Stores a new object.
      *
-     * @param collection the path of its collection, with a slash at the end
-     * @return the object as it is kept, or null if there is one of its name
+     * @param collection the path of its collection, with a trailing slash
+     * @return the stored object, or null if the name is taken
      */
     byte @Nullable [] create(String collection, byte[] body) throws IOException, InterruptedException {
         ObjectNode object = tree(body);
@@ -49,7 +52,7 @@ final class BareObjects implements AutoCloseable {
         return commit(collection, key, object, "ADDED");
     }
 
-    /** Puts an object in the place of the one at its path; null if there is none. */
+    /** Replaces an object. Returns null if it does not exist. */
     byte @Nullable [] update(String collection, String key, byte[] body) throws IOException, InterruptedException {
         if (!objects.containsKey(key)) {
             return null;
@@ -75,7 +78,7 @@ final class BareObjects implements AutoCloseable {
         return bytes;
     }
 
-    /** Removes the object at a path and, of a namespace, all that is in it; false if there is none. */
+    /** Deletes an object or a namespace with its contents. Returns false if it does not exist. */
     boolean delete(String collection, String key) throws IOException, InterruptedException {
         byte[] before = objects.get(key);
         if (before == null) {
@@ -104,7 +107,7 @@ final class BareObjects implements AutoCloseable {
         return revision.get();
     }
 
-    /** Follows a collection from now on, until {@link #forget}. */
+    /** Starts a watch on a collection. {@link #forget} removes it. */
     BareWatch watch(String collection) {
         BareWatch watch = new BareWatch();
         watches.computeIfAbsent(collection, c -> new CopyOnWriteArrayList<>()).add(watch);

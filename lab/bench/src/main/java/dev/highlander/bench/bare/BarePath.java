@@ -2,7 +2,7 @@ package dev.highlander.bench.bare;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a request's path means. */
+/** A parsed request path. */
 sealed interface BarePath {
     /** A collection; {@code path} ends with a slash. */
     record InCollection(String path) implements BarePath {}
@@ -10,7 +10,7 @@ sealed interface BarePath {
     /** An object of a collection. */
     record OfObject(String collection, String path) implements BarePath {}
 
-    /** Nothing that is served. */
+    /** An unsupported path. */
     record Unknown() implements BarePath {}
 
     /** Reads {@code /api/v1/namespaces[/NAMESPACE[/RESOURCE[/NAME]]]}. */

@@ -25,7 +25,10 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.VirtualThreadPool;
 
-/** The bare server; see the package. It begins empty each time. */
+/**
+ * A minimal API server that stores and serves objects without validation, as the baseline of the API benchmark. It
+ * always starts empty.
+ */
 public final class BareServer implements AutoCloseable {
     private static final char[] NO_PASSWORD = new char[0];
 
@@ -42,9 +45,9 @@ public final class BareServer implements AutoCloseable {
     }
 
     /**
-     * Runs it until the process is told to end.
+     * Runs the server until the process is terminated.
      *
-     * @param arguments a directory and a port, 0 for any that is free
+     * @param arguments a directory and a port, or 0 for any free port
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         if (arguments.length != 2) {
@@ -60,12 +63,12 @@ public final class BareServer implements AutoCloseable {
     }
 
     /**
-     * Starts it on loopback.
+     * Starts the server on loopback.
      *
-     * @param directory for the journal, the certificates and {@code kubeconfig}; made if need be
-     * @param port 0 for any that is free
-     * @param clock for creation times
-     * @throws IOException if the directory or the port can't be used
+     * @param directory holds the journal, the certificates and {@code kubeconfig}; created if necessary
+     * @param port 0 for any free port
+     * @param clock provides creation timestamps
+     * @throws IOException if the directory or the port cannot be used
      */
     public static BareServer start(Path directory, int port, InstantSource clock) throws IOException {
         Files.createDirectories(directory);
@@ -84,13 +87,16 @@ public final class BareServer implements AutoCloseable {
                     pki.client("admin", "bench", List.of("system:masters"))).write(kubeconfig);
             return new BareServer(server, connector, objects, kubeconfig);
         } catch (Exception e) {
-            // Jetty's start declares them all; whatever it was, it ends the start.
+            // Jetty's start() declares Exception.
             objects.close();
             throw new IOException("the bare server cannot start on port " + port + ": " + e.getMessage(), e);
         }
     }
 
-    /** The same threads as our server's: a selector and readers on platform threads, each request on a virtual one. */
+    /**
+     * The same threading as Highlander's API server: platform threads for the selector and reads, and a virtual thread
+     * per request.
+     */
     private static QueuedThreadPool threads() {
         VirtualThreadPool exchanges = new VirtualThreadPool(0);
         exchanges.setName("bare-exchange");
@@ -110,7 +116,7 @@ public final class BareServer implements AutoCloseable {
         SslConnectionFactory secure = new SslConnectionFactory(secrets(tls), http.getProtocol());
         ServerConnector connector = new ServerConnector(server, 0, 1, secure, http);
         connector.setAcceptQueueSize(1024);
-        // Watches are silent for as long as the run needs for its other phases.
+        // Watches can be idle while other phases run.
         connector.setIdleTimeout(600_000);
         return connector;
     }
@@ -142,12 +148,12 @@ public final class BareServer implements AutoCloseable {
         return connector.getLocalPort();
     }
 
-    /** How to reach it, for clients. */
+    /** The kubeconfig for clients. */
     public Path kubeconfig() {
         return kubeconfig;
     }
 
-    /** Ends watches and connections. */
+    /** Stops the server, and closes its watches and connections. */
     @Override
     public void close() {
         try {
@@ -155,7 +161,7 @@ public final class BareServer implements AutoCloseable {
             server.stop();
             objects.close();
         } catch (Exception e) {
-            // Jetty's stop declares them all; it is the end of a measurement and nothing is kept.
+            // Jetty's stop() declares Exception.
             throw new IllegalStateException("the bare server did not stop", e);
         }
     }

@@ -3,7 +3,7 @@ package dev.highlander.bench.bare;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
-/** Events on their way to one watcher; one that is too slow for its queue is ended. */
+/** One watcher's event queue. The watch is closed if the queue overflows. */
 final class BareWatch {
     private static final int MOST = 1000;
     private static final byte[] END = new byte[0];
@@ -24,7 +24,7 @@ final class BareWatch {
         events.offer(END);
     }
 
-    /** Waits for the next event; empty if there will be none. */
+    /** Waits for the next event. Returns an empty array once the watch is closed. */
     byte[] next() throws InterruptedException {
         return ended && events.isEmpty() ? END : events.take();
     }

@@ -1,9 +1,8 @@
 /**
- * The limit: what an API server could do if it did nothing but carry objects.
+ * The baseline of the API benchmark: a minimal server that shows how fast storing and serving objects can be.
  *
- * <p>In: requests of the shape of Kubernetes' API, over TLS and HTTP/1.1. Out: durable objects, lists and watches. Jetty, virtual
- * threads, a JSON tree per object, one journal with group commit, a sorted map; no checks, no history, no conflicts, no restart. It exists to
- * be compared with.
+ * <p>It serves Kubernetes-style writes, gets, lists and watches over TLS and HTTP/1.1, using Jetty, virtual threads, a
+ * sorted map and a journal with group commit. It has no validation, watch history, optimistic concurrency or recovery.
  */
 @NullMarked
 package dev.highlander.bench.bare;

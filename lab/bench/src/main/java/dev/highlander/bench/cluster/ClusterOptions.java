@@ -3,16 +3,15 @@ package dev.highlander.bench.cluster;
 import java.util.List;
 
 /**
- * How a cluster is measured.
+ * The settings of the cluster benchmark.
  *
- * @param nodes how many simulated nodes it has
- * @param pods how many pods are bound
- * @param replicas of the Deployment; 0 for none
- * @param total how many pods there are before the {@code pods} that are measured
- * @param flags of the cluster's JVM
+ * @param nodes the number of simulated nodes
+ * @param pods the number of pods whose scheduling is measured
+ * @param replicas the Deployment's replicas; 0 for no Deployment
+ * @param total the number of pods that exist before the measured ones are created
+ * @param flags the cluster's JVM flags
  */
 public record ClusterOptions(int nodes, int pods, int replicas, int total, List<String> flags) {
-    /** Copies the flags. */
     public ClusterOptions {
         flags = List.copyOf(flags);
     }

@@ -14,51 +14,50 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a run came to.
+ * A benchmark's results as a list of named values.
  *
- * @param began when, by the wall clock
- * @param machine where
- * @param setting how, in a sentence
- * @param options how, for programs
- * @param rows what was found, in the order of measuring
+ * @param began the start time
+ * @param machine the machine on which it ran
+ * @param setting a sentence that describes the setup, for the table
+ * @param options the settings, for the JSON
+ * @param rows the results, in the order of measurement
  */
 public record ClusterReport(Instant began, Machine machine, String setting,
         Map<String, Integer> options, List<Row> rows) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Copies the rows. */
     public ClusterReport {
         options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
         rows = List.copyOf(rows);
     }
 
     /**
-     * One figure.
+     * One measured value.
      *
-     * @param id for programs
-     * @param what for people
-     * @param value what was found
-     * @param unit of the value; empty for ratios
-     * @param aim what is wanted; empty where nothing is
+     * @param id its stable identifier in the JSON
+     * @param what its label in the table
+     * @param value the value
+     * @param unit its unit; empty for ratios
+     * @param aim its target, if any
      */
     public record Row(String id, String what, double value, String unit, Optional<Aim> aim) {
-        /** A figure without an aim. */
+        /** A row without a target. */
         public static Row of(String id, String what, double value, String unit) {
             return new Row(id, what, value, unit, Optional.empty());
         }
 
-        /** The same with an aim. */
+        /** Returns a copy with a minimum as its target. */
         public Row atLeast(double bound) {
             return new Row(id, what, value, unit, Optional.of(new Aim(what, value, bound, true, unit)));
         }
 
-        /** The same with an aim. */
+        /** Returns a copy with a maximum as its target. */
         public Row atMost(double bound) {
             return new Row(id, what, value, unit, Optional.of(new Aim(what, value, bound, false, unit)));
         }
     }
 
-    /** For people. */
+    /** Formats the report as a text table. */
     public String table() {
         StringBuilder text = new StringBuilder();
         text.append(String.format(Locale.ROOT, "%d processors%s, %.0f GiB, %s, load %.1f before the run%n",
@@ -73,12 +72,12 @@ public record ClusterReport(Instant began, Machine machine, String setting,
         return text.toString();
     }
 
-    /** For programs. */
+    /** Formats the report as JSON. */
     public String json() {
         return tree().toPrettyString();
     }
 
-    /** The same as a tree, for who has more to say. */
+    /** The JSON as a tree, to which callers can add fields. */
     public ObjectNode tree() {
         ObjectNode root = JSON.createObjectNode();
         root.put("began", began.toString());

@@ -31,12 +31,15 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** One cluster after the other in one folder: the first begins empty, the second takes up what the first left. */
+/**
+ * Runs the cluster benchmark. It measures startup, scheduling, a Deployment and memory on a new cluster, and then a
+ * restart with the same data.
+ */
 public final class ClusterRun {
     private static final int CLIENTS = 16;
     private static final int CREATED_ONLY = 2000;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** Each event of a watch begins so; the watch's selector says what is counted. */
+    /** The prefix of a watch event for an object that starts to match the watch's selector. */
     private static final String ADDED = "{\"type\":\"ADDED\"";
     private static final double MEBI = 1 << 20;
 
@@ -50,10 +53,10 @@ public final class ClusterRun {
     private final Instant began;
 
     /**
-     * A run.
+     * Prepares a run.
      *
-     * @param folder where the clusters keep everything; the caller removes it
-     * @param progress told in a line what happens
+     * @param folder the cluster's data directory; the caller removes it
+     * @param progress receives progress messages
      */
     public ClusterRun(ClusterOptions options, Path folder, TimeSource time, InstantSource clock,
             Consumer<String> progress) {
@@ -65,7 +68,7 @@ public final class ClusterRun {
         this.began = this.clock.instant();
     }
 
-    /** What was found until now. */
+    /** The results so far. */
     public ClusterReport report() {
         synchronized (rows) {
             Map<String, Integer> how = new LinkedHashMap<>();
@@ -108,9 +111,10 @@ public final class ClusterRun {
     }
 
     /**
-     * Takes a cluster that runs already, and has its kubeconfig in the folder, through the first pods and the Deployment. They stay there.
+     * Creates the initial pods and the Deployment in a running cluster whose kubeconfig is in the data directory. They
+     * are not deleted afterwards.
      *
-     * @throws LoadException if its nodes or the pods are not ready within two minutes
+     * @throws LoadException if the nodes or the pods are not ready within two minutes
      */
     public void exercise() throws LoadException, IOException, InterruptedException {
         Endpoint endpoint = KubeconfigFile.read(folder.resolve("kubeconfig"), null);
@@ -129,7 +133,7 @@ public final class ClusterRun {
         server.startUp().ifPresent(took -> rows.add(Row.of(id, what, seconds(took), "s")));
     }
 
-    /** Pods that nobody binds: what the API server alone can do on this machine now, to compare the rest with. */
+    /** Measures the creation of pods that are never scheduled, as a baseline for the API server alone. */
     private double create(RunningServer server) throws LoadException, InterruptedException {
         progress.accept("creating " + CREATED_ONLY + " pods that no scheduler looks at");
         Target target = target(server, "unbound");
@@ -192,7 +196,7 @@ public final class ClusterRun {
         }
     }
 
-    /** The first pods of a cluster's life, while the JVM's compilers take a good part of the processors. */
+    /** Creates the initial pods, while the JIT compilers still use much of the CPU. */
     private void fill(RunningServer server) throws LoadException, InterruptedException {
         int first = options.total() - options.replicas();
         if (first > 0) {

@@ -15,8 +15,8 @@ public final class GrowthReport {
     private static final double MEBI = 1 << 20;
 
     /**
-     * The figures that are compared. The JIT compilers and the empty server cost about the same at any size, and so flatter the ratios that
-     * include them.
+     * The values that are compared between sizes. The JIT compilers and the empty server cost about the same at any
+     * size, so ratios that include them understate the growth.
      */
     private static final List<Figure> PER_POD = List.of(
             new Figure("cpu", "CPU per pod", "ms", one -> one.millisPerPod(one.cpu().total())),
@@ -54,7 +54,7 @@ public final class GrowthReport {
         this.samples = List.copyOf(samples);
     }
 
-    /** For the table and the JSON. */
+    /** The results as rows for the table and the JSON. */
     public ClusterReport figures() {
         List<Row> rows = new ArrayList<>();
         for (GrowthSample sample : samples) {

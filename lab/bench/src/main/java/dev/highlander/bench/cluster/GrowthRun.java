@@ -46,7 +46,7 @@ public final class GrowthRun {
     private static final int MAX_WARM_UP_NAMESPACES = 20;
     private static final int NAMESPACES_IN_FLIGHT = 4;
     private static final int PROGRESS_EVERY = 25;
-    /** For statuses, endpoints and events to follow the last pod. */
+    /** The time for statuses, endpoints and events to settle after the last pod starts. */
     private static final Duration SETTLE = Duration.ofSeconds(3);
     /** The period of lease renewals and of the pod garbage collector. */
     private static final Duration IDLE = Duration.ofSeconds(20);
@@ -64,9 +64,9 @@ public final class GrowthRun {
     /**
      * Prepares a run.
      *
-     * @param sizes numbers of nodes, ascending: multiples of {@link #NODES_PER_NAMESPACE}, from {@link #MIN_NODES}
-     * @param flags of the servers' JVMs
-     * @param folder where the clusters keep everything; the caller removes it
+     * @param sizes the node counts, ascending: multiples of {@link #NODES_PER_NAMESPACE}, at least {@link #MIN_NODES}
+     * @param flags the servers' JVM flags
+     * @param folder the parent of the clusters' data directories; the caller removes it
      */
     public GrowthRun(List<Integer> sizes, List<String> flags, Path folder, TimeSource time, InstantSource clock,
             Consumer<String> progress) {

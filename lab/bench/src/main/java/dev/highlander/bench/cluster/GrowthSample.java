@@ -3,13 +3,13 @@ package dev.highlander.bench.cluster;
 import java.time.Duration;
 
 /**
- * What was measured in a cluster of one size.
+ * The measurements for one cluster size.
  *
- * @param elapsed from the first namespace until all pods ran
- * @param cpu what the server took in that time
+ * @param elapsed the time from the first namespace until all pods were running
+ * @param cpu the server's CPU time in that period
  * @param idleCores the server's CPU use afterwards, without the JIT compilers
- * @param empty the server with its nodes but no pods
- * @param full the server with all pods
+ * @param empty the server's memory with its nodes but no pods
+ * @param full the server's memory with all pods
  */
 record GrowthSample(int nodes, int pods, Duration elapsed, Cpu cpu, double idleCores, Memory empty, Memory full) {
     /** CPU time; {@code compiler} and {@code collector} are parts of {@code total}. */

@@ -15,7 +15,7 @@ final class Waits {
 
     private Waits() {}
 
-    /** Until so many nodes are ready. A node that is not ready, or was not until now, carries a taint that says so. */
+    /** Waits until this many nodes are registered and none has the not-ready taint. */
     static void forNodes(Target target, int count) throws LoadException, InterruptedException {
         long begin = target.time().nanos();
         while (true) {
@@ -36,7 +36,7 @@ final class Waits {
         }
     }
 
-    /** Until a collection is empty. */
+    /** Waits until a collection is empty. */
     static void untilEmpty(Target target, String collection) throws LoadException, InterruptedException {
         long begin = target.time().nanos();
         while (true) {

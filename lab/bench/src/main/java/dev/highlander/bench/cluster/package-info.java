@@ -1,8 +1,8 @@
 /**
- * How a whole cluster does with many nodes: pods bound, a Deployment rolled out, memory, starts; and how the cost of a pod grows with the cluster.
+ * The cluster benchmark: scheduling throughput, a Deployment's rollout, memory, startup time, and how the cost per pod
+ * grows with the cluster.
  *
- * <p>In: the options of {@code bench cluster}. Out: a report. The cluster is {@code up} with simulated nodes, in a process of its own; this
- * process is the user who creates things and watches.
+ * <p>The cluster is {@code highlander up} with simulated nodes, in a child process. The benchmark acts as its client.
  */
 @NullMarked
 package dev.highlander.bench.cluster;

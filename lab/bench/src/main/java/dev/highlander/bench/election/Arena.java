@@ -14,11 +14,14 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Two contenders for one lease of a store, a witness, and perhaps a network of its own for each contender. */
+/**
+ * The test setup of an election: two contender processes that compete for one lease, a witness that records their
+ * writes, and optionally a fault proxy for each contender.
+ */
 public final class Arena implements AutoCloseable {
-    /** How long anything may take that does take place: a machine may be very busy. */
+    /** The timeout for events that must happen, generous enough for a very busy machine. */
     public static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** An owner that has done nothing for so long is not acting at present. */
+    /** An owner counts as active if it has written within this time. */
     private static final Duration PRESENT = Duration.ofMillis(250);
 
     private final Plan plan;
@@ -28,24 +31,23 @@ public final class Arena implements AutoCloseable {
     private final Seat second;
 
     /**
-     * What is contended for, and how.
+     * The configuration of an arena.
      *
-     * @param store where the leases are
-     * @param proxied whether each contender reaches it by a {@link FaultProxy} of its own; only if it has a
-     *            {@link StoreAddress#socket()}. Some stores notice a proxy and do without what it hides
-     * @param options of the contenders but for their names
-     * @param flags of their JVMs
-     * @param folder where they log
-     * @param program what each of them runs
+     * @param store the lease store
+     * @param proxied whether each contender connects through its own {@link FaultProxy}, which requires a
+     *     {@link StoreAddress#socket()}; some stores detect a proxy and disable features that need a direct connection
+     * @param options the contenders' options, except for their names
+     * @param flags their JVM flags
+     * @param folder their log directory
+     * @param program the program that they run
      */
     public record Plan(StoreAddress store, boolean proxied, ContenderOptions options, List<String> flags, Path folder,
             ContenderProgram program) {
-        /** Copies the list. */
         public Plan {
             flags = List.copyOf(flags);
         }
 
-        /** With our own contenders. */
+        /** A plan for Highlander's own contenders. */
         public Plan(StoreAddress store, boolean proxied, ContenderOptions options, List<String> flags, Path folder) {
             this(store, proxied, options, flags, folder, ContenderProgram.ours());
         }
@@ -59,7 +61,7 @@ public final class Arena implements AutoCloseable {
         this.second = new Seat("b");
     }
 
-    /** A contender's place: its name, its network, and whoever sits there. */
+    /** A slot for one contender. Its name and proxy stay the same when the process is restarted. */
     public final class Seat {
         private final String name;
         private final @Nullable FaultProxy network;
@@ -81,7 +83,7 @@ public final class Arena implements AutoCloseable {
             return name;
         }
 
-        /** Its network. Only in an arena with proxies. */
+        /** The contender's fault proxy. Requires an arena with proxies. */
         public FaultProxy network() {
             if (network == null) {
                 throw new IllegalStateException("contender " + name + " has no proxy");
@@ -89,7 +91,7 @@ public final class Arena implements AutoCloseable {
             return network;
         }
 
-        /** Who sits there. */
+        /** The current contender process. */
         public ContenderProcess contender() {
             if (contender == null) {
                 throw new IllegalStateException("contender " + name + " has not been started");
@@ -97,7 +99,7 @@ public final class Arena implements AutoCloseable {
             return contender;
         }
 
-        /** Lets a new contender of that name take the place. The old one is ended without a word if it has not ended. */
+        /** Starts a new contender process, killing the previous one if it is still running. */
         public void start() throws IOException {
             if (contender != null) {
                 contender.close();
@@ -118,9 +120,9 @@ public final class Arena implements AutoCloseable {
     }
 
     /**
-     * Starts both contenders, and waits until the store has answered both.
+     * Starts both contenders, and waits until both have reached the store.
      *
-     * @throws ElectionException if it does not
+     * @throws ElectionException if one exits or times out
      */
     public static Arena open(Plan plan, WitnessProcess witness, TimeSource time)
             throws ElectionException, IOException, InterruptedException {
@@ -136,49 +138,49 @@ public final class Arena implements AutoCloseable {
         }
     }
 
-    /** Both places. */
+    /** Both contenders' slots. */
     public List<Seat> seats() {
         return List.of(first, second);
     }
 
-    /** The place beside this one. */
+    /** The other contender's slot. */
     public Seat other(Seat seat) {
         return seat == first ? second : first;
     }
 
-    /** What is contended for. */
+    /** The lease for which the contenders compete. */
     public LeaseName lease() {
         return plan.options().lease();
     }
 
-    /** The leases' time to live. */
+    /** The lease's TTL. */
     public Duration ttl() {
         return plan.options().ttl();
     }
 
-    /** Waits until the store has answered both contenders. */
+    /** Waits until both contenders have reached the store. */
     public void awaitReady() throws ElectionException, InterruptedException {
         for (Seat seat : seats()) {
             seat.contender().awaitReady(time, PATIENCE);
         }
     }
 
-    /** The last effect that the witness took. */
+    /** The last write that the witness accepted. */
     public Optional<Sighting> last() throws ElectionException {
         return witness.last(lease());
     }
 
-    /** Whose effects these are. */
+    /** The slot of the contender that made a write. */
     public Seat seat(Sighting sighting) {
         return sighting.holder().name().equals(first.name()) ? first : second;
     }
 
     /**
-     * Waits until the witness takes an effect after an instant.
+     * Waits until the witness accepts a write after the given time.
      *
-     * @param since by the machine's monotonic clock
-     * @param except not from this place; null for any
-     * @return the effect; nothing if there is none in time
+     * @param since a reading of the machine's monotonic clock
+     * @param except a contender whose writes are ignored; null for none
+     * @return the write; empty on a timeout
      */
     public Optional<Sighting> awaitEffect(long since, @Nullable Seat except, Duration longest)
             throws ElectionException, InterruptedException {
@@ -193,10 +195,10 @@ public final class Arena implements AutoCloseable {
     }
 
     /**
-     * Waits until the same contender has owned for one to two times to live, by chance, while the other waits.
+     * Waits until one contender has held the lease for a random period of one to two TTLs.
      *
-     * @return its last effect
-     * @throws ElectionException if nobody keeps the ownership for so long
+     * @return the owner's last write
+     * @throws ElectionException if the ownership does not become stable
      */
     public Sighting awaitCalm(RandomGenerator random) throws ElectionException, InterruptedException {
         awaitReady();
@@ -213,7 +215,7 @@ public final class Arena implements AutoCloseable {
         throw new ElectionException("nobody has kept the ownership of " + lease() + " for two times to live", null);
     }
 
-    /** The epoch of the last effect; none before the first. */
+    /** The epoch of the last accepted write; {@link Epoch#NONE} before the first. */
     public Epoch epoch() throws ElectionException {
         return last().map(Sighting::epoch).orElse(Epoch.NONE);
     }
@@ -222,7 +224,7 @@ public final class Arena implements AutoCloseable {
         return time.since(effect.nanos()).compareTo(PRESENT) < 0;
     }
 
-    /** Ends contenders and networks; the witness goes on. */
+    /** Stops the contenders and their proxies, but not the witness. */
     @Override
     public void close() {
         first.close();

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** What is to be done if this process is told to end before it has cleaned up: the latest first. */
+/** Runs cleanup actions from a shutdown hook, in reverse order of registration. */
 public final class AtExit {
     private static final AtExit ONLY = new AtExit();
     private static final Duration NOTICED_FIRST = Duration.ofMillis(500);
 
-    // Guarded by this: both.
+    // Both fields are guarded by this.
     private final List<Runnable> actions = new ArrayList<>();
     private boolean ending;
     private final CountDownLatch told = new CountDownLatch(1);
@@ -20,18 +20,18 @@ public final class AtExit {
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("bench-end").unstarted(this::end));
     }
 
-    /** Something to be done, unless it is called off. */
+    /** A registered cleanup action. */
     @FunctionalInterface
     public interface Pending {
         /**
-         * Has been done, or needs not be any more. Idempotent.
+         * Unregisters the action. Idempotent.
          *
-         * @return whether it stays undone: not, if this process is ending, which then does it itself
+         * @return false if shutdown has begun, in which case the hook runs the action
          */
         boolean cancel();
     }
 
-    /** This process is ending, and nothing more may be begun that would need to be cleaned up. */
+    /** Thrown when work that would need cleanup is started during shutdown. */
     public static final class EndingException extends IllegalStateException {
         private static final long serialVersionUID = 1;
 
@@ -41,33 +41,33 @@ public final class AtExit {
     }
 
     /**
-     * Adds an action, which must not throw; those that were added before are done after it.
+     * Registers an action, which must not throw.
      *
-     * @throws EndingException if this process is told to end already
+     * @throws EndingException if shutdown has begun
      */
     public static Pending add(Runnable action) {
         return ONLY.register(action);
     }
 
-    /** Whether this process is told to end. */
+    /** Whether shutdown has begun. */
     public static boolean isEnding() {
         return ONLY.told.getCount() == 0;
     }
 
     /**
-     * Waits a moment for whether this process is told to end: Ctrl-C goes to the processes that it has started, too, and what becomes of them may
-     * be noticed first. For who has to tell a failure.
+     * Waits briefly for shutdown to begin. Call it before reporting a failure: Ctrl-C also reaches the child processes,
+     * and their exit may be noticed first.
      *
-     * @return whether it has been told
+     * @return whether shutdown has begun
      */
     public static boolean awaitEnding() throws InterruptedException {
         return ONLY.told.await(NOTICED_FIRST.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /**
-     * The same.
+     * Like {@link #awaitEnding}, but throws.
      *
-     * @throws EndingException if it has been told
+     * @throws EndingException if shutdown has begun
      */
     public static void requireGoingOn() throws InterruptedException {
         if (awaitEnding()) {

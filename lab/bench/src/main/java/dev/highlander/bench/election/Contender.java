@@ -26,12 +26,13 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A contender's process: one elector on a real store, which while it owns does something at the witness every few milliseconds, each
- * time after asking its ownership.
+ * The main class of a contender process. It runs one elector on a real store. While it owns the lease, it writes to the
+ * witness every few milliseconds, checking its ownership each time.
  *
- * <p>Arguments: {@link ContenderOptions}. Standard input: in the first line the {@link StoreAddress}, which may hold a password and so is no
- * argument; then {@code hand-over}, as often as wanted; its end is the contender's. Standard output: {@link ContenderEvent}s. On
- * {@code SIGTERM} it hands over what it owns and ends.
+ * <p>Its arguments are {@link ContenderOptions}. The first line of standard input is the {@link StoreAddress}, which is
+ * not an argument because it may contain a password. Each later {@code hand-over} line triggers a handover. It prints
+ * {@link ContenderEvent}s to standard output. On {@code SIGTERM} or at the end of its input, it hands over the lease
+ * and exits.
  */
 public final class Contender implements OwnershipListener {
     private static final Duration LOOK_EVERY = Duration.ofMillis(10);
@@ -54,7 +55,7 @@ public final class Contender implements OwnershipListener {
     /** Runs a contender until the end of its standard input, or a signal. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         PrintStream out = System.out;
-        // Logs and whatever else is printed must not come between the events.
+        // Reserve standard output for events.
         System.setOut(System.err);
         ContenderOptions options = ContenderOptions.parse(arguments);
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -82,7 +83,7 @@ public final class Contender implements OwnershipListener {
         System.exit(0);
     }
 
-    /** The witness' side of the fence, as a new owner reaches it. */
+    /** Raises the witness's fence for a new owner. */
     private record WitnessFence(WitnessLink link) implements Fence {
         @Override
         public CompletionStage<Answer> raise(LeaseName lease, HolderId holder, Epoch epoch) {
@@ -96,7 +97,7 @@ public final class Contender implements OwnershipListener {
         }
     }
 
-    /** Looks until the store has answered: it has then described the lease, or given it to us. */
+    /** Polls until the store has reported or granted the lease, and then reports readiness. */
     private void awaitReady(Elector elector) {
         try {
             ElectorStatus status = elector.status();

@@ -4,43 +4,43 @@ import dev.highlander.ownership.Epoch;
 import java.util.Optional;
 
 /**
- * Something that a contender tells of itself.
+ * An event that a contender process reports on its standard output.
  *
- * @param nanos when, by the machine's monotonic clock
- * @param kind what
- * @param epoch of the ownership that it is about; none if it is about none
- * @param detail more of it, empty if there is no more
+ * @param nanos the time, by the machine's monotonic clock
+ * @param kind the type of event
+ * @param epoch the ownership's epoch; {@link Epoch#NONE} if not applicable
+ * @param detail further information; may be empty
  */
 public record ContenderEvent(long nanos, Kind kind, Epoch epoch, String detail) {
     private static final String FIRST_WORD = "contender";
     private static final int WORDS = 5;
 
-    /** What may happen to a contender. */
+    /** The types of events. */
     public enum Kind {
-        /** The store has answered it for the first time. */
+        /** The store responded for the first time. */
         READY,
-        /** It owns. */
+        /** The contender became the owner. */
         GAINED,
-        /** It owns no more, and has stopped acting. */
+        /** The contender lost the ownership and has stopped writing. */
         LOST,
-        /** The store doesn't answer; it owns until its deadline. */
+        /** The store is not responding. The ownership lasts until its deadline. */
         DEGRADED,
-        /** The store answers again. */
+        /** The store is responding again. */
         RECOVERED,
-        /** The store has lost data, so it won't own. */
+        /** The contender detected an epoch regression: the store has lost data. */
         REGRESSED,
-        /** The witness refused what it did. */
+        /** The witness rejected a write. */
         REFUSED,
-        /** It can't go on. */
+        /** The contender had a fatal error. */
         FAILED
     }
 
-    /** As one line of a contender's standard output. */
+    /** Formats the event as one line. */
     public String line() {
         return FIRST_WORD + " " + nanos + " " + kind + " " + epoch + " " + detail.replaceAll("\\s+", " ");
     }
 
-    /** Reads a line of a contender's standard output; nothing if it is none of {@link #line()}. */
+    /** Parses the format of {@link #line()}; empty for any other line. */
     static Optional<ContenderEvent> parse(String line) {
         String[] words = line.split(" ", WORDS);
         if (words.length < WORDS || !words[0].equals(FIRST_WORD)) {

@@ -6,37 +6,37 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a contender does.
+ * The settings of a contender process.
  *
- * @param lease what it contends for
- * @param holder its name: without white space
- * @param ttl of the lease; the elector's other times follow it
- * @param witness the loopback port of the witness
- * @param fenced whether it raises the witness' fence before it acts
- * @param every how often it does something as the owner
- * @param think how long it works between the check of its ownership and the effect, which is where a pause hurts
- * @param warmUp how often it first takes, renews and releases a lease of its own, as one that has run for hours has done
+ * @param lease the lease for which it competes
+ * @param holder its name, without whitespace
+ * @param ttl the lease's TTL, from which the elector's other timings are derived
+ * @param witness the witness's loopback port
+ * @param fenced whether it raises the witness's fence before writing
+ * @param every the interval between the owner's writes
+ * @param think the delay between an ownership check and its write, during which a pause causes a stale write
+ * @param warmUp how many times it first acquires, renews and releases a private lease, to warm up the JIT
  */
 public record ContenderOptions(LeaseName lease, String holder, Duration ttl, int witness, boolean fenced,
         Duration every, Duration think, int warmUp) {
     private static final int WORDS = 8;
 
-    /** Checks what the elector checks. */
+    /** Validates the options as the elector would. */
     public ContenderOptions {
         ElectorConfig.builder(lease.value(), holder).ttl(ttl).build();
     }
 
-    /** The same for another contender. */
+    /** Returns a copy with another holder name. */
     public ContenderOptions withHolder(String other) {
         return new ContenderOptions(lease, other, ttl, witness, fenced, every, think, warmUp);
     }
 
-    /** The longest time that an effect may take: a twentieth of the time to live. */
+    /** The time limit of one write: a twentieth of the TTL. */
     Duration bound() {
         return ttl.dividedBy(20);
     }
 
-    /** What {@link #parse} reads. */
+    /** The command-line arguments that {@link #parse} reads. */
     public List<String> arguments() {
         return List.of(lease.value(), holder, Long.toString(ttl.toNanos()), Integer.toString(witness),
                 Boolean.toString(fenced), Long.toString(every.toNanos()), Long.toString(think.toNanos()),

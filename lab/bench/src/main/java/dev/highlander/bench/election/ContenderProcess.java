@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A running contender: what it has told, and what is done to it. */
+/** Controls a contender's child process, and collects its events. */
 public final class ContenderProcess implements AutoCloseable {
     private static final Duration TO_END = Duration.ofSeconds(30);
 
@@ -25,10 +25,9 @@ public final class ContenderProcess implements AutoCloseable {
     /**
      * Starts a contender.
      *
-     * @param program what it runs
-     * @param address of its store; it is told by standard input, not by an argument
-     * @param flags of its JVM
-     * @param folder where it logs
+     * @param address the store's address, which is passed on standard input
+     * @param flags the JVM flags
+     * @param folder the log directory
      */
     public static ContenderProcess start(ContenderProgram program, ContenderOptions options, StoreAddress address,
             List<String> flags, Path folder) throws IOException {
@@ -51,27 +50,27 @@ public final class ContenderProcess implements AutoCloseable {
         return contender;
     }
 
-    /** What it has told so far. */
+    /** The events reported so far. */
     public List<ContenderEvent> events() {
         synchronized (events) {
             return List.copyOf(events);
         }
     }
 
-    /** Whether it has told such a thing since an instant of the machine's monotonic clock. */
+    /** Whether the contender has reported an event of this kind since the given monotonic time. */
     public boolean hasTold(ContenderEvent.Kind kind, long since) {
         return events().stream().anyMatch(event -> event.kind() == kind && event.nanos() - since >= 0);
     }
 
-    /** Whether the store has answered it. */
+    /** Whether the contender has reached the store. */
     public boolean isReady() {
         return events().stream().anyMatch(event -> event.kind() == ContenderEvent.Kind.READY);
     }
 
     /**
-     * Waits until the store has answered it.
+     * Waits until the contender has reached the store.
      *
-     * @throws ElectionException if it ends or the time passes before
+     * @throws ElectionException if it exits or times out first
      */
     public void awaitReady(TimeSource time, Duration longest) throws ElectionException, InterruptedException {
         boolean ready = Waiting.until(time, longest, () -> {
@@ -87,20 +86,20 @@ public final class ContenderProcess implements AutoCloseable {
         }
     }
 
-    /** The process, to do things to. */
+    /** The child process, for sending signals. */
     public Child child() {
         return child;
     }
 
-    /** Asks it to hand over what it owns, and to go on as a contender. */
+    /** Asks the contender to hand over its lease and remain a candidate. */
     public void handOver() throws IOException {
         say("hand-over");
     }
 
     /**
-     * Ends it as a service manager does, and waits: it hands over what it owns.
+     * Sends SIGTERM, and waits for the contender to hand over its lease and exit.
      *
-     * @throws ElectionException if it does not end within half a minute
+     * @throws ElectionException if it does not exit within 30 s
      */
     public void terminate() throws ElectionException, IOException, InterruptedException {
         child.signal(Child.Signal.TERM);
@@ -115,7 +114,7 @@ public final class ContenderProcess implements AutoCloseable {
         in.flush();
     }
 
-    /** Ends it without a word. */
+    /** Kills the process. */
     @Override
     public void close() {
         child.close();

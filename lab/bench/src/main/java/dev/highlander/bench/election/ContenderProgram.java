@@ -4,19 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a contender's process runs: ours, or one that leads by another library and talks the same way.
+ * The program of a contender process: Highlander's, or an adapter for another library with the same input and output.
  *
- * @param classPath of its JVM
- * @param main its class
- * @param before arguments before those of {@link ContenderOptions}
+ * @param classPath the JVM's class path
+ * @param main the main class
+ * @param before arguments that precede those of {@link ContenderOptions}
  */
 public record ContenderProgram(String classPath, String main, List<String> before) {
-    /** Copies the list. */
     public ContenderProgram {
         before = List.copyOf(before);
     }
 
-    /** Our own: {@link Contender}. */
+    /** Highlander's {@link Contender}. */
     public static ContenderProgram ours() {
         return new ContenderProgram(System.getProperty("java.class.path"), Contender.class.getName(), List.of());
     }

@@ -7,14 +7,14 @@ import java.time.Duration;
 import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Plain connections to a database, for what has no store of ours. */
+/** Creates plain JDBC data sources, for code that does not use Highlander's lease store. */
 public final class Databases {
     private Databases() {}
 
     /**
-     * A database's connections, each made when it is asked for.
+     * Returns a data source without a connection pool.
      *
-     * @param patience for connecting and for each answer; a second at least, and whole seconds
+     * @param patience the connect and socket timeout, rounded down to whole seconds but at least 1 s
      */
     public static DataSource at(StoreAddress.Postgres address, Duration patience) {
         String url = address.url();

@@ -9,9 +9,12 @@ import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 
-/** What an owner does: one effect after the other, each checked right before, until it is told to stop or is refused. */
+/**
+ * The owner's workload: a thread that writes to the witness, checking the ownership before each write, until it is
+ * closed or a write is rejected.
+ */
 final class EffectWriter implements AutoCloseable {
-    /** Is told what becomes of it. */
+    /** Receives the writer's events. */
     @FunctionalInterface
     interface Teller {
         void tell(ContenderEvent.Kind kind, Epoch epoch, String detail);
@@ -37,10 +40,10 @@ final class EffectWriter implements AutoCloseable {
     }
 
     /**
-     * Begins to act.
+     * Starts writing.
      *
-     * @param teller told if the witness refuses
-     * @param failed run if the witness is gone: nothing means anything then
+     * @param teller notified of a rejected or failed write
+     * @param failed runs if the witness is unreachable, which invalidates the test
      */
     static EffectWriter start(ContenderOptions options, Ownership ownership, WitnessLink witness, TimeSource time,
             Teller teller, Runnable failed) {
@@ -56,25 +59,25 @@ final class EffectWriter implements AutoCloseable {
             while (!Thread.currentThread().isInterrupted() && act(sequence++)) {
                 due += options.every().toNanos();
                 Waiting.pause(time, Duration.ofNanos(due - time.nanos()));
-                // What was missed while all stood still is not made up for.
+                // Do not catch up on writes missed during a pause.
                 due = Math.max(due, time.nanos());
             }
         } catch (InterruptedException e) {
-            // It has ended: the listener is told why.
+            // The ownership has ended, which the listener reports.
         } catch (IOException e) {
             teller.tell(ContenderEvent.Kind.FAILED, ownership.epoch(), String.valueOf(e.getMessage()));
             failed.run();
         }
     }
 
-    /** Whether there is more to do: not once the ownership has ended or the witness has refused. */
+    /** Attempts one write. Returns false once the ownership has ended or the witness has rejected a write. */
     private boolean act(long sequence) throws IOException {
         Fence.Answer answer;
         try (Ownership.Permit _ = ownership.begin(options.bound())) {
             think();
             answer = witness.effect(ownership.lease(), ownership.holder(), ownership.epoch(), sequence);
         } catch (OwnershipLostException e) {
-            // The store is in trouble, and too little is left for an effect; if it answers in time, all goes on.
+            // Too little lease time remains for a write. Continue if the lease can still be renewed.
             return !e.isOver();
         }
         if (!answer.accepted()) {
@@ -83,7 +86,7 @@ final class EffectWriter implements AutoCloseable {
         return answer.accepted();
     }
 
-    /** Work that nobody can call off any more, as bytes that are on their way. */
+    /** Waits uninterruptibly, like a request that is already in flight. */
     private void think() {
         long end = time.nanos() + options.think().toNanos();
         boolean interrupted = false;
@@ -99,7 +102,7 @@ final class EffectWriter implements AutoCloseable {
         }
     }
 
-    /** Nothing is done any more once this has returned. */
+    /** Stops the thread, and waits for it to exit. */
     @Override
     public void close() {
         thread.interrupt();

@@ -2,11 +2,11 @@ package dev.highlander.bench.election;
 
 import org.jspecify.annotations.Nullable;
 
-/** A process of an election did not start, ended, or did not do its part; the message says which and what was expected. */
+/** A benchmark's child process failed to start, exited unexpectedly or timed out. */
 public final class ElectionException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** With what happened, in one line, and what caused it. */
+    /** Creates an exception with a one-line message. */
     public ElectionException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -3,10 +3,10 @@ package dev.highlander.bench.election;
 import dev.highlander.ownership.LeaseStore;
 
 /**
- * A store, and the client under it if it has one of its own.
+ * An open lease store and its underlying client.
  *
- * @param store where the leases are
- * @param client ended after the store
+ * @param store the lease store
+ * @param client closes the client, if there is one, after the store
  */
 public record OpenedStore(LeaseStore store, Runnable client) implements AutoCloseable {
     @Override

@@ -23,34 +23,36 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a store of leases is, as one line: {@code redis://…} and the other URIs of {@link RedisLeaseStoreConfig},
- * {@code postgres://…} and the other URLs of {@link PostgresLeaseStoreConfig}, or
- * {@code kubernetes:KUBECONFIG[?server=URL][#NAMESPACE]}. With {@code sessions+} before it, leases are held in sessions there.
+ * The address of a lease store: a URI of {@link RedisLeaseStoreConfig} such as {@code redis://…}, a URL of
+ * {@link PostgresLeaseStoreConfig} such as {@code postgres://…}, or {@code
+ * kubernetes:KUBECONFIG[?server=URL][#NAMESPACE]}. The prefix {@code sessions+} holds the leases in sessions.
  *
- * <p>{@link #text()} holds the password, if there is one; {@code toString} doesn't.
+ * <p>{@link #text()} includes the password, if any, and {@code toString} does not.
  */
 public sealed interface StoreAddress {
-    /** The whole address. Not for people: it may hold a password. */
+    /** The full address. Do not log it: it may contain a password. */
     String text();
 
-    /** Where its server listens; nothing if there are several, or encryption binds clients to the server's own name. */
+    /**
+     * The server's host and port; empty if there are several servers, or TLS hostname verification rules out a proxy.
+     */
     Optional<InetSocketAddress> socket();
 
-    /** The same server by way of a loopback port. Only if it has a {@link #socket()}. */
+    /** The address of the same server through a proxy on a loopback port. Requires a {@link #socket()}. */
     StoreAddress through(int port);
 
     /**
-     * Opens the store with time-outs that suit a time to live: an answer is awaited for a quarter of it, 50 ms at least and 1 s at most.
+     * Opens the store with a request timeout of a quarter of the TTL, limited to between 50 ms and 1 s.
      *
-     * @param ttl of the leases
-     * @param time outlives the store
+     * @param ttl the leases' TTL
+     * @param time must outlive the store
      */
     OpenedStore open(Duration ttl, TimeSource time);
 
     /**
-     * Reads an address.
+     * Parses an address.
      *
-     * @throws IllegalArgumentException if it is none; the message hides the password
+     * @throws IllegalArgumentException if it is invalid; the message omits the password
      */
     static StoreAddress parse(String text) {
         if (text.startsWith(InSessions.PREFIX)) {
@@ -77,11 +79,7 @@ public sealed interface StoreAddress {
         return quarter.compareTo(least) < 0 ? least : quarter.compareTo(most) > 0 ? most : quarter;
     }
 
-    /**
-     * Splits what has the form of a URI.
-     *
-     * @return its host and port; nothing if it has no single host
-     */
+    /** The host and port of a URI; empty unless it has exactly one host. */
     private static Optional<InetSocketAddress> socket(String text, int defaultPort) {
         try {
             URI uri = new URI(text);
@@ -101,9 +99,9 @@ public sealed interface StoreAddress {
     }
 
     /**
-     * A Redis.
+     * A Redis server.
      *
-     * @param uri with the password
+     * @param uri its URI, including any password
      */
     record Redis(String uri) implements StoreAddress {
         private static final int PORT = 6379;
@@ -145,7 +143,7 @@ public sealed interface StoreAddress {
     /**
      * A PostgreSQL database.
      *
-     * @param url with the password
+     * @param url its URL, including any password
      */
     record Postgres(String url) implements StoreAddress {
         private static final int PORT = 5432;
@@ -190,9 +188,9 @@ public sealed interface StoreAddress {
     }
 
     /**
-     * Any store, whose leases each process holds in a session.
+     * A store in which each process holds its leases in a session.
      *
-     * @param store where they are
+     * @param store the underlying store
      */
     record InSessions(StoreAddress store) implements StoreAddress {
         private static final String PREFIX = "sessions+";
@@ -226,11 +224,11 @@ public sealed interface StoreAddress {
     }
 
     /**
-     * A cluster's API server.
+     * A Kubernetes API server.
      *
-     * @param kubeconfig how to get in: current context
-     * @param server where it is instead of where the file says; null for there
-     * @param namespace of the Lease objects
+     * @param kubeconfig the file whose current context is used
+     * @param server overrides the file's server URL; may be null
+     * @param namespace the namespace of the Lease objects
      */
     record Kubernetes(Path kubeconfig, @Nullable URI server, String namespace) implements StoreAddress {
         private static final String SERVER = "?server=";
@@ -285,9 +283,9 @@ public sealed interface StoreAddress {
         }
 
         /**
-         * A client that does not try anything twice.
+         * Creates a client that never retries.
          *
-         * @param timeout for connecting
+         * @param timeout the connect timeout
          */
         public KubernetesClient client(Duration timeout) {
             Config config = new ConfigBuilder(config()).withRequestRetryBackoffLimit(0)

@@ -5,25 +5,25 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Waits for what other processes do, which nobody tells: by looking again and again. */
+/** Polls for conditions in other processes. */
 public final class Waiting {
     private static final Duration LOOK_EVERY = Duration.ofMillis(10);
     private static final Duration TIMER_LATE = Duration.ofSeconds(60);
 
     private Waiting() {}
 
-    /** Something that becomes true. */
+    /** A condition to poll. */
     @FunctionalInterface
     public interface Condition {
-        /** Whether it is true by now. */
+        /** Whether the condition holds now. */
         boolean holds() throws ElectionException, InterruptedException;
     }
 
     /**
-     * Waits until a condition holds.
+     * Polls until a condition holds.
      *
-     * @param longest how long
-     * @return whether it holds; false if the time has passed
+     * @param longest the timeout
+     * @return false on a timeout
      */
     public static boolean until(TimeSource time, Duration longest, Condition condition)
             throws ElectionException, InterruptedException {
@@ -37,7 +37,7 @@ public final class Waiting {
         return true;
     }
 
-    /** Lets a while pass; nothing at all if it is zero or negative. */
+    /** Sleeps, unless the duration is zero or negative. */
     public static void pause(TimeSource time, Duration length) throws InterruptedException {
         if (!length.isPositive()) {
             return;

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What makes a new process like one that has run for hours: its way to the store is compiled, not interpreted. A lease's holder sends a
- * renewal every few seconds, so that it takes a JVM some twenty minutes to come to that by itself.
+ * Warms up the JIT for a contender's store client, so that it performs like a long-running process. With only a renewal
+ * every few seconds, that would take about twenty minutes.
  */
 final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
@@ -22,8 +22,8 @@ final class WarmUp {
     private WarmUp() {}
 
     /**
-     * Takes, renews and releases a lease that nobody else wants, so many times, and hears of the releases. A store in trouble ends it: nothing
-     * depends on it.
+     * Repeatedly acquires, renews and releases a private lease while watching it. A store failure only ends the warm-up
+     * early.
      */
     static void run(LeaseStore store, ContenderOptions options) {
         LeaseName lease = LeaseName.of(options.lease().value() + "-warm-" + options.holder());

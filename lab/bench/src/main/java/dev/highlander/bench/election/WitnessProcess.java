@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A running witness, and the way to ask it. */
+/** Starts and queries the {@link Witness}, the child process that records the contenders' writes. */
 public final class WitnessProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -31,8 +31,8 @@ public final class WitnessProcess implements AutoCloseable {
     /**
      * Starts a witness.
      *
-     * @param fenced whether it refuses what is stale; without, it takes everything
-     * @param folder where it logs
+     * @param fenced whether it rejects writes with stale epochs
+     * @param folder the log directory
      */
     public static WitnessProcess start(boolean fenced, Path folder)
             throws ElectionException, IOException, InterruptedException {
@@ -61,7 +61,7 @@ public final class WitnessProcess implements AutoCloseable {
         return port;
     }
 
-    /** The last effect under a lease that was taken. */
+    /** The last accepted write for a lease. */
     public Optional<Sighting> last(LeaseName lease) throws ElectionException {
         try {
             return link.last(lease);
@@ -70,7 +70,7 @@ public final class WitnessProcess implements AutoCloseable {
         }
     }
 
-    /** What was seen under a lease, in its order, from the one with this index, from 0. */
+    /** A lease's recorded history, starting at a zero-based index. */
     public List<Sighting> history(LeaseName lease, int from) throws ElectionException {
         try {
             return link.history(lease, from);

@@ -1,9 +1,9 @@
 /**
- * Elections as they happen: contenders in processes of their own, on a real store, writing effects to a witness.
+ * The harness of the election benchmarks: contender processes compete for a lease on a real store, and send writes
+ * ("effects") to a witness process that records them.
  *
- * <p>In: a store, two contenders, and what is done to them. Out: what they told and what the witness saw, all by one clock: readings of
- * {@code System.nanoTime} can be compared between the processes of one Linux host, where it is {@code CLOCK_MONOTONIC}, which counts
- * for all of them from the start of the machine. Whatever was started is ended, also when this process is interrupted.
+ * <p>All timestamps come from {@code System.nanoTime}. On Linux that is {@code CLOCK_MONOTONIC}, which is comparable
+ * between the processes of one host. Child processes are always stopped, even if the benchmark is interrupted.
  */
 @NullMarked
 package dev.highlander.bench.election;

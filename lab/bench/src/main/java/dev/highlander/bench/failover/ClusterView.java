@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The run's own namespace in the cluster, and the nodes. */
+/** A failover run's access to the cluster: a temporary namespace, an informer for its pods, and operations on nodes. */
 final class ClusterView implements AutoCloseable {
     static final PatchContext MERGE = PatchContext.of(PatchType.JSON_MERGE);
 
@@ -43,7 +43,7 @@ final class ClusterView implements AutoCloseable {
         this(kubeconfig, clock, new ReadyTimes());
     }
 
-    /** The same, noting when pods are ready. */
+    /** Also records when pods become ready. */
     ClusterView(Path kubeconfig, Supplier<Duration> clock, ReadyTimes ready) {
         Config config = Kubeconfigs.read(kubeconfig);
         config.setHttpProxy(null);
@@ -52,7 +52,7 @@ final class ClusterView implements AutoCloseable {
         namespace = client
                 .resource(new NamespaceBuilder().withNewMetadata().withGenerateName("failover-").endMetadata().build())
                 .create().getMetadata().getName();
-        // The cluster may outlive an interrupted run, and busy programs must not.
+        // Delete the namespace even if the run is interrupted, so that its CPU-heavy pods do not stay in the cluster.
         removal = AtExit.add(() -> client.namespaces().withName(namespace).delete());
         pods = client.pods().inNamespace(namespace).inform(new ResourceEventHandler<>() {
             @Override

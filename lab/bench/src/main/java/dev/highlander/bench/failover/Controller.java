@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The run's only Highlander controller: a process beside the control plane, so that no fault of a node hits it. Its tenant is named as the
- * namespace, so that a cluster may have other controllers.
+ * The run's only Highlander controller. It runs as a process next to the control plane, so node faults do not affect
+ * it. Its tenant is the namespace's name, so it does not conflict with other controllers in the cluster.
  */
 final class Controller implements AutoCloseable {
     private final List<String> line;

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The machine's processor time so far, in ticks.
+ * A reading of the machine's cumulative CPU time, in ticks.
  *
- * @param idle the part for which a core had nothing to do
+ * @param idle the idle and I/O wait time
  */
 record CpuLoad(long total, long idle) {
     private static final Duration SAMPLE = Duration.ofSeconds(1);
@@ -26,7 +26,7 @@ record CpuLoad(long total, long idle) {
         return new CpuLoad(ticks.stream().mapToLong(Long::longValue).sum(), ticks.get(3) + ticks.get(4));
     }
 
-    /** The share of all cores' time since this reading for which they were busy. */
+    /** The CPU utilization since this reading, from 0 to 1. */
     double busySince() throws IOException {
         CpuLoad now = read();
         return 1 - (double) (now.idle - idle) / Math.max(1, now.total - total);
@@ -36,7 +36,7 @@ record CpuLoad(long total, long idle) {
         return Double.parseDouble(Files.readString(Path.of("/proc/loadavg")).split(" ", -1)[0]);
     }
 
-    /** Lets a short while pass with all cores busy: unless they are already, with an endless loop for each. */
+    /** Keeps all cores busy for a short time, with one busy loop per core unless they are already saturated. */
     static void saturateBriefly(Witness witness, Path log) throws IOException, InterruptedException {
         CpuLoad before = read();
         witness.pause(SAMPLE);

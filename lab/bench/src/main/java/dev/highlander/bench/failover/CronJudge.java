@@ -11,13 +11,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Holds a cron job of every minute to what {@code catchUpPolicy: All} promises: every scheduled time runs, oldest first, and an interrupted run is
- * retried. So each time must complete, and must not start again afterwards.
+ * Checks that a cron job scheduled every minute keeps the guarantee of {@code catchUpPolicy: All}: every scheduled time
+ * runs, oldest first, and an interrupted run is retried. Each time must therefore complete, and must not start again
+ * afterwards.
  *
- * <p>The exception is a run that completes on a node that cannot report it. From outside that is an interrupted run, which has to be retried.
+ * <p>The exception is a run that completes on a node that cannot report it. To the controller it looks interrupted, so
+ * it is retried.
  *
- * @param notes what the runs have written, in that order
- * @param unreported where and when a completion may not have reached the cluster
+ * @param notes the lines that the runs wrote, in order
+ * @param unreported the nodes and periods in which a completion may not have been reported
  */
 record CronJudge(List<Note> notes, List<Unreported> unreported) {
     /** How long a run takes. */
@@ -27,7 +29,7 @@ record CronJudge(List<Note> notes, List<Unreported> unreported) {
     /** How long a node may take to report a completion. */
     private static final Duration REPORTING = Duration.ofSeconds(2);
 
-    /** A line of {@code cron.sh}. */
+    /** A line written by {@code cron.sh}. */
     record Note(boolean completed, Instant scheduled, String node, Duration at) {
         static Note parse(String line) {
             if (!line.matches("(started|completed) \\S+Z \\S+ \\d+")) {

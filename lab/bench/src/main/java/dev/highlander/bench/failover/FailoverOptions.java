@@ -5,28 +5,28 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a run does.
+ * The settings of the failover benchmark.
  *
- * @param workloads how many guarded workloads of each program share each round
- * @param lease that of the guarded workloads
+ * @param workloads the number of guarded workloads per program in each round
+ * @param lease the guarded workloads' lease duration
  * @param rounds how often each fault is injected
- * @param steady for how long the workloads run without a fault on busy cores
+ * @param steady how long the workloads run without faults under full CPU load
  * @param outage the length of {@link Fault#OUTAGE}
  */
 public record FailoverOptions(List<Fault> faults, List<Extra> extras, List<Program> programs, int workloads, int rounds,
         Duration lease, Duration steady, Duration outage) {
-    /** The default lease, which locks always have. */
+    /** The default lease duration, which the lock trials always use. */
     public static final Duration LEASE = Duration.ofSeconds(15);
     /** The default length of an outage. */
     public static final Duration OUTAGE = Duration.ofMinutes(1);
 
-    /** With the default outage. */
+    /** Creates options with the default outage. */
     public FailoverOptions(List<Fault> faults, List<Extra> extras, List<Program> programs, int workloads, int rounds,
             Duration lease, Duration steady) {
         this(faults, extras, programs, workloads, rounds, lease, steady, OUTAGE);
     }
 
-    /** With the heartbeat program and the default lease. */
+    /** Creates options with the heartbeat program and the default lease. */
     public FailoverOptions(List<Fault> faults, List<Extra> extras, int workloads, int rounds, Duration steady) {
         this(faults, extras, List.of(Program.HEARTBEAT), workloads, rounds, LEASE, steady);
     }
@@ -50,7 +50,7 @@ public record FailoverOptions(List<Fault> faults, List<Extra> extras, List<Progr
         }
     }
 
-    /** How many nodes the run needs: the plain workloads lose one of their own. */
+    /** The number of nodes needed. The unguarded workloads need an extra node to lose. */
     public int nodes() {
         return extras.contains(Extra.PLAIN) ? 3 : 2;
     }

@@ -30,7 +30,7 @@ public final class FailoverReport {
                 && run.redis.map(redis -> redis.serverChanges() == 1).orElse(true);
     }
 
-    /** For people. */
+    /** Formats the report as text. */
     public String text() {
         StringBuilder text = new StringBuilder(String.join("; ", run.notes));
         Target.median(run.loadAverages).ifPresent(load -> text.append(format("; load average %.1f, at most %.1f", load,
@@ -55,7 +55,7 @@ public final class FailoverReport {
         return text + "\nThe run of each row with the most overlap, or else the longest gap:\n" + timeline().text();
     }
 
-    /** For programs: every trial, with times in seconds since its fault. */
+    /** Formats every trial as JSON, with times in seconds since its fault. */
     public String json() {
         ObjectNode root = JsonNodeFactory.instance.objectNode().put("passed", passed());
         run.notes.forEach(root.putArray("notes")::add);
@@ -82,12 +82,12 @@ public final class FailoverReport {
         return root.toPrettyString() + "\n";
     }
 
-    /** The timeline as a picture. */
+    /** The timeline as SVG. */
     public String svg() {
         return timeline().svg();
     }
 
-    /** One round in a line. */
+    /** Summarizes one round in one line. */
     static String summary(List<Trial> trials) {
         return format("starts %d, overlap %.2f s, longest gap %.2f s%s", starts(trials), overlap(trials),
                 trials.stream().mapToDouble(trial -> Target.seconds(trial.gap())).max().orElse(0), unexpected(trials));
@@ -166,7 +166,7 @@ public final class FailoverReport {
         return programs.isEmpty() ? "" : "  UNEXPECTED: " + String.join(", ", programs);
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // the annotation is no dependency of this module
+    @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not on the class path
     private static String format(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }

@@ -30,10 +30,10 @@ public final class FailoverRun {
     private Duration singleOverlap = Duration.ZERO;
 
     /**
-     * A run that has not begun.
+     * Prepares a run.
      *
-     * @param folder an empty one, for heartbeats and logs
-     * @param progress told what happens, a line each
+     * @param folder an empty directory for heartbeats and logs
+     * @param progress receives progress messages
      */
     public FailoverRun(FailoverOptions options, Path folder, TimeSource time, Consumer<String> progress)
             throws IOException {
@@ -58,7 +58,7 @@ public final class FailoverRun {
         return new Witness(folder, time);
     }
 
-    /** Runs on a {@code highlander up} of its own. */
+    /** Runs the benchmark on a temporary {@code highlander up} cluster. */
     public void onUp() throws IOException, ElectionException, InterruptedException {
         tell("starting highlander up with " + options.nodes() + " nodes");
         try (Testbed testbed = UpTestbed.start(folder, config, options.nodes(), witness)) {
@@ -67,16 +67,16 @@ public final class FailoverRun {
     }
 
     /**
-     * Runs on a cluster of {@code scripts/kubernetes}.
+     * Runs the benchmark on a cluster started by {@code scripts/kubernetes}.
      *
-     * @param script that script
-     * @param cluster the cluster's folder
+     * @param script the path of that script
+     * @param cluster the cluster's directory
      */
     public void onKubernetes(Path script, Path cluster) throws IOException, ElectionException, InterruptedException {
         run(KubernetesTestbed.attach(script, cluster, options.nodes()));
     }
 
-    /** What has been measured until now. Thread-safe. */
+    /** The results so far. Thread-safe. */
     public FailoverReport report() {
         return new FailoverReport(measured);
     }
@@ -118,7 +118,7 @@ public final class FailoverRun {
         }
     }
 
-    /** What is measured with one guarded workload, while nothing else runs. */
+    /** Runs the measurements that need a single guarded workload on an otherwise idle cluster. */
     private void singleWorkload(Testbed testbed, ClusterView cluster)
             throws IOException, ElectionException, InterruptedException {
         String image = testbed.imageOf("bash");
@@ -139,7 +139,10 @@ public final class FailoverRun {
         measured.overlap = singleOverlap;
     }
 
-    /** The plain workloads wait for their replacement while the faults run that leave nodes and API server alone. */
+    /**
+     * Runs the fault rounds. Faults that affect neither nodes nor the API server run while the unguarded workloads wait
+     * to be replaced.
+     */
     private void workloads(FaultRound round) throws IOException, ElectionException, InterruptedException {
         String image = round.testbed().imageOf("bash");
         boolean compare = options.extras().contains(Extra.PLAIN);

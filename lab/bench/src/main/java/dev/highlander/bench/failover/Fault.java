@@ -2,7 +2,7 @@ package dev.highlander.bench.failover;
 
 import java.util.Locale;
 
-/** What is done to guarded workloads, in the order of a run. */
+/** The faults injected into guarded workloads, in the order in which they run. */
 public enum Fault {
     /** The holder's agent gets SIGKILL. */
     AGENT_KILLED,
@@ -18,7 +18,7 @@ public enum Fault {
     UPDATE,
     /** The holders' node is cordoned, and its pods are evicted. */
     DRAIN,
-    /** The holders' node reaches nobody, and its programs run on. */
+    /** The holders' node is partitioned, and its programs keep running. */
     NODE_CUT_OFF,
     /** All processes of the holders' node get SIGKILL. */
     NODE_KILLED,
@@ -28,15 +28,15 @@ public enum Fault {
     API_AWAY_BRIEFLY,
     /** The API server is frozen for one and a half leases. */
     API_AWAY_LONG,
-    /** The API server and etcd are killed, for as long as the options say. */
+    /** The API server and etcd are killed for the configured outage duration. */
     OUTAGE,
-    /** During such an outage the holders' node is cut off, and stays so when the API server is back. */
+    /** During an outage, the holders' node is partitioned, and stays so after the API server returns. */
     OUTAGE_HOLDER_CUT,
-    /** The same with the node of the standbys, which are witnesses. */
+    /** Like {@link #OUTAGE_HOLDER_CUT}, but for the node of the standbys, which act as witnesses. */
     OUTAGE_WITNESS_CUT,
-    /** During such an outage the standbys' agents get SIGKILL, and are restarted. */
+    /** During an outage, the standbys' agents are killed and restarted. */
     OUTAGE_WITNESS_RESTART,
-    /** The same with the holders' agents. */
+    /** During an outage, the holders' agents are killed and restarted. */
     OUTAGE_AGENT_RESTART;
 
     /** Its name in options and reports. */
@@ -44,7 +44,7 @@ public enum Fault {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Whether it hits a whole node, so that all holders have to be there. */
+    /** Whether the fault affects a whole node, so that all holders must first be moved there. */
     boolean hitsNode() {
         return this == DRAIN || this == NODE_CUT_OFF || this == NODE_KILLED || this == KUBELET_FROZEN
                 || this == OUTAGE_HOLDER_CUT || this == OUTAGE_WITNESS_CUT;

@@ -16,21 +16,21 @@ import java.util.stream.Stream;
 record FaultRound(Testbed testbed, ClusterView cluster, Witness witness, Controller controller,
         GuardedWorkloads workloads, Duration outage, RandomGenerator random) {
     private static final Duration TAKEOVER_TIMEOUT = Duration.ofMinutes(3);
-    /** The fault goes on for so long after the last takeover, so that an old instance that still ran would be seen. */
+    /** How long the fault continues after the last takeover, to reveal an old instance that is still running. */
     private static final Duration AFTERMATH = Duration.ofSeconds(1);
 
-    /** A fault that has begun at some time. */
+    /** An active fault and its start time. */
     private record Injected(Duration at, Undo undo) {}
 
     List<Trial> run(Fault fault) throws IOException, ElectionException, InterruptedException {
         String node = fault.hitsNode() ? workloads.gather() : "";
-        // The last round has aligned the renewals, which come every sixth of the lease.
+        // Pick a random point in the renewal cycle (a sixth of the lease), since the last round aligned the renewals.
         witness.pause(Duration.ofMillis(random.nextLong(workloads.lease().toMillis() / 6)));
         workloads.awaitRecovery();
         workloads.awaitWitnesses();
         witness.ignoreSigterm(!fault.isPlanned());
         Injected injected = inject(fault, node);
-        // An instance that never starts shows in its trial.
+        // A timeout is not an error here: the trial reports an instance that never starts.
         boolean _ = witness.within(TAKEOVER_TIMEOUT,
                 () -> workloads.all().stream().filter(workload -> expected(fault, workload) == Expected.RESTARTS)
                         .allMatch(workload -> witness.startedAfter(workload.name(), injected.at)));

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one process with a single thread costs while nothing happens.
+ * The resource use of an idle, single-threaded process.
  *
- * @param mebibytes its resident memory
- * @param millicores its CPU time, by the scheduler's count of nanoseconds
+ * @param mebibytes its RSS
+ * @param millicores its CPU use, from the scheduler's nanosecond counter
  */
 record Footprint(double mebibytes, double millicores) {
-    /** Watches all processes over the same time. */
+    /** Measures all processes over the same period. */
     static List<Footprint> of(List<ProcessHandle> processes, Witness witness, Duration length)
             throws IOException, InterruptedException {
         List<Long> before = new ArrayList<>();

@@ -11,7 +11,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A holder's gate and watchdog in their pod, and the Bash gate of release 0.2.0 on the host, each with a running program.
+ * The idle resource use of a holder's gate and watchdog, and for comparison of release 0.2.0's Bash gate on the host.
+ * Each gate has a running program.
  *
  * @param watchdog PID 1 of the agent's container, which 0.2.0 did not have
  */

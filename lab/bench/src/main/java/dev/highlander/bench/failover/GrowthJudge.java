@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Finds processes whose resident memory or open descriptors grow. The first third of a process's life is its warm-up; the median of the last third is
- * compared with that of the second. Not thread-safe.
+ * Detects leaks of memory and file descriptors. It ignores the first third of a process's lifetime as warm-up, and
+ * compares the median of the last third with that of the second. Not thread-safe.
  */
 final class GrowthJudge {
     /** A younger JVM is still compiling, and touching its heap for the first time. */
@@ -63,7 +63,7 @@ final class GrowthJudge {
                 violations.add(figures.getLast());
             }
         });
-        // A leak that ends its process must not pass for a short life.
+        // A leak that kills its process must not be ignored as a short-lived process.
         for (Role role : Role.values()) {
             if (!readings.isEmpty() && series.entrySet().stream()
                     .noneMatch(entry -> entry.getKey().role == role && spansAllReadings(entry.getValue()))) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 /** The guarded workloads of a run, on two nodes. A standby is never on its holder's node. */
 final class GuardedWorkloads {
     static final List<String> NODES = List.of("node-1", "node-2");
-    /** Kinds in turn; a {@code +} has a standby. */
+    /** The workload kinds, assigned round-robin. A {@code +} adds a standby. */
     private static final List<String> MIX = List.of("Process+", "Service+", "Process", "Process+", "Service+",
             "Service",
             "Process+", "Service+", "Persistent", "Process+");
@@ -43,7 +43,10 @@ final class GuardedWorkloads {
         this.lease = lease;
     }
 
-    /** Creates workloads of a program, and does not wait for them. A hostile one always has a standby, which is the earliest successor. */
+    /**
+     * Creates workloads for a program, without waiting for them. A hostile program always gets a standby, since that
+     * takes over soonest.
+     */
     void create(Program program, int count, String image) throws ElectionException, InterruptedException {
         for (int i = 0; i < count; i++) {
             String mix = MIX.get(i % (program.isHostile() ? 2 : MIX.size()));
@@ -147,7 +150,7 @@ final class GuardedWorkloads {
                 () -> workloads.stream().allMatch(this::hasRecovered) && NODES.stream().allMatch(cluster::isReady));
     }
 
-    /** Waits until every Lease lists the running controller and the standby, and nobody else. */
+    /** Waits until every Lease lists exactly the running controller and the standby as witnesses. */
     void awaitWitnesses() throws IOException, ElectionException, InterruptedException {
         for (Workload workload : workloads) {
             Pod holder = holder(workload);

@@ -12,11 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Deletes in turn the pod of a plain StatefulSet and that of a holder with a standby. Their program starts and stops at once. */
+/**
+ * Compares planned handovers by alternately deleting the pod of an unguarded StatefulSet and that of a holder with a
+ * standby. The program starts and stops instantly.
+ */
 record HandOvers(ClusterView cluster, Witness witness) {
     private static final String PLAIN = "handover-plain";
     private static final int DELETIONS = 10;
-    /** Lets the last pod's start pass, so that it takes no CPU from the next hand-over. */
+    /** Lets the previous pod finish starting, so that it does not compete for CPU with the next handover. */
     private static final Duration SETTLE = Duration.ofSeconds(1);
 
     List<Trial> run(GuardedWorkloads guarded, String image)

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The instances of one program, from the lines of its heartbeat file in their order. Times are since the machine's boot. */
+/**
+ * Reconstructs when each instance of a program ran, from the lines of its heartbeat file. Times are relative to the
+ * machine's boot.
+ */
 final class History {
     private static final Duration TICK = Duration.ofMillis(10);
 
@@ -46,7 +49,7 @@ final class History {
         return instances.values().stream().reduce((_, later) -> later);
     }
 
-    /** The instances that ran between two times, led by the last one that started before. */
+    /** The instances that ran in a period, beginning with the last one that started before it. */
     List<Instance> between(Duration from, Duration until) {
         List<Instance> all = instances.values().stream().filter(each -> each.first.compareTo(until) <= 0).toList();
         Optional<Instance> before = all.stream().filter(each -> each.first.compareTo(from) <= 0)
@@ -59,7 +62,10 @@ final class History {
         return overlap(List.copyOf(instances.values()));
     }
 
-    /** For how long instances ran at once, summed over their pairs. The order of the lines reveals what is too short for the clock. */
+    /**
+     * The total time for which pairs of instances ran concurrently. The order of the lines also reveals overlaps below
+     * the clock's resolution.
+     */
     static Duration overlap(List<Instance> instances) {
         Duration sum = Duration.ZERO;
         for (int i = 0; i < instances.size(); i++) {
@@ -74,7 +80,7 @@ final class History {
         return sum;
     }
 
-    /** The longest time between two times for which none of the instances ran; a silence that had begun before counts whole. */
+    /** The longest time in a period without a running instance. A gap that began before the period counts in full. */
     static Duration gap(List<Instance> instances, Duration from, Duration until) {
         Duration longest = Duration.ZERO;
         Duration heard = instances.isEmpty() ? from : min(from, instances.getFirst().last);

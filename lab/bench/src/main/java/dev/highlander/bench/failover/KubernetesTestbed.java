@@ -8,13 +8,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A cluster of {@code scripts/kubernetes up --nodes N}, in whose network namespace this process runs.
+ * A real Kubernetes cluster started by {@code scripts/kubernetes up --nodes N}. This process must run in its network
+ * namespace.
  *
- * @param script {@code scripts/kubernetes}
- * @param folder the cluster's
+ * @param script the path of {@code scripts/kubernetes}
+ * @param folder the cluster's directory
  */
 record KubernetesTestbed(Path script, Path folder) implements Testbed {
-    /** Fails with the remedy unless the cluster is there and can be reached. */
+    /** Connects to the cluster, and fails with instructions if it is missing or unreachable. */
     static KubernetesTestbed attach(Path script, Path folder, int nodes) throws IOException {
         KubernetesTestbed testbed = new KubernetesTestbed(script, folder.toAbsolutePath());
         if (!Files.exists(folder.resolve("node-" + nodes).resolve("kubelet.pid"))) {
@@ -91,7 +92,7 @@ record KubernetesTestbed(Path script, Path folder) implements Testbed {
 
     @Override
     public void close() {
-        // The cluster belongs to whoever started it.
+        // The benchmark did not start the cluster, so it leaves it running.
     }
 
     private void run(String verb, String node) throws IOException, InterruptedException {

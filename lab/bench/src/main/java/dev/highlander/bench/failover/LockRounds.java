@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** {@code highlander lock} and {@code etcdctl lock} side by side with the same lease: the holder's own process is killed or frozen while another waits. */
+/**
+ * Compares {@code highlander lock} with {@code etcdctl lock} at the same lease duration. The holder's process is killed
+ * or paused while another contender waits.
+ */
 final class LockRounds implements AutoCloseable {
     private static final Duration AFTERMATH = Duration.ofSeconds(3);
 
@@ -28,9 +31,9 @@ final class LockRounds implements AutoCloseable {
     private final List<Child> started = new ArrayList<>();
 
     /**
-     * One lock's name.
+     * One lock under test.
      *
-     * @param contenders the holder, and then who waits
+     * @param contenders the holder, followed by the waiting contenders
      */
     private record Lock(Subject subject, String name, List<Child> contenders) {}
 
@@ -88,7 +91,7 @@ final class LockRounds implements AutoCloseable {
         }
     }
 
-    /** Starts one more contender for each lock, and waits until it asks for it. */
+    /** Starts one more contender for each lock, and waits until it requests the lock. */
     private void addContenders() throws IOException, ElectionException, InterruptedException {
         for (Lock lock : locks) {
             Path log = logs.resolve(lock.name + "-" + started.size() + ".log");
@@ -97,7 +100,7 @@ final class LockRounds implements AutoCloseable {
                     log);
             started.add(contender);
             lock.contenders.add(contender);
-            // etcdctl says nothing, and starts at once.
+            // etcdctl starts immediately, and prints nothing to wait for.
             witness.await(lock.name + " to start",
                     () -> lock.subject == Subject.ETCDCTL || log.toFile().length() > 0 || !contender.isAlive());
             if (!contender.isAlive()) {

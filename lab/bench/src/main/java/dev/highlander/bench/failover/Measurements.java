@@ -12,9 +12,9 @@ final class Measurements {
     final List<Double> agentMebibytes = new CopyOnWriteArrayList<>();
     final List<Double> controllerMebibytes = new CopyOnWriteArrayList<>();
     final List<Double> loadAverages = new CopyOnWriteArrayList<>();
-    /** What was measured on, and whatever else a reader must know; a line each. */
+    /** Lines for the report that describe the environment and any caveats. */
     final List<String> notes = new CopyOnWriteArrayList<>();
-    /** Of the guarded workloads from their first heartbeat on, so also between the trials. */
+    /** The guarded workloads' total overlap since their first heartbeat, including between trials. */
     volatile Duration overlap = Duration.ZERO;
     volatile Duration lease = FailoverOptions.LEASE;
     volatile Optional<GateFootprints> footprints = Optional.empty();

@@ -7,21 +7,26 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Kills the API server and its store, and injects a second fault while the programs run on their witnesses. */
+/** Kills the API server and its store, and injects a second fault while witnesses keep the programs' leases alive. */
 record Outages(Testbed testbed, ClusterView cluster, Witness witness, GuardedWorkloads workloads) {
-    /** A fault that may last. */
+    /** The fault to inject during the outage. */
     private interface Second {
         Undo inject() throws IOException, InterruptedException;
     }
 
-    /** No second fault. The two leases after it would show a pod that is replaced for nothing. */
+    /**
+     * An outage without a second fault. It then waits two lease durations, to reveal any unnecessary pod replacement.
+     */
     Undo alone(Duration length) throws IOException, ElectionException, InterruptedException {
         Undo undo = during(Duration.ZERO, () -> Undo.NOTHING, length);
         witness.pause(workloads.lease().multipliedBy(2));
         return undo;
     }
 
-    /** The API server is started again at once, so that takers meet promises that still hold. */
+    /**
+     * Partitions the holders and restarts the API server at once, so that successors encounter witness promises that
+     * are still valid.
+     */
     Undo cutHolders(String node) throws IOException, ElectionException, InterruptedException {
         List<String> pods = cluster.uidsOn(node);
         return during(workloads.lease(), () -> testbed.cutOff(node, pods), Duration.ZERO);
@@ -49,7 +54,7 @@ record Outages(Testbed testbed, ClusterView cluster, Witness witness, GuardedWor
         }, workloads.lease());
     }
 
-    /** Returns when the API server is back, with what ends the second fault. */
+    /** Runs an outage, and returns once the API server is back. The result ends the second fault. */
     private Undo during(Duration before, Second second, Duration after)
             throws IOException, ElectionException, InterruptedException {
         Undo recover = testbed.killApiServer();

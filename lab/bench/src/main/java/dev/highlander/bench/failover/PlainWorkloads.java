@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A Deployment and a StatefulSet with one replica and Kubernetes' defaults, on a node of their own. */
+/** The unguarded baseline: a Deployment and a StatefulSet with one replica and default settings, on a separate node. */
 final class PlainWorkloads {
     private static final String NODE = "node-3";
     private static final List<Subject> SUBJECTS = List.of(Subject.DEPLOYMENT, Subject.STATEFUL_SET);
@@ -30,7 +30,10 @@ final class PlainWorkloads {
         this.witness = witness;
     }
 
-    /** Starts both, and deletes their pods one at a time while nothing else runs: Kubernetes at its fastest. */
+    /**
+     * Starts both workloads, and deletes their pods one at a time on an idle cluster, to measure Kubernetes' fastest
+     * replacement.
+     */
     List<Trial> replacePods(String image) throws ElectionException, InterruptedException {
         GuardedWorkloads.NODES.forEach(node -> cluster.cordon(node, true));
         cluster.cordon(NODE, false);

@@ -52,7 +52,7 @@ final class Processes {
         return withVariable("WITNESS_POD", List.of(pod)).filter(Processes::isGate).findFirst();
     }
 
-    /** Gates and programs. */
+    /** The pods' gate and program processes. */
     static List<ProcessHandle> programsOf(Collection<String> pods) {
         return withVariable("WITNESS_POD", pods).toList();
     }
@@ -64,13 +64,13 @@ final class Processes {
                 .map(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024.0);
     }
 
-    /** How many it has open; empty if the process has ended. */
+    /** The number of open file descriptors; empty if the process has exited. */
     static Optional<Integer> descriptors(ProcessHandle process) {
         return Optional.ofNullable(Path.of("/proc", Long.toString(process.pid()), "fd").toFile().list())
                 .map(names -> names.length);
     }
 
-    /** Stops processes until the result is undone, or this process ends. */
+    /** Pauses processes with SIGSTOP until the returned action runs or this process exits. */
     static Undo freeze(List<ProcessHandle> processes) throws IOException, InterruptedException {
         Undo thaw = undoAtExit(() -> signal("CONT", processes));
         signal("STOP", processes);
@@ -106,7 +106,10 @@ final class Processes {
         return output;
     }
 
-    /** A file of a process, with line breaks for NULs; empty if it has ended or is another user's. */
+    /**
+     * Reads a process's {@code /proc} file, replacing NULs with line breaks; empty if the process has exited or belongs
+     * to another user.
+     */
     static String read(ProcessHandle process, String file) {
         try {
             return Files.readString(Path.of("/proc", Long.toString(process.pid()), file), StandardCharsets.ISO_8859_1)
@@ -124,7 +127,7 @@ final class Processes {
                 "");
     }
 
-    /** Gate and watchdog are one program, which names itself whatever its command line is. */
+    /** The gate and the watchdog are the same executable, which sets its own process name. */
     private static boolean isGate(ProcessHandle process) {
         return read(process, "comm").strip().equals("highlander-gate");
     }

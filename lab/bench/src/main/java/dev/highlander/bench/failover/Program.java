@@ -9,13 +9,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What the guarded workloads run. All but the first are hostile: they are in {@code hostile.sh}, and need a real container runtime. */
+/**
+ * The programs that the guarded workloads run. All but the first are "hostile", meaning hard to stop. Those are defined
+ * in {@code hostile.sh}, and need a real container runtime.
+ */
 public enum Program {
     /** One process that ends on SIGTERM. */
     HEARTBEAT,
-    /** Stops on SIGINT, and takes longer than a lease for it. */
+    /** Stops on SIGINT, but takes longer than a lease to exit. */
     SLOW_SIGINT,
-    /** The same with SIGQUIT. */
+    /** Stops on SIGQUIT, but takes longer than a lease to exit. */
     SLOW_SIGQUIT,
     /** Changes from root to another user, in a container without CAP_KILL. */
     NO_CAP_KILL,
@@ -55,7 +58,7 @@ public enum Program {
         };
     }
 
-    /** How long it goes on after its stop signal. */
+    /** How long the program keeps running after its stop signal. */
     Duration stopTime(Duration lease) {
         return this == SLOW_SIGINT || this == SLOW_SIGQUIT || this == COMBINED ? lease.plusSeconds(2) : Duration.ZERO;
     }
@@ -71,7 +74,7 @@ public enum Program {
                 changesUser ? ", securityContext: {capabilities: {drop: [ALL], add: [SETUID, SETGID]}}" : "");
     }
 
-    /** What a hostile program's image needs of this machine. */
+    /** The host files that a hostile program's image needs. */
     List<String> files() throws IOException {
         return Stream.concat(Stream.of(BASH, SETPRIV), switch (this) {
             case NGINX -> Stream.of("/usr/sbin/nginx");

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** When each pod was seen to be ready, and to have the holder's label if a Service needs that. Thread-safe. */
+/** Records when each pod became ready, including having the holder label if a Service selects on it. Thread-safe. */
 final class ReadyTimes {
-    /** By a pod's uid, its state from each time on. Guarded by this. */
+    /** Each pod's readiness changes over time, by pod UID. Guarded by this. */
     private final Map<String, TreeMap<Duration, Boolean>> changes = new HashMap<>();
 
     void observe(Pod pod, Duration now) {

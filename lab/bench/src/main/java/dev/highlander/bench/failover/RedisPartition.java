@@ -18,7 +18,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** This machine's Redis as a Deployment of two replicas, made active-passive by {@code highlander inject}, and a client of its Service through a partition. */
+/**
+ * Measures what a Service's client sees during a node partition. The server is the host's Redis, run as a two-replica
+ * Deployment that {@code highlander inject} makes active-passive.
+ */
 record RedisPartition(Testbed testbed, ClusterView cluster, Witness witness) {
     private static final Duration PERIOD = Duration.ofMillis(100);
     private static final int TIMEOUT_MILLIS = 1000;
@@ -33,7 +36,7 @@ record RedisPartition(Testbed testbed, ClusterView cluster, Witness witness) {
      * @param serverChanges how often a response came from another server than the one before; more than 1 would be two servers taking turns
      */
     record Result(int requests, int failed, Duration outage, int serverChanges) {
-        /** Of the responses to requests at a fixed rate: each the id of its server, or empty. */
+        /** Summarizes the responses to fixed-rate requests. Each is a server's id, or empty for a failure. */
         static Result of(List<Optional<String>> responses) {
             List<String> servers = responses.stream().flatMap(Optional::stream).toList();
             int changes = 0;

@@ -10,8 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Installs, updates and removes what a soak runs, with the cluster's own Helm and kubectl. One controller and one workload run on a node that no
- * fault hits, because growth shows only in a process that lives long. That node is cordoned, so that the others stay within reach of the faults.
+ * Installs, updates and removes a soak test's controllers and workloads with Helm and kubectl.
+ *
+ * <p>One controller and one workload run on a node that is spared from faults, because leaks show only in long-lived
+ * processes. That node is cordoned, so that all other pods remain exposed to the faults.
  */
 final class SoakCluster {
     static final String SPARED_NODE = "node-3";

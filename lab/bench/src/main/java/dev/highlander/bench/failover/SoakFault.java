@@ -44,7 +44,7 @@ record SoakFault(Kind kind, SoakWorkload victim, boolean movesLeader, Duration l
         }
     }
 
-    /** The endless sequence of a seed. It goes in rounds, each with every kind once. */
+    /** The infinite fault sequence of a seed, in shuffled rounds that contain each kind once. */
     static Stream<SoakFault> sequence(long seed) {
         Random random = new Random(seed);
         return Stream.generate(() -> {

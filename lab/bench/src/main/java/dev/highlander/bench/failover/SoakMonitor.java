@@ -36,7 +36,7 @@ final class SoakMonitor implements AutoCloseable {
         thread.start();
     }
 
-    /** From now on, when every pod has started. */
+    /** Starts sampling resource use. Call it once every pod has started. */
     void measureUsage() {
         measuringUsage = true;
     }

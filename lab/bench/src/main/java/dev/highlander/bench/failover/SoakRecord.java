@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** All that a soak has seen, its verdicts and its timeline. Thread-safe: it is the only reader of the witness's files. */
+/**
+ * Collects a soak test's observations, and derives its verdicts and timeline. Thread-safe, as the only reader of the
+ * heartbeat files.
+ */
 final class SoakRecord {
     static final Duration STATUS_LIMIT = FailoverOptions.LEASE.multipliedBy(2);
     /** A scheduled time that is this old has completed, unless the cron job is behind. */
@@ -34,7 +37,7 @@ final class SoakRecord {
     private final Witness witness;
     private final Instant boot;
     private final Consumer<String> progress;
-    // Guarded by this: all below.
+    // The following fields are guarded by this.
     private final StatusJudge statuses = new StatusJudge(STATUS_LIMIT);
     private final GrowthJudge growth = new GrowthJudge();
     private final List<Unreported> unreported = new ArrayList<>();
@@ -77,7 +80,7 @@ final class SoakRecord {
         unreported.add(fault);
     }
 
-    /** Everything is back; after a fault, so long after its end. */
+    /** Records a full recovery, with the time since the fault ended, if there was one. */
     synchronized void recovered(Optional<Duration> afterFault) {
         recovered = true;
         cronUntil = now().minus(CRON_LAG);
@@ -85,7 +88,7 @@ final class SoakRecord {
         tell("soak", afterFault.map(length -> "recovered after " + length.toSeconds() + " s").orElse("all running"));
     }
 
-    /** The soak cannot go on. */
+    /** Records a failure that ends the soak test. */
     synchronized void fail(String why) {
         failures.add(why);
         tell("VIOLATION", why);
@@ -128,7 +131,10 @@ final class SoakRecord {
         return witness.running(workload.id());
     }
 
-    /** Asks for five seconds more than {@link #recovered} then counts as due. */
+    /**
+     * Whether all due cron runs have completed, with a margin of five seconds beyond what {@link #recovered} counts as
+     * due.
+     */
     synchronized boolean cronHasCaughtUp() {
         return cron().incomplete(cronAfter, now().minus(CRON_LAG).plusSeconds(5)).isEmpty();
     }
@@ -154,7 +160,7 @@ final class SoakRecord {
                         List.copyOf(failures)));
     }
 
-    /** Judges the starts of each workload's program. */
+    /** Checks that no two instances of a workload's program overlapped. */
     static Verdict overlap(Map<String, List<Instance>> instances) {
         return new Verdict("overlap",
                 instances.values().stream().mapToInt(List::size).sum() + " starts of " + instances.size() + " programs",
@@ -164,7 +170,7 @@ final class SoakRecord {
                         .toList());
     }
 
-    /** Judges the starts of all containers of each workload: those of different pods must not run at once. */
+    /** Checks that containers from different pods of a workload never overlapped. */
     static Verdict wholePods(Map<String, List<Instance>> containers) {
         List<String> violations = new ArrayList<>();
         containers.forEach((workload, all) -> {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Injects one fault of a soak, ends it, and waits until everything is back. */
+/** Injects one fault of a soak test, heals it, and waits for a full recovery. */
 record SoakRound(Testbed testbed, ClusterView view, SoakCluster cluster, Witness witness, StatusReader reader,
         SoakMonitor monitor, SoakRecord record) {
     /** Longer than the kubelet's longest back-off. */
@@ -49,7 +49,8 @@ record SoakRound(Testbed testbed, ClusterView view, SoakCluster cluster, Witness
             return false;
         }
         witness.pause(fault.pause());
-        // The next fault would excuse a status that is still wrong. The judge reports one that outlasts this wait.
+        // Wait for correct statuses, since the next fault would mask a wrong one. The status check reports any that
+        // stays wrong.
         boolean _ = witness.within(SoakRecord.STATUS_LIMIT.plusSeconds(5), record::statusesAreRight);
         return true;
     }

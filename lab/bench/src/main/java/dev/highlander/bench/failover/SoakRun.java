@@ -28,20 +28,20 @@ public final class SoakRun {
     private final SoakRecord record;
 
     /**
-     * What a run does.
+     * The settings of a soak test.
      *
-     * @param home the project's root
-     * @param cluster the folder of a cluster of {@code scripts/kubernetes}
-     * @param length after this no further fault begins
+     * @param home the project's root directory
+     * @param cluster the directory of a cluster started by {@code scripts/kubernetes}
+     * @param length the time after which no new fault starts
      * @param timeline the file to write
      */
     public record Options(Path home, Path cluster, Duration length, long seed, Path timeline) {}
 
     /**
-     * A run that has not begun.
+     * Prepares a run.
      *
-     * @param folder an empty one, for heartbeats and logs
-     * @param progress told what happens, a line each
+     * @param folder an empty directory for heartbeats and logs
+     * @param progress receives progress messages
      */
     public SoakRun(Options options, Path folder, TimeSource time, InstantSource clock, Consumer<String> progress)
             throws IOException {
@@ -73,7 +73,7 @@ public final class SoakRun {
         }
     }
 
-    /** Whether nothing was violated until now. */
+    /** Whether no check has failed so far. */
     public boolean passed() {
         return record.verdicts().stream().allMatch(Verdict::passed);
     }
@@ -91,7 +91,7 @@ public final class SoakRun {
         return verdict + "timeline: " + options.timeline + "\n";
     }
 
-    /** The verdict for programs. */
+    /** The verdict as JSON. */
     public String json() {
         return new ObjectMapper().valueToTree(
                 Map.of("seed", options.seed, "passed", passed(), "checks", record.verdicts())).toPrettyString();

@@ -12,9 +12,9 @@ import java.util.Optional;
 /** Compares reported statuses with the heartbeats, and finds those that stay wrong for longer than a limit. Not thread-safe. */
 final class StatusJudge {
     private final Duration limit;
-    /** By subject, for those that are wrong now. */
+    /** How long each currently wrong status has been wrong. */
     private final Map<String, Duration> wrongFor = new HashMap<>();
-    /** By subject, since the last suspension. */
+    /** The time of each status's last reading since the last suspension. */
     private final Map<String, Duration> lastReading = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
     private Duration longest = Duration.ZERO;
@@ -24,10 +24,10 @@ final class StatusJudge {
     record Reported(String holder, boolean active, boolean healthy) {}
 
     /**
-     * What is so.
+     * A workload's actual state.
      *
      * @param holder the pod whose program writes heartbeats, or empty
-     * @param cron whether it is active and healthy also between its runs
+     * @param cron whether it is a cron job, which is active and healthy between runs too
      * @param undisturbed whether no fault affects its nodes and pods, and no scheduled run is late
      */
     record Actual(String holder, boolean cron, boolean undisturbed) {}
@@ -56,7 +56,10 @@ final class StatusJudge {
         return Optional.of(violations.getLast());
     }
 
-    /** Nobody can correct a status now, for lack of an API server or a leader. The time until the next reading does not count. */
+    /**
+     * Stops counting time until the next reading, because statuses cannot be updated without an API server and a
+     * leader.
+     */
     void suspend() {
         lastReading.clear();
     }

@@ -30,7 +30,7 @@ final class StatusReader implements AutoCloseable {
             .version(HttpClient.Version.HTTP_1_1).build();
     private volatile String lastLeader = "";
 
-    /** What the cluster says while it has an API server and a leader. */
+    /** A snapshot of the pods and statuses, taken while there is an API server and a leader. */
     record Reading(List<Pod> pods, Pod leader, List<Status> statuses) {
         List<Pod> controllers() {
             return pods.stream().filter(StatusReader::isController).toList();

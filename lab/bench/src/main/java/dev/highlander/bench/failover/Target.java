@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A figure and its limit, both from one run.
+ * A performance target of the failover benchmark, with the measured value and its limit.
  *
- * @param measured infinite if something never happened
+ * @param measured infinite if the event never happened
  */
 record Target(String name, double measured, double limit, String unit) {
     private static final List<String> NODE_LOSS = List.of(Fault.NODE_CUT_OFF.id(), Fault.NODE_KILLED.id());
@@ -21,7 +21,10 @@ record Target(String name, double measured, double limit, String unit) {
         return measured <= limit;
     }
 
-    /** Those for which a run has the figures. On node loss the slowest takeover counts, which is never shorter than the gap. */
+    /**
+     * The targets for which a run has measurements. Node loss uses the slowest takeover, which is never shorter than
+     * the gap.
+     */
     static List<Target> of(Measurements run) {
         List<Target> targets = new ArrayList<>();
         double lease = 1.1 * seconds(run.lease);
@@ -61,7 +64,7 @@ record Target(String name, double measured, double limit, String unit) {
         return targets;
     }
 
-    /** Of all that Highlander keeps running. */
+    /** The total overlap of guarded workloads and {@code highlander lock}. */
     static Duration overlap(Measurements run) {
         return run.trials.stream().filter(trial -> trial.subject() == Subject.LOCK).map(Trial::overlap)
                 .reduce(run.overlap, Duration::plus);

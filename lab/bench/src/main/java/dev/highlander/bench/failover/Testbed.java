@@ -25,13 +25,13 @@ sealed interface Testbed extends AutoCloseable permits UpTestbed, KubernetesTest
     ProcessHandle kubelet(String node) throws IOException;
 
     /**
-     * Silences a node, whose programs run on.
+     * Partitions a node, whose programs keep running.
      *
-     * @param pods the uids of its pods
+     * @param pods the UIDs of its pods
      */
     Undo cutOff(String node, List<String> pods) throws IOException, InterruptedException;
 
-    /** Silences a node and kills its pods. */
+    /** Takes a node down, and kills its pods. */
     Undo kill(String node, List<String> pods) throws IOException, InterruptedException;
 
     /** An {@code etcdctl} that reaches an etcd without options. */

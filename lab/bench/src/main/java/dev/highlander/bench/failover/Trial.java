@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one program did from a fault until all had recovered.
+ * The history of one program from a fault until recovery.
  *
  * @param program the name of its heartbeat file
  * @param at when the fault began
- * @param instances those that ran in that time
- * @param podStart from the creation of the successor's pod to the start of its gate, if that pod is newer than the fault
+ * @param instances the instances that ran in that period
+ * @param podStart the time from the creation of the successor's pod to the start of its gate, if that pod was created
+ *     after the fault
  */
 record Trial(Subject subject, String fault, String program, Expected expected, Duration at, Duration until,
         List<Instance> instances, Optional<Duration> podStart) {

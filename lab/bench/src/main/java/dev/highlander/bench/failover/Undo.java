@@ -5,7 +5,7 @@ import java.io.IOException;
 /** Ends a fault. */
 @FunctionalInterface
 interface Undo {
-    /** For a fault that is over when it has been injected. */
+    /** For an instantaneous fault, which needs no cleanup. */
     Undo NOTHING = () -> {};
 
     void run() throws IOException, InterruptedException;

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code highlander up --nodes N}. Its nodes share the machine's network, so a node is silenced by freezing its process and its pods' agents. */
+/**
+ * A testbed on {@code highlander up --nodes N}. Its nodes share the host's network, so a partition is simulated by
+ * pausing the node's process and its pods' agents.
+ */
 final class UpTestbed implements Testbed {
     private static final Logger LOG = LoggerFactory.getLogger(UpTestbed.class);
     private static final Duration SHUTDOWN = Duration.ofSeconds(90);
@@ -72,7 +75,7 @@ final class UpTestbed implements Testbed {
         return part("\napiserver").orElseThrow(() -> new IOException("highlander up has no API server process"));
     }
 
-    /** Frozen at first, and killed at the end, because {@code up} restarts it within a second. */
+    /** Pauses the API server and kills it only when the fault ends, because {@code up} restarts it within a second. */
     @Override
     public Undo killApiServer() throws IOException, InterruptedException {
         ProcessHandle server = apiServer();

@@ -22,7 +22,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A folder to which programs append their heartbeats, past every partition. Not thread-safe. */
+/**
+ * The host directory to which test programs append their heartbeats, unaffected by network partitions. This class also
+ * provides the programs' pod templates and reads their histories. Not thread-safe.
+ */
 final class Witness implements HeartbeatPrograms {
     /** The image for the process runtime of {@code up}, whose pods see this machine's files. */
     static final String NO_IMAGE = "none";
@@ -52,7 +55,7 @@ final class Witness implements HeartbeatPrograms {
         }
     }
 
-    /** The program, outside a pod. */
+    /** The command that runs the program outside a pod. */
     List<String> command(String program) {
         return List.of("bash", folder.resolve(SCRIPT).toString(), program);
     }
@@ -66,12 +69,15 @@ final class Witness implements HeartbeatPrograms {
                 "command: [bash, /witness/%s, %s], resources: {requests: {cpu: 20m}}".formatted(SCRIPT, program));
     }
 
-    /** The same with other fields of the container, which include the command. */
+    /** A pod template with custom container fields, which must include the command. */
     String template(String program, String image, String fields) {
         return templateWith(program, "containers: [" + container("main", image, fields) + "]");
     }
 
-    /** The same with a sidecar, a native sidecar and an init container that runs for a second, each with {@link #partsOf heartbeats of its own}. */
+    /**
+     * A pod template with a sidecar, a native sidecar and an init container that runs for a second, each with
+     * {@link #partsOf heartbeats of its own}.
+     */
     String wholePodTemplate(String program, String image, String fields) {
         String part = "command: [bash, /witness/" + SCRIPT + ", " + program + "-%s]";
         String init = "command: [bash, -c, 'bash /witness/%s %s-init & beat=$!; read -t 1 <> <(:); kill $beat; wait']"
@@ -99,7 +105,7 @@ final class Witness implements HeartbeatPrograms {
                 .formatted(name, image, fields, ENV).replace('\n', ' ');
     }
 
-    /** Whether all programs ignore SIGTERM from now on, so that only a kill ends them, or end at once. */
+    /** Sets whether all programs ignore SIGTERM, so that only SIGKILL stops them. */
     void ignoreSigterm(boolean ignore) throws IOException {
         Path flag = folder.resolve("ignore-sigterm");
         if (ignore) {

@@ -1,10 +1,11 @@
 /**
- * Measures whether a guarded program ever runs twice under faults, and for how long it does not run (docs/measurements/failover-benchmark.md).
+ * Measures whether a guarded program ever runs twice under faults, and for how long it does not run
+ * (docs/measurements/failover-benchmark.md).
  *
- * <p>In: a {@link dev.highlander.bench.failover.Testbed} and the options of {@code bench failover}. Out: a report. Real processes write heartbeats to files,
- * and only those are trusted. {@code History} and the report are pure; the rest starts processes and injects faults.
+ * <p>Real processes on a {@link dev.highlander.bench.failover.Testbed} write heartbeats to files, which are the only
+ * source of truth. {@code History} and the report do no I/O. The other classes start processes and inject faults.
  *
- * <p>The {@code Soak} classes use the same testbed and heartbeats for {@code bench soak} (docs/internals/testing.md). Its judges are pure.
+ * <p>The {@code Soak} classes use the same testbed and heartbeats for {@code bench soak} (docs/internals/testing.md).
  */
 @NullMarked
 package dev.highlander.bench.failover;

@@ -1,4 +1,4 @@
-/** Types that the lab's packages share, and that no release promises to keep. */
+/** Types shared by the lab's packages. Not part of the API. */
 @NullMarked
 package dev.highlander.bench.internal;
 

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** One watcher that counts how often a text has come, and notes when. */
+/** Counts the occurrences of a string in a watch stream, and records the time of the latest. */
 public final class Arrivals implements AutoCloseable {
     private final Connection connection;
     private final TimeSource time;
@@ -27,9 +27,9 @@ public final class Arrivals implements AutoCloseable {
     /**
      * Opens the watch.
      *
-     * @param path what it asks for, with its query
-     * @param text what is counted, in ASCII
-     * @throws LoadException if it is refused
+     * @param path the request path, with its query
+     * @param text the ASCII string to count
+     * @throws LoadException if the request fails
      */
     public static Arrivals open(Endpoint endpoint, String path, String text, TimeSource time) throws LoadException {
         try {
@@ -51,10 +51,11 @@ public final class Arrivals implements AutoCloseable {
     }
 
     /**
-     * Waits until the text has come so often.
+     * Waits until the string has occurred {@code wanted} times.
      *
-     * @return when the last one that has come by then came, as the clock reads
-     * @throws LoadException if that takes longer than {@code patience}, or the watch ends
+     * @param patience the timeout
+     * @return the monotonic time of the latest occurrence
+     * @throws LoadException on a timeout, or if the watch ends
      */
     public long await(int wanted, Duration patience) throws LoadException, InterruptedException {
         lock.lockInterruptibly();

@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that each send their next request once the answer to the last one is there.
+ * A closed-loop load generator: each client sends its next request when the previous response arrives.
  *
- * <p>One connection and one platform thread for each client, the same for every server. Rates and latencies so measured are those of
- * <em>N busy clients</em>; they say nothing of latency at a given rate of arrivals.
+ * <p>Each client has its own connection and platform thread. The results describe a fixed concurrency, not the latency
+ * at a fixed arrival rate, which {@link OpenLoop} measures.
  */
 public final class ClosedLoop implements AutoCloseable {
     private final List<Connection> connections;
@@ -47,11 +47,11 @@ public final class ClosedLoop implements AutoCloseable {
     }
 
     /**
-     * Runs the clients until the time is over or enough has been asked; what is under way then is finished and counted.
+     * Runs the clients until the time or request limit is reached. Requests in flight are completed and counted.
      *
-     * @param longest how long at most
-     * @param most how many requests at most, of all clients together
-     * @throws LoadException if an answer was not the expected one, or a connection broke
+     * @param longest the time limit
+     * @param most the request limit for all clients together
+     * @throws LoadException on an unexpected status or a broken connection
      */
     public Measured run(Duration longest, int most) throws LoadException, InterruptedException {
         Turn turn = new Turn(longest.toNanos(), most, connections.size());
@@ -85,7 +85,7 @@ public final class ClosedLoop implements AutoCloseable {
         }
     }
 
-    /** What the clients of one run share. */
+    /** The state that the clients of one run share. */
     private static final class Turn {
         final long longest;
         final AtomicInteger left;

@@ -13,14 +13,15 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * A connection that is kept: one request, its answer, the next request (RFC 9112, what servers send of it).
+ * A minimal HTTP/1.1 keep-alive connection over TLS, without pipelining. It implements the parts of RFC 9112 that API
+ * servers use.
  *
- * <p>One thread uses it; any may close it.
+ * <p>Only one thread may use it, but any thread may close it.
  */
 public final class Connection implements AutoCloseable {
-    /** Longer than any request of a server that is well; a dead one must not hold the run for ever. */
+    /** The connect and read timeout, so that a dead server cannot hang the run. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** One TLS record at most, so that a read takes what has arrived. */
+    /** Fits one TLS record, so that a read returns all data that has been decrypted. */
     private static final int BUFFER = 17 << 10;
     private static final int KEPT_OF_BODY = 8 << 10;
 
@@ -42,9 +43,9 @@ public final class Connection implements AutoCloseable {
     }
 
     /**
-     * Connects and shakes hands.
+     * Connects and performs the TLS handshake.
      *
-     * @throws IOException if that can't be done; the message names the address
+     * @throws IOException on failure; the message includes the address
      */
     public static Connection open(Endpoint endpoint) throws IOException {
         Socket plain = new Socket();
@@ -70,16 +71,16 @@ public final class Connection implements AutoCloseable {
         return request;
     }
 
-    /** Gives up on an answer after {@code patience} without a byte instead of a minute; zero: never. */
+    /** Sets the read timeout. Zero disables it. */
     void patience(Duration patience) throws IOException {
         plain.setSoTimeout((int) patience.toMillis());
     }
 
     /**
-     * Sends the request and reads the whole answer.
+     * Sends the request and reads the whole response.
      *
-     * @return the status, for example 201
-     * @throws IOException if the connection breaks or something else than HTTP comes back
+     * @return the status code
+     * @throws IOException if the connection breaks or the response is not valid HTTP
      */
     public int exchange(BodySink sink) throws IOException {
         Head head = begin();
@@ -87,10 +88,10 @@ public final class Connection implements AutoCloseable {
         return head.status();
     }
 
-    /** What {@link #begin} has read. {@code length} is -1 for a chunked body. */
+    /** A response's status and relevant headers. {@code length} is -1 for a chunked body. */
     record Head(int status, long length, boolean retryAfter) {}
 
-    /** Sends the request and reads the head of the answer, to be followed by {@link #body}. */
+    /** Sends the request and reads the response headers. Call {@link #body} next. */
     Head begin() throws IOException {
         out.write(request.bytes(), 0, request.length());
         out.flush();
@@ -103,7 +104,7 @@ public final class Connection implements AutoCloseable {
                 length = length(header, length);
                 retryAfter |= status == 429 && header.toLowerCase(Locale.ROOT).startsWith("retry-after:");
             }
-            // 1xx are announcements, the answer follows.
+            // Skip interim 1xx responses.
             if (status >= 200) {
                 return new Head(status, length, retryAfter);
             }
@@ -118,7 +119,7 @@ public final class Connection implements AutoCloseable {
     }
 
     private static long length(String header, long before) throws IOException {
-        // Told apart by their first letter and length, so that the other headers cost nothing.
+        // Compare the name's length first, so that other headers are skipped cheaply.
         int colon = header.indexOf(':');
         if (colon == "content-length".length() && header.toLowerCase(Locale.ROOT).startsWith("content-length")) {
             return number(header.substring(colon + 1).strip(), 10);
@@ -140,7 +141,7 @@ public final class Connection implements AutoCloseable {
         }
     }
 
-    /** Reads the body that belongs to a head. */
+    /** Reads the response body. */
     void body(Head head, BodySink sink) throws IOException {
         if (head.length() >= 0) {
             take(head.length(), sink);
@@ -153,7 +154,7 @@ public final class Connection implements AutoCloseable {
             take(size, sink);
             if (size == 0) {
                 while (!line().isEmpty()) {
-                    // Trailers mean nothing to us.
+                    // Ignore trailers.
                 }
                 return;
             }
@@ -179,12 +180,12 @@ public final class Connection implements AutoCloseable {
         }
     }
 
-    /** The beginning of the last body, at most 8 KiB; written over by the next exchange. */
+    /** The first 8 KiB of the last response body. The next exchange overwrites it. */
     public byte[] start() {
         return start;
     }
 
-    /** How many bytes of {@link #start} are the last body's. */
+    /** The number of valid bytes in {@link #start}. */
     public int startLength() {
         return startLength;
     }
@@ -224,13 +225,13 @@ public final class Connection implements AutoCloseable {
         }
     }
 
-    /** Closes without saying goodbye, so that it can't be held up; a reader elsewhere gets an error. */
+    /** Closes the socket without a TLS close_notify, so that it cannot block. A concurrent read fails. */
     @Override
     public void close() {
         try {
             plain.close();
         } catch (IOException e) {
-            // It is gone either way.
+            // The socket is no longer used.
         }
     }
 }

@@ -4,15 +4,15 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an API server is and how to be let in.
+ * An API server's address and the client's credentials.
  *
- * @param host name or address
+ * @param host the host name or IP address
  * @param port from 1 to 65535
- * @param tls whom to believe, and the client's certificate if there is one
- * @param token a bearer token, or null for none; never printed
+ * @param tls the trusted CAs and the client certificate, if any
+ * @param token a bearer token, or null; never printed
  */
 public record Endpoint(String host, int port, SSLContext tls, @Nullable String token) {
-    /** The address as clients write it. */
+    /** The server's base URL. */
     public String url() {
         return "https://" + authority();
     }

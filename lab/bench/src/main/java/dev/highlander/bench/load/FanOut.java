@@ -13,12 +13,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many watchers of one collection, each on a connection of its own, and the time until all of them have a write.
- *
- * <p>The watchers are virtual threads: the few carriers beneath them read all connections.
+ * Measures watch fan-out: the time until a write reaches all watchers of a collection. Each watcher has its own
+ * connection and virtual thread.
  */
 public final class FanOut implements AutoCloseable {
-    /** Handshakes at once; more would only wait for each other's turn on the processor. */
+    /** The maximum number of concurrent TLS handshakes, which are CPU-bound. */
     private static final int CONNECTING = 16;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -31,7 +30,7 @@ public final class FanOut implements AutoCloseable {
     private volatile Wave wave;
     private volatile boolean closing;
 
-    /** One write on its way to all watchers. */
+    /** Tracks the delivery of one write to all watchers. */
     private static final class Wave {
         final int number;
         final CountDownLatch missing;
@@ -51,9 +50,9 @@ public final class FanOut implements AutoCloseable {
     /**
      * Opens the watches.
      *
-     * @param path what each asks for, with its query
-     * @param text what is found once in the event of each write that {@link #measure} makes, and nowhere else
-     * @throws LoadException if one is refused
+     * @param path the request path, with its query
+     * @param text a string that occurs exactly once in the event of each write by {@link #measure}, and nowhere else
+     * @throws LoadException if a watch cannot be opened
      */
     public static FanOut open(Endpoint endpoint, int watchers, String path, String text, TimeSource time)
             throws LoadException, InterruptedException {
@@ -129,12 +128,12 @@ public final class FanOut implements AutoCloseable {
     }
 
     /**
-     * Writes again and again, each time once all watchers have the last write.
+     * Writes repeatedly, each time waiting until all watchers have received the event.
      *
-     * @param script makes the writes, one event each
-     * @param longest begins no write after this
-     * @param most how many writes at most
-     * @return for each write the time from before its request to when the last watcher had it
+     * @param script generates the writes, each of which must cause one event
+     * @param longest the time limit
+     * @param most the maximum number of writes
+     * @return the latencies from each request to the last watcher's event
      */
     public Measured measure(Endpoint endpoint, Script script, Duration longest, int most)
             throws LoadException, InterruptedException {
@@ -161,7 +160,7 @@ public final class FanOut implements AutoCloseable {
         }
     }
 
-    /** Ends the watches. */
+    /** Closes the watches. */
     @Override
     public void close() {
         closing = true;

@@ -1,14 +1,14 @@
 package dev.highlander.bench.load;
 
 /**
- * Durations in nanoseconds, counted in buckets that are at most 1/128 of their value wide.
+ * A log-linear histogram of durations in nanoseconds, with a relative error of at most 1/128.
  *
- * <p>Up to 255 each value has its own bucket; from there every doubling is cut into 128 equal ones. The largest value is kept exactly.
- * Not safe for use by several threads: each client has its own, and they are added up at the end.
+ * <p>Values up to 255 have their own buckets, and each higher power of two is divided into 128. The maximum is exact.
+ * Not thread-safe: each client has its own histogram, and they are merged at the end.
  */
 public final class Histogram {
     private static final int PRECISION_BITS = 7;
-    /** The greatest shift of a positive {@code long} leaves this many bits of it. */
+    /** The shift of the largest positive {@code long}. */
     private static final int MOST_SHIFTED = 63 - 1 - PRECISION_BITS;
     private static final int BUCKETS = ((MOST_SHIFTED + 2) << PRECISION_BITS) + 1;
 
@@ -30,7 +30,7 @@ public final class Histogram {
         greatest = Math.max(greatest, nanos);
     }
 
-    /** Adds what another one has counted. */
+    /** Merges another histogram into this one. */
     public void add(Histogram other) {
         for (int i = 0; i < BUCKETS; i++) {
             counts[i] += other.counts[i];
@@ -50,7 +50,7 @@ public final class Histogram {
     }
 
     /**
-     * The duration that a share of all did not exceed, rounded up by at most 1/128; 0 if there is none.
+     * Returns a percentile, rounded up by at most 1/128; 0 if the histogram is empty.
      *
      * @param share more than 0, at most 1: 0.99 for the 99th percentile
      */

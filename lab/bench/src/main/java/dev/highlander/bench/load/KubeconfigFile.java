@@ -25,7 +25,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/** The way to a server as kubectl keeps it: the current context's cluster and user. */
+/** Reads the server address and credentials of a kubeconfig's current context. */
 public final class KubeconfigFile {
     private static final char[] NO_PASSWORD = new char[0];
 
@@ -36,22 +36,21 @@ public final class KubeconfigFile {
     }
 
     /**
-     * Reads a file: certificates and keys embedded or beside it, or a token.
+     * Reads a kubeconfig with a token, or with a client certificate and key that are embedded or referenced by path.
      *
-     * @param server where the server is instead of where the file says, or null
-     * @throws IOException if the file can't be read or used; the message names it
+     * @param server overrides the file's server URL; may be null
+     * @throws IOException if the file is unreadable or invalid
      */
     public static Endpoint read(Path file, @Nullable URI server) throws IOException {
         return new KubeconfigFile(file).read(server);
     }
 
     /**
-     * A way without a client certificate.
+     * Creates an endpoint that authenticates with a bearer token.
      *
      * @param server for example {@code https://10.0.0.1:6443}
-     * @param authority a file with the certificates to believe, or null for those of the JDK
-     * @param token a bearer token
-     * @throws IOException if the authority can't be read
+     * @param authority a file with the CA certificates to trust; null for the JDK's trust store
+     * @throws IOException if the CA file cannot be read
      */
     public static Endpoint withToken(URI server, @Nullable Path authority, String token) throws IOException {
         byte[] certificates = authority == null ? null : Files.readAllBytes(authority);
@@ -128,7 +127,7 @@ public final class KubeconfigFile {
     }
 
     private KeyManager[] keys(byte[] certificate, byte[] key) throws IOException {
-        // The reader of keys takes files; this one is its owner's alone and gone at once.
+        // The PEM reader needs a file. This one is readable only by its owner, and deleted immediately.
         Path copy = Files.createTempFile("highlander-bench", ".key");
         try {
             Files.write(copy, key);

@@ -2,11 +2,11 @@ package dev.highlander.bench.load;
 
 import org.jspecify.annotations.Nullable;
 
-/** A server did not do what the load asked of it; the message says what was asked and what came back. */
+/** A benchmark request failed or got an unexpected response. */
 public final class LoadException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** With what happened, in one line, and what caused it. */
+    /** Creates an exception with a one-line message. */
     public LoadException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -3,24 +3,24 @@ package dev.highlander.bench.load;
 import java.time.Duration;
 
 /**
- * What a run of load came to.
+ * The result of one load run.
  *
- * @param latencies from before a request was written to the end of its answer
- * @param elapsed from the first request's beginning to the last one's end
- * @param processor how much of the processors the server took for it; zero where that can't be known
+ * @param latencies the times from sending each request to the end of its response
+ * @param elapsed the time from the first request to the last response
+ * @param processor the server's CPU time; zero if unknown
  */
 public record Measured(Histogram latencies, Duration elapsed, Duration processor) {
-    /** What is known by the clients alone. */
+    /** Creates a result without the server's CPU time. */
     public Measured(Histogram latencies, Duration elapsed) {
         this(latencies, elapsed, Duration.ZERO);
     }
 
-    /** The same with what the server took. */
+    /** Returns a copy with the server's CPU time. */
     public Measured withProcessor(Duration taken) {
         return new Measured(latencies, elapsed, taken);
     }
 
-    /** Microseconds of a processor that the server took for a request; 0 where that can't be known. */
+    /** The server's CPU time per request, in microseconds; 0 if unknown. */
     public double processorMicros() {
         return latencies.count() == 0 ? 0 : processor.toNanos() / 1e3 / latencies.count();
     }

@@ -4,9 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.IntConsumer;
 
 /**
- * Counts a text in a stream of bytes, also where it lies across two pieces.
- *
- * <p>The matcher of Knuth, Morris and Pratt (1977): one step for each byte, nothing kept but how much of the text has been matched.
+ * Counts the occurrences of a string in a byte stream, including those that span chunks. It uses the Knuth-Morris-Pratt
+ * algorithm (1977), so it needs linear time and no buffering.
  */
 public final class Occurrences implements BodySink {
     private final byte[] text;
@@ -16,10 +15,10 @@ public final class Occurrences implements BodySink {
     private int count;
 
     /**
-     * Counts a text.
+     * Creates a counter.
      *
-     * @param text in ASCII, not empty
-     * @param listener told the number of each occurrence, from 1
+     * @param text a non-empty ASCII string
+     * @param listener receives the running count at each occurrence
      */
     public Occurrences(String text, IntConsumer listener) {
         this.text = text.getBytes(StandardCharsets.US_ASCII);
@@ -55,7 +54,7 @@ public final class Occurrences implements BodySink {
         }
     }
 
-    /** How many have been seen. */
+    /** The number of occurrences so far. */
     public int count() {
         return count;
     }

@@ -24,7 +24,7 @@ public final class OpenLoop implements AutoCloseable {
     private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
     private final TimeSource time;
 
-    /** What became of a request that was due. */
+    /** The outcome of a scheduled request. */
     public enum Outcome {
         /** The expected status, within the timeout. */
         SERVED,

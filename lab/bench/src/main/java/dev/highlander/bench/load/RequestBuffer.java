@@ -3,13 +3,12 @@ package dev.highlander.bench.load;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** One request as bytes, written over again for the next one so that a client allocates next to nothing. */
+/** A reusable buffer for a serialized HTTP request, so that a client allocates almost nothing. */
 public final class RequestBuffer {
     private final byte[] constantHead;
     private byte[] bytes = new byte[4096];
     private int length;
 
-    /** For requests to one endpoint. */
     RequestBuffer(Endpoint endpoint) {
         this.constantHead = (" HTTP/1.1\r\nHost: " + endpoint.authority()
                 + "\r\nUser-Agent: highlander-bench\r\nAccept: application/json\r\n"
@@ -18,11 +17,11 @@ public final class RequestBuffer {
     }
 
     /**
-     * Writes a request.
+     * Replaces the buffer's contents with a request.
      *
      * @param method for example {@code GET}
      * @param path the path with its query, in ASCII
-     * @param body the pieces of a JSON body in their order; none for a request without
+     * @param body the parts of a JSON body, in order; none for a request without a body
      */
     public void write(String method, String path, byte[]... body) {
         length = 0;

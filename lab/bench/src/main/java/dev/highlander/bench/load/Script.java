@@ -1,13 +1,13 @@
 package dev.highlander.bench.load;
 
-/** What one client asks, request after request; used by one thread. */
+/** Generates one client's sequence of requests. */
 public interface Script {
     /** Writes the next request. */
     void next(RequestBuffer request);
 
-    /** The status that says it was done, for example 201. */
+    /** The status code that indicates success, for example 201. */
     int expected();
 
-    /** Looks at the beginning of the answer's body, at most 8 KiB; the array is used again afterwards. */
+    /** Receives the first 8 KiB of the response body. The array is reused afterwards. */
     default void answered(byte[] body, int length) {}
 }

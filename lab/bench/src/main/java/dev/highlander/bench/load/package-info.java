@@ -1,8 +1,9 @@
 /**
- * Load over HTTP/1.1 and TLS that costs its own side little, and the same whatever server answers.
+ * A low-overhead load generator for HTTP/1.1 over TLS.
  *
- * <p>In: an {@link dev.highlander.bench.load.Endpoint} and, for each client, a {@link dev.highlander.bench.load.Script} of requests. Out:
- * counts and latencies. It parses no more of an answer than its status and length.
+ * <p>Each client runs a {@link dev.highlander.bench.load.Script} against an {@link dev.highlander.bench.load.Endpoint},
+ * and records counts and latencies. Only a response's status and framing are parsed, so the client's cost is the same
+ * for every server.
  */
 @NullMarked
 package dev.highlander.bench.load;

@@ -26,7 +26,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** A single writer at the store: over to the sequencer's thread, applied, durable as far as the store is, and back. */
+/**
+ * Measures a single writer's commit latency in the store, including the handoff to the sequencer thread and any fsync.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -39,7 +41,10 @@ public class CommitBenchmark {
     private Revision revision;
     private @Nullable Path folder;
 
-    /** Where changes are kept: nowhere, or in a journal in the folder for temporary files, with an fsync for each change here. */
+    /**
+     * The storage backend: memory, or a journal in the temporary directory, where a single writer causes one fsync per
+     * change.
+     */
     @Param({"memory", "journal"})
     public String kept = "memory";
 
@@ -59,7 +64,7 @@ public class CommitBenchmark {
         revision = Commits.demand(store, Change.create(KEPT, document));
     }
 
-    /** Closes the store and leaves nothing behind. */
+    /** Closes the store and deletes its files. */
     @TearDown
     public void close() throws IOException {
         store.close();
@@ -73,14 +78,14 @@ public class CommitBenchmark {
         }
     }
 
-    /** A document of 1 KiB replaced at the revision that was read. */
+    /** Updates a 1 KiB document, conditional on its revision. */
     @Benchmark
     public Revision update() {
         revision = Commits.demand(store, Change.update(KEPT, revision, document));
         return revision;
     }
 
-    /** A document that comes and goes: two changes, so that the store does not grow. */
+    /** Creates and deletes a document, so that the store does not grow. */
     @Benchmark
     public Revision createAndDelete() {
         return Commits.demand(store,

@@ -5,7 +5,7 @@ import dev.highlander.controlplane.store.Outcome;
 import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.Store;
 
-/** Changes that must succeed. */
+/** Commits changes that are not expected to conflict. */
 final class Commits {
     private Commits() {}
 

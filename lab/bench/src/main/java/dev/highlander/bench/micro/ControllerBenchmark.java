@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What wakes a controller. */
+/** Measures the work queue, and the path from an API write through an informer to that queue. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -43,7 +43,7 @@ public class ControllerBenchmark {
     /** For JMH. */
     public ControllerBenchmark() {}
 
-    /** Starts an informer and lets the first list pass. */
+    /** Starts an informer, and waits for its cache to sync. */
     @Setup
     public void follow() throws IOException, InterruptedException {
         server.fill(1);
@@ -56,7 +56,7 @@ public class ControllerBenchmark {
         take(woken);
     }
 
-    /** Ends everything. */
+    /** Stops the informer, the server and the queues. */
     @TearDown
     public void close() {
         informers.close();
@@ -67,7 +67,7 @@ public class ControllerBenchmark {
         time.close();
     }
 
-    /** A key through the work queue, without another thread: added, taken, done. */
+    /** Adds a key to the work queue, takes it and marks it done, on one thread. */
     @Benchmark
     public @Nullable NamespacedName queue() throws InterruptedException {
         queue.add(KEY);
@@ -75,8 +75,8 @@ public class ControllerBenchmark {
     }
 
     /**
-     * A change until a controller in the same JVM has its key: a merge patch in the API server, the frame of the watch, read into its
-     * type by the informer, put into the local copy, queued.
+     * Measures the time from a merge patch until a controller in the same JVM dequeues the key: the API server, the
+     * watch event, deserialization, the informer cache and the work queue.
      */
     @Benchmark
     public @Nullable NamespacedName informed() throws IOException, InterruptedException {

@@ -12,9 +12,11 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Creations through the whole API server: decoded, defaulted, admitted, checked, owned, encoded, committed to memory, answered.
+ * Measures a create request in the API server: decoding, defaulting, admission, validation, managedFields, encoding,
+ * and a commit to the in-memory store.
  *
- * <p>What was made is deleted again, outside the measured time: reading the clock for that costs far less than a creation.
+ * <p>Each object is deleted outside the measured time. The per-invocation timing that this needs costs far less than a
+ * create.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -30,26 +32,26 @@ public class CreateBenchmark {
     /** For JMH. */
     public CreateBenchmark() {}
 
-    /** Deletes what was made. */
+    /** Deletes the created object. */
     @TearDown(Level.Invocation)
     public void delete() throws IOException {
         server.ask(200, "DELETE", made + "/" + NAME + "?gracePeriodSeconds=0");
     }
 
-    /** Ends the server. */
+    /** Stops the server. */
     @TearDown
     public void close() {
         server.close();
     }
 
-    /** A ConfigMap of 1 KiB: the least that a creation costs. */
+    /** Creates a 1 KiB ConfigMap, the cheapest case. */
     @Benchmark
     public byte[] configMap() throws IOException {
         made = InMemoryServer.CONFIG_MAPS;
         return server.ask(201, "POST", made, InMemoryServer.JSON, configMap);
     }
 
-    /** A pod with one container: the kind with the most rules and defaults. */
+    /** Creates a pod with one container. Pods have the most validation and defaulting. */
     @Benchmark
     public byte[] pod() throws IOException {
         made = InMemoryServer.PODS;

@@ -7,7 +7,7 @@ import dev.highlander.controlplane.store.Index;
 import java.util.List;
 import java.util.Map;
 
-/** Objects as they are written down, about as large as such objects are. */
+/** Serialized test objects of typical size. */
 final class Documents {
     private static final String PADDING = "x".repeat(700);
 
@@ -21,7 +21,7 @@ final class Documents {
                 + "\",\"padding\":\"" + PADDING + "\"}}").getBytes(US_ASCII);
     }
 
-    /** A pod that nobody schedules. */
+    /** A pod that is never scheduled. */
     static byte[] pod(String name) {
         return ("{\"apiVersion\":\"v1\",\"kind\":\"Pod\",\"metadata\":{\"name\":\"" + name
                 + "\",\"namespace\":\"default\",\"labels\":{\"app\":\"bench\"}},\"spec\":{\"schedulerName\":\"nobody\","
@@ -31,7 +31,7 @@ final class Documents {
                 + "\"ports\":[{\"containerPort\":80}]}]}}").getBytes(US_ASCII);
     }
 
-    /** What the store sees of an object: bytes around its revision, and what selectors ask. */
+    /** An object in the store's format: the bytes before and after its resourceVersion, and the index for selectors. */
     static Document stored(String name) {
         String head = "{\"kind\":\"ConfigMap\",\"apiVersion\":\"v1\",\"metadata\":{\"name\":\"" + name
                 + "\",\"namespace\":\"default\",\"resourceVersion\":\"";

@@ -10,9 +10,8 @@ import dev.highlander.controlplane.store.memory.MemoryStore;
 import dev.highlander.ownership.time.SystemTime;
 import java.io.IOException;
 
-/** A whole API server over a store in memory, without network and without controllers. */
+/** A complete API server on an in-memory store, without networking or controllers. */
 final class InMemoryServer implements AutoCloseable {
-    /** Where the objects are. */
     static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
     static final String PODS = "/api/v1/namespaces/default/pods";
     static final String JSON = "application/json";
@@ -25,22 +24,22 @@ final class InMemoryServer implements AutoCloseable {
         return server;
     }
 
-    /** Makes so many ConfigMaps of 1 KiB, {@code object-0} and on. */
+    /** Creates 1 KiB ConfigMaps named {@code object-0}, {@code object-1} and so on. */
     void fill(int objects) throws IOException {
         for (int i = 0; i < objects; i++) {
             ask(201, "POST", CONFIG_MAPS, JSON, Documents.configMap("object-" + i, "0"));
         }
     }
 
-    /** A request without a body. */
+    /** Sends a request without a body. */
     byte[] ask(int expected, String method, String target) throws IOException {
         return ask(expected, method, target, "", new byte[0]);
     }
 
     /**
-     * Asks and returns the answer's body.
+     * Sends a request, and returns the response body.
      *
-     * @throws IllegalStateException if the status is another: an error must not pass for a fast answer
+     * @throws IllegalStateException on an unexpected status, so that an error is not measured as a fast response
      */
     byte[] ask(int expected, String method, String target, String contentType, byte[] body) throws IOException {
         MemoryExchange exchange = new MemoryExchange(method, target, contentType, body);

@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** The in-process lease store: the compare-and-set on which exclusion rests. */
+/** Measures the compare-and-set operations of the in-process lease store. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -36,7 +36,7 @@ public class LeaseStoreBenchmark {
     /** For JMH. */
     public LeaseStoreBenchmark() {}
 
-    /** Gives the lease to the owner, for longer than anybody measures. */
+    /** Acquires the lease with a TTL that outlasts the benchmark. */
     @Setup
     public void acquire() {
         LeaseAnswer answer = submit(List.of(new LeaseRequest.Acquire(LEASE, OWNER, Duration.ofDays(1))));
@@ -46,20 +46,20 @@ public class LeaseStoreBenchmark {
         renewal = List.of(new LeaseRequest.Renew(LEASE, OWNER, epoch, TTL));
     }
 
-    /** Ends the timer. */
+    /** Closes the store and its timer. */
     @TearDown
     public void close() {
         store.close();
         time.close();
     }
 
-    /** Holder and epoch compared, the lease prolonged. */
+    /** Renews the lease, which checks the holder and epoch. */
     @Benchmark
     public LeaseAnswer renew() {
         return submit(renewal);
     }
 
-    /** A candidate that is told who has the lease. */
+    /** Tries to acquire a lease that another holder has. */
     @Benchmark
     public LeaseAnswer refuse() {
         return submit(claim);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A request that comes from nowhere, and its answer, which goes nowhere: an API server without a transport. */
+/** An in-memory HTTP request and response, for calling the API server without a transport. */
 final class MemoryExchange implements Exchange {
     private static final Peer ADMINISTRATOR = new Peer("local", null,
             new TrustedUser("bench", List.of("system:masters", "system:authenticated")));
@@ -20,10 +20,10 @@ final class MemoryExchange implements Exchange {
     private byte[] answer = new byte[0];
 
     /**
-     * A request.
+     * Creates a request.
      *
-     * @param target path and query
-     * @param contentType of the body; empty without one
+     * @param target the path and query
+     * @param contentType the body's content type; empty if there is no body
      */
     MemoryExchange(String method, String target, String contentType, byte[] body) {
         int mark = target.indexOf('?');
@@ -36,12 +36,12 @@ final class MemoryExchange implements Exchange {
         this.body = body;
     }
 
-    /** The status that was answered; 0 before. */
+    /** The response status; 0 until there is a response. */
     int status() {
         return status;
     }
 
-    /** The body that was answered. */
+    /** The response body. */
     byte[] answer() {
         return answer;
     }
@@ -98,7 +98,7 @@ final class MemoryExchange implements Exchange {
         answer = bytes;
     }
 
-    /** Large lists come so; the pieces are one body at the end. */
+    /** Collects a streamed response, such as a large list, into one body. */
     @Override
     public Stream stream(int code, Map<String, String> answered) {
         status = code;
@@ -116,7 +116,7 @@ final class MemoryExchange implements Exchange {
 
             @Override
             public void flush() {
-                // Nobody reads before the end.
+                // The body is read only after the stream is closed.
             }
 
             @Override
@@ -138,6 +138,6 @@ final class MemoryExchange implements Exchange {
 
     @Override
     public void onClose(Runnable action) {
-        // Nobody goes away.
+        // An in-memory client never disconnects.
     }
 }

@@ -20,39 +20,40 @@ import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
-/** All benchmarks of this package, by JMH's list of them in the jar, and how they are run. */
+/** Lists and runs this package's JMH benchmarks. */
 public final class MicroBenchmarks {
     private static final String PACKAGE = MicroBenchmarks.class.getPackageName() + ".";
 
     private MicroBenchmarks() {}
 
     /**
-     * The names of the benchmarks that one of the expressions is found in, {@code Class.method}; all without any.
+     * The names, as {@code Class.method}, of the benchmarks that match any of the regular expressions; all if there are
+     * none.
      *
-     * @throws java.util.regex.PatternSyntaxException if one is no regular expression
+     * @throws java.util.regex.PatternSyntaxException if an expression is invalid
      */
     public static List<String> matching(List<String> expressions) {
         return BenchmarkList.defaultList().find(new RunProgress(System.err), expressions, List.of()).stream()
                 .map(BenchmarkListEntry::getUsername).map(MicroBenchmarks::shortName).toList();
     }
 
-    /** A benchmark's name without the package that all are in. */
+    /** A benchmark's name without its package. */
     static String shortName(String name) {
         return name.startsWith(PACKAGE) ? name.substring(PACKAGE.length()) : name;
     }
 
     /**
-     * Measures.
+     * Runs the benchmarks.
      *
-     * @param progress told of each round
-     * @param table where the figures of all go in the end
-     * @param json where they are written for programs, too; null for nowhere
-     * @throws RunnerException if a benchmark failed, or JMH is at work already on this machine; the message is for people
+     * @param progress receives a line per iteration
+     * @param table receives the final results
+     * @param json the file for JSON results; may be null
+     * @throws RunnerException if a benchmark fails, or another JMH run is active on this machine
      */
     public static void run(RunPlan plan, PrintStream progress, PrintStream table, @Nullable Path json)
             throws RunnerException, IOException {
         if (json != null) {
-            // Now rather than after the last round.
+            // Fail now, rather than after the run, if the file is not writable.
             Files.writeString(json, "");
         }
         Collection<RunResult> results = new Runner(options(plan).build(), new RunProgress(progress)).run();
@@ -70,7 +71,7 @@ public final class MicroBenchmarks {
         ChainedOptionsBuilder options = new OptionsBuilder().forks(plan.forks()).warmupIterations(plan.warmUps())
                 .warmupTime(round).measurementIterations(plan.rounds()).measurementTime(round)
                 .shouldFailOnError(true)
-                // As the launcher starts everything else: heap, collector, headers.
+                // Use the launcher's heap, GC and object header settings.
                 .jvmArgs(JvmFlags.inherited(false).toArray(String[]::new));
         plan.benchmarks().forEach(options::include);
         plan.profilers().forEach(options::addProfiler);

@@ -21,7 +21,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** The pure steps that an object's bytes go through, without a store. */
+/** Measures decoding, encoding and label selection, without a store. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -39,31 +39,34 @@ public class ObjectBenchmark {
     /** For JMH. */
     public ObjectBenchmark() {}
 
-    /** Reads the pod that is written. */
+    /** Decodes the pod for the encoding benchmark. */
     @Setup
     public void read() {
         pod = decode();
     }
 
-    /** Ends the server, of which only the kinds were wanted. */
+    /** Stops the server, which only provided the registry of kinds. */
     @TearDown
     public void close() {
         server.close();
     }
 
-    /** A pod's JSON read along its schema, unknown fields refused. */
+    /** Decodes a pod's JSON against its schema, with strict field validation. */
     @Benchmark
     public ObjectNode decode() {
         return decoder.decode(body, Decoder.Form.JSON, FieldValidation.STRICT).object();
     }
 
-    /** A pod written down for the store, with what selectors may ask of it. */
+    /** Encodes a pod for the store, including its selector index. */
     @Benchmark
     public Document encode() {
         return ObjectCodec.encode(pod, pods, registry);
     }
 
-    /** Three requirements against three labels: each object of each list and watch with a selector. */
+    /**
+     * Matches a selector with three requirements against three labels, as filtered lists and watches do for each
+     * object.
+     */
     @Benchmark
     public boolean select() {
         return selector.matches(LABELS);

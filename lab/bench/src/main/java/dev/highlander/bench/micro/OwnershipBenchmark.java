@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What an owner pays for being the only one: once in a while, before each of its actions, and at their target. */
+/** Measures the overhead of ownership: lease renewal, the check before each action, and fencing at the target. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -46,7 +46,7 @@ public class OwnershipBenchmark {
         epoch = ownership.epoch();
     }
 
-    /** An ownership that was lost on the way would have measured something else. */
+    /** Verifies that the ownership was held throughout, since the results are invalid otherwise. */
     @TearDown
     public void check() {
         if (!ownership.isHeld()) {
@@ -55,20 +55,23 @@ public class OwnershipBenchmark {
         store.close();
     }
 
-    /** A period of an elector's life: its timer, its core, the renewal at the store, the answer. Five seconds by default. */
+    /**
+     * Runs one renewal cycle, which by default happens every five seconds: the timer, the elector's state machine and
+     * the store request.
+     */
     @Benchmark
     public boolean renewal() {
         time.advance(CONFIG.renewal());
         return elector.isOwner();
     }
 
-    /** The question before each action that only the owner may do, and the note that it is over. */
+    /** Runs an empty action under the ownership check. */
     @Benchmark
     public Epoch action() {
         return ownership.within(MOMENT, ownership::epoch);
     }
 
-    /** The answer of a target in the same process to an action that carries its epoch. */
+    /** Checks an epoch against an in-process fence. */
     @Benchmark
     public boolean fence() {
         return fence.admit(CONFIG.lease(), epoch);

@@ -12,7 +12,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Requests through the whole API server, with 500 ConfigMaps of 1 KiB in memory. */
+/** Measures requests to an in-memory API server that holds 500 ConfigMaps of 1 KiB. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -29,7 +29,7 @@ public class RequestBenchmark {
     /** For JMH. */
     public RequestBenchmark() {}
 
-    /** Makes the objects and asks for a first page. */
+    /** Creates the objects, and gets the continue token of the first page. */
     @Setup
     public void fill() throws IOException {
         server.fill(OBJECTS);
@@ -39,25 +39,27 @@ public class RequestBenchmark {
         secondPage = paged + "&continue=" + token;
     }
 
-    /** Ends the server. */
+    /** Stops the server. */
     @TearDown
     public void close() {
         server.close();
     }
 
-    /** One object: mostly the way through the server, for its bytes are sent as they are kept. */
+    /** Gets one object. This mostly measures request handling, since the stored bytes are sent unchanged. */
     @Benchmark
     public byte[] get() throws IOException {
         return server.ask(200, "GET", ONE);
     }
 
-    /** All 500 objects. */
+    /** Lists all 500 objects. */
     @Benchmark
     public byte[] list() throws IOException {
         return server.ask(200, "GET", InMemoryServer.CONFIG_MAPS);
     }
 
-    /** The second page of 50: its token read, its view of the past taken, the next token made. */
+    /**
+     * Lists the second page of 50, which decodes a continue token, reads at its revision and creates the next token.
+     */
     @Benchmark
     public byte[] page() throws IOException {
         return server.ask(200, "GET", secondPage);

@@ -13,7 +13,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** Whose a key is among a thousand workers: our ring, and published ways to place keys. */
+/**
+ * Measures the lookup of a key's owner among 1,000 workers, for Highlander's ring and other consistent hashing
+ * algorithms.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -21,7 +24,7 @@ public class RingBenchmark {
     private static final int WORKERS = 1000;
     private static final int KEYS = 1 << 14;
 
-    /** By which rule. All of ours make the same table, so one stands for them. */
+    /** The algorithm. All of Highlander's strategies use the same lookup table, so one represents them. */
     @Param({"CONSISTENT_HASH", "JUMP", "MAGLEV", "RENDEZVOUS", "ANCHOR"})
     @SuppressWarnings("NullAway.Init") // JMH sets it
     private Algorithm algorithm;
@@ -34,13 +37,13 @@ public class RingBenchmark {
     /** For JMH. */
     public RingBenchmark() {}
 
-    /** Places the workers. */
+    /** Builds the placement. */
     @Setup
     public void place() {
         placement = algorithm.place(WORKERS);
     }
 
-    /** One look-up, of another key each time. */
+    /** Looks up a different key on each call. */
     @Benchmark
     public int lookUp() {
         return placement.lookUp(keys[turn++ & (KEYS - 1)]);

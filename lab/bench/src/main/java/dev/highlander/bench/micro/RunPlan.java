@@ -4,18 +4,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What to measure and for how long.
+ * The settings of a JMH run.
  *
- * @param benchmarks regular expressions, one of which a benchmark's name must contain; empty for all
- * @param forks how many JVMs each benchmark is measured in, one after the other; 0 for this JVM
- * @param warmUps how many rounds go unmeasured in each
- * @param rounds how many are measured in each
- * @param round how long a round lasts
- * @param profilers JMH's profilers to measure with
+ * @param benchmarks regular expressions that select benchmarks by name; empty for all
+ * @param forks the number of forked JVMs per benchmark; 0 to run in this JVM
+ * @param warmUps the warm-up iterations per fork
+ * @param rounds the measured iterations per fork
+ * @param round the duration of an iteration
+ * @param profilers the JMH profilers to enable
  */
 public record RunPlan(List<String> benchmarks, int forks, int warmUps, int rounds, Duration round,
         List<String> profilers) {
-    /** Copies the lists. */
     public RunPlan {
         benchmarks = List.copyOf(benchmarks);
         profilers = List.copyOf(profilers);

@@ -14,7 +14,7 @@ import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.IterationType;
 import org.openjdk.jmh.runner.format.OutputFormat;
 
-/** Tells how far the run is: each benchmark, each round of it in a line, and what JMH itself has to say. */
+/** A compact JMH output format with one line per benchmark and iteration, plus JMH's own messages. */
 final class RunProgress implements OutputFormat {
     private final PrintStream out;
 

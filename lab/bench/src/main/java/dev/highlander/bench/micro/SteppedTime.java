@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** A clock that goes on when it is told, so that fifteen seconds of waiting cost nothing. For one thread. */
+/** A manually advanced clock, so that benchmarks need not wait for timers. Not thread-safe. */
 final class SteppedTime implements TimeSource {
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::due));
     private long now;
@@ -24,7 +24,7 @@ final class SteppedTime implements TimeSource {
         return () -> timers.remove(timer);
     }
 
-    /** Lets time pass, and runs every timer that becomes due, each at its instant. */
+    /** Advances the clock, running each due timer at its scheduled time. */
     void advance(Duration step) {
         long end = now + step.toNanos();
         for (Timer next = timers.peek(); next != null && next.due() <= end; next = timers.peek()) {

@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Reads of a store with 10,000 documents in 20 namespaces: a view is taken, then asked; nothing waits. */
+/** Measures non-blocking reads from a store with 10,000 documents in 20 namespaces. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -49,14 +49,14 @@ public class StoreBenchmark {
         store.close();
     }
 
-    /** One document by its key; another at each turn. */
+    /** Gets a different document by key on each call. */
     @Benchmark
     public @Nullable Entry get() {
         turn++;
         return store.view().get(key(turn % NAMESPACES, turn % EACH));
     }
 
-    /** The 500 documents of a namespace, without their bytes. */
+    /** Iterates over the 500 documents of a namespace, without reading their contents. */
     @Benchmark
     public long list() {
         long newest = 0;

@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** A change, and all who follow it: what one more watcher costs the store. */
+/** Measures the store's watch fan-out: the cost of delivering one change to each additional watcher. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -37,14 +37,14 @@ public class WatchBenchmark {
     private final List<Watch> watches = new ArrayList<>();
     private Revision revision;
 
-    /** How many follow. */
+    /** The number of watchers. */
     @Param({"1", "100"})
     public int watchers = 1;
 
     /** For JMH. */
     public WatchBenchmark() {}
 
-    /** Begins to follow. */
+    /** Opens the watches. */
     @Setup
     public void follow() {
         revision = Commits.demand(store, Change.create(KEY, document));
@@ -53,14 +53,14 @@ public class WatchBenchmark {
         }
     }
 
-    /** Ends the watches. */
+    /** Closes the watches and the store. */
     @TearDown
     public void close() {
         watches.forEach(Watch::close);
         store.close();
     }
 
-    /** One change in memory, then taken up by every watcher, one after the other on one thread. */
+    /** Commits one change in memory, and polls it from every watch on one thread. */
     @Benchmark
     public void fanOut(Blackhole seen) throws InterruptedException {
         revision = Commits.demand(store, Change.update(KEY, revision, document));

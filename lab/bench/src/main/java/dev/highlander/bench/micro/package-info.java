@@ -1,8 +1,8 @@
 /**
- * Benchmarks of single steps: what an owner pays for being one, and the paths that every object takes.
+ * JMH microbenchmarks of leases, the store, the API server's request path, controllers and key lookup.
  *
- * <p>In: nothing. Out: classes that JMH finds by its annotations, public and open because it extends them. Each benchmark measures one
- * thing and says what it stands for; what a request costs with network, TLS and other clients is measured by {@code bench api}.
+ * <p>The classes are public and not final because JMH subclasses them. {@code bench api} measures requests with
+ * networking, TLS and concurrent clients.
  */
 @NullMarked
 package dev.highlander.bench.micro;

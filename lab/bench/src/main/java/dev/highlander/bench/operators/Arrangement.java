@@ -1,12 +1,12 @@
 package dev.highlander.bench.operators;
 
-/** How replicas share their work. */
+/** How an operator's replicas divide their work. */
 public enum Arrangement {
-    /** One acts, the others stand by: fabric8's leader elector. */
+    /** One active replica with standbys, using fabric8's leader elector. */
     LEADER("leader election"),
-    /** Each has what a hash modulo their number gives it. */
+    /** Objects are assigned by their hash modulo the number of replicas. */
     STATIC("static shards"),
-    /** All that there are share, by ShardedReconciler. */
+    /** Objects are assigned dynamically by {@code ShardedReconciler}. */
     SHARDED("ShardedReconciler");
 
     private final String text;
@@ -15,7 +15,7 @@ public enum Arrangement {
         this.text = text;
     }
 
-    /** For people. */
+    /** The label in the table. */
     public String text() {
         return text;
     }

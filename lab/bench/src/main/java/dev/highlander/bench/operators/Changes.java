@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Somebody who changes objects at a steady rate, one after the other. */
+/** The load generator, which updates objects round-robin at a constant rate. */
 public final class Changes implements AutoCloseable {
     private final KubernetesClient client;
     private final String namespace;
@@ -28,11 +28,11 @@ public final class Changes implements AutoCloseable {
     private final AtomicLong round;
 
     /**
-     * Creates the objects, and changes nothing yet.
+     * Creates the objects, without updating them yet.
      *
-     * @param objects how many
-     * @param rate changes in a second, once {@linkplain #start started}
-     * @param witness told each change
+     * @param objects the number of objects
+     * @param rate updates per second, once {@linkplain #start started}
+     * @param witness records each update
      */
     public Changes(KubernetesClient client, String namespace, int objects, int rate, Witness witness,
             InstantSource clock) {
@@ -41,7 +41,7 @@ public final class Changes implements AutoCloseable {
         this.objects = objects;
         this.witness = witness;
         this.clock = clock;
-        // Higher than any that an earlier one has left behind in these objects.
+        // Start above any round number that an earlier run left in these objects.
         this.round = new AtomicLong(clock.millis() * 1000);
         this.thread = Thread.ofPlatform().name("changes").daemon().unstarted(() -> run(rate));
         for (int i = 0; i < objects; i++) {
@@ -56,12 +56,12 @@ public final class Changes implements AutoCloseable {
         return "object-" + number;
     }
 
-    /** Begins. */
+    /** Starts the updates. */
     public void start() {
         thread.start();
     }
 
-    /** Changes every object once, as fast as it goes. */
+    /** Updates every object once, as fast as possible. */
     public void all() {
         List<Future<?>> changes = new ArrayList<>();
         for (int i = 0; i < objects; i++) {
@@ -78,7 +78,7 @@ public final class Changes implements AutoCloseable {
         }
     }
 
-    /** Does not wait for the answer: a server that is slow gets as many changes as a fast one. */
+    /** Sends one update asynchronously (open loop), so that a slow server gets the same rate as a fast one. */
     private Future<?> one() {
         long next = round.incrementAndGet();
         String name = name(next % objects);
@@ -101,7 +101,7 @@ public final class Changes implements AutoCloseable {
         }
     }
 
-    /** Changes nothing more, when what is under way has its answer. */
+    /** Stops the updates, and waits for those in flight. */
     @Override
     public void close() {
         thread.interrupt();

@@ -4,17 +4,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What is measured.
+ * The settings of the operators benchmark.
  *
- * @param arrangements which, in this order
- * @param span how long each event is watched
- * @param objects how many there are
- * @param rate how many of them change in a second
- * @param flags of the cluster's JVM
+ * @param arrangements the arrangements to measure, in order
+ * @param span the observation period of each event
+ * @param objects the number of objects
+ * @param rate updates per second
+ * @param flags the cluster's JVM flags
  */
 public record OperatorsOptions(List<Arrangement> arrangements, Duration span, int objects, int rate,
         List<String> flags) {
-    /** Copies the lists. */
     public OperatorsOptions {
         arrangements = List.copyOf(arrangements);
         flags = List.copyOf(flags);

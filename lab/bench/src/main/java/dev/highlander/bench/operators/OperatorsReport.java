@@ -10,34 +10,33 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a run came to.
+ * The results of the operators benchmark.
  *
- * @param began when, by the wall clock
- * @param machine where
- * @param setting how, in a sentence
- * @param rows what was found, in the order of measuring
+ * @param began the start time
+ * @param machine the machine on which it ran
+ * @param setting a sentence that describes the setup
+ * @param rows the results, in the order of measurement
  */
 public record OperatorsReport(Instant began, Machine machine, String setting, List<Row> rows) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double MILLIS = 1000;
 
-    /** Copies the rows. */
     public OperatorsReport {
         rows = List.copyOf(rows);
     }
 
     /**
-     * What was seen while one thing happened.
+     * The results for one arrangement during one event.
      *
-     * @param arrangement of the replicas
-     * @param event what happened
-     * @param perSecond objects that were reconciled
-     * @param waits how long changes waited for that
-     * @param doubles how often a replica wrote to an object to which another had written since it began
+     * @param arrangement how the replicas divide the work
+     * @param event the event, such as a killed replica
+     * @param perSecond reconciliations per second
+     * @param waits how long updates waited to be reconciled
+     * @param doubles how often two replicas reconciled the same object concurrently
      */
     public record Row(Arrangement arrangement, String event, double perSecond, Witness.Waits waits, int doubles) {}
 
-    /** For people. */
+    /** Formats the report as a text table. */
     public String table() {
         StringBuilder text = new StringBuilder();
         text.append(String.format(Locale.ROOT, "%d processors, %s, load %.1f before the run%n", machine.processors(),
@@ -53,7 +52,7 @@ public record OperatorsReport(Instant began, Machine machine, String setting, Li
         return text.toString();
     }
 
-    /** For programs; waits in milliseconds. */
+    /** Formats the report as JSON, with waits in milliseconds. */
     public String json() {
         ObjectNode root = JSON.createObjectNode().put("began", began.toString()).put("setting", setting);
         machine.describe(root.putObject("machine"));

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** One arrangement after the other on the same cluster: the same objects, the same changes, the same events. */
+/** Runs the operators benchmark. Each arrangement gets the same cluster, objects, update rate and faults. */
 public final class OperatorsRun {
     private static final String NAMESPACE = "default";
     private static final int FIRST = 2;
@@ -44,10 +44,10 @@ public final class OperatorsRun {
     private final Instant began;
 
     /**
-     * A run.
+     * Prepares a run.
      *
-     * @param folder where the processes keep everything; the caller removes it
-     * @param progress told in a line what happens
+     * @param folder the directory for data and logs; the caller removes it
+     * @param progress receives progress messages
      */
     public OperatorsRun(OperatorsOptions options, Path folder, TimeSource time, InstantSource clock,
             Consumer<String> progress) {
@@ -59,7 +59,7 @@ public final class OperatorsRun {
         this.began = clock.instant();
     }
 
-    /** What was found until now. */
+    /** The results so far. */
     public OperatorsReport report() {
         synchronized (rows) {
             return new OperatorsReport(began, machine, String.format(Locale.ROOT,
@@ -102,20 +102,20 @@ public final class OperatorsRun {
                 ShardConfig.class);
     }
 
-    /** One arrangement, from its first replica to its last. */
+    /** The replicas and measurements of one arrangement. */
     private final class Scene implements AutoCloseable {
         private final Arrangement arrangement;
         private final KubernetesClient client;
         private final Path kubeconfig;
         private final Witness witness = new Witness();
         private final List<Child> replicas = new ArrayList<>();
-        /** Of each replica the time of its last effect. */
+        /** The time of each replica's last write. */
         private final Map<String, Long> busy = new ConcurrentHashMap<>();
         private final List<Span> spans = new ArrayList<>();
 
         private record Span(String event, long from, long to) {}
 
-        /** Something that happens. */
+        /** A fault or scaling action. */
         private interface Event {
             void happen() throws IOException, InterruptedException;
         }
@@ -171,7 +171,7 @@ public final class OperatorsRun {
             Effect.parse(line).ifPresent(effect -> busy.put(effect.replica(), effect.end()));
         }
 
-        /** Longer than its lease, and then it goes on as if nothing had been. */
+        /** Pauses a replica for longer than its lease, and then resumes it. */
         private void standStill() throws IOException, InterruptedException {
             Child one = busiest();
             one.freeze();
@@ -179,7 +179,7 @@ public final class OperatorsRun {
             one.thaw();
         }
 
-        /** The one that did something last; of a leader and its standbys, the leader. */
+        /** The live replica that wrote last. Under leader election, that is the leader. */
         private Child busiest() {
             String name = busy.entrySet().stream().filter(entry -> replica(entry.getKey()).isAlive())
                     .max(Map.Entry.comparingByValue()).orElseThrow().getKey();

@@ -22,15 +22,18 @@ import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
 
-/** One replica of an operator, as a process: tells each effect in a line. Arguments: arrangement, kubeconfig, its number from 0. */
+/**
+ * The main class of an operator replica, which prints one line per {@link Effect}. Its arguments are the arrangement,
+ * the kubeconfig, and its zero-based number.
+ */
 public final class ReplicaProgram {
-    /** Objects in work at once in each replica. */
+    /** The concurrent reconciliations per replica. */
     static final int AT_ONCE = 4;
-    /** How long the work on one object takes. */
+    /** The duration of one reconciliation. */
     static final Duration LASTING = Duration.ofMillis(40);
-    /** The same for all: a lease of this length. */
+    /** The lease duration in all arrangements. */
     static final Duration LEASE = Duration.ofSeconds(5);
-    /** Of static shards: the object that says how many replicas there are. */
+    /** The ConfigMap that holds the number of replicas, for static shards. */
     static final String COUNT = "replicas";
     private static final String NAMESPACE = "default";
     private static final String NAME = "rounds";
@@ -69,7 +72,7 @@ public final class ReplicaProgram {
         }
     }
 
-    /** Settings in the proportions that are usual. Ends when it has lost the lease, as operators do. */
+    /** Runs under leader election with typical timing ratios. Like most operators, it exits when it loses the lease. */
     private void lead() throws InterruptedException {
         try (KubernetesClient client = new KubernetesClientBuilder().withConfig(connection).build();
                 Loop loop = new Loop(client, _ -> true)) {
@@ -102,7 +105,7 @@ public final class ReplicaProgram {
                 Integer.parseInt(count.getData().get(COUNT))) == number;
     }
 
-    /** An operator's everyday loop. */
+    /** A standard controller with an informer and a work queue. */
     private final class Loop implements AutoCloseable {
         private final SystemTime time = new SystemTime("loop-timer");
         private final Informers informers = new Informers();

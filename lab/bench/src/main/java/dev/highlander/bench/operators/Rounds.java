@@ -10,23 +10,26 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The work that every replica does: an object says which round it is in, and gets an answer with that number after a while. */
+/**
+ * The benchmark's reconciler. Each update sets a new round number in a ConfigMap, and the reconciler copies it to an
+ * annotation after a delay.
+ */
 public final class Rounds {
-    /** Label of all objects that take part, and its value. */
+    /** The label key that selects the benchmark's objects. */
     public static final String LABEL = "app";
-    /** See {@link #LABEL}. */
+    /** The value of {@link #LABEL}. */
     public static final String VALUE = "rounds";
-    /** Field of an object's data: its round. */
+    /** The data key that holds the round number. */
     public static final String ROUND = "round";
     private static final String ANSWER = "answer";
 
     private Rounds() {}
 
     /**
-     * Answers an object, unless it has its answer.
+     * Reconciles an object.
      *
-     * @param lasting how long the work takes before its effect is written
-     * @return what was done; nothing if there was nothing to do
+     * @param lasting the simulated work time before the write
+     * @return the write; empty if the object was up to date
      */
     public static Optional<Effect> answer(KubernetesClient client, ConfigMap object, String replica, Duration lasting,
             InstantSource clock) throws InterruptedException {
@@ -37,7 +40,7 @@ public final class Rounds {
         }
         long begin = clock.millis();
         Thread.sleep(lasting);
-        // Without the version that was read, as many operators write: nothing but a fence can refuse it.
+        // Patch without a resourceVersion, as many operators do, so that only fencing can reject a stale write.
         String patch = "{\"metadata\":{\"annotations\":{\"" + ANSWER + "\":\"" + round + "\",\"by\":\"" + replica
                 + "\"}}}";
         long sent = clock.millis();

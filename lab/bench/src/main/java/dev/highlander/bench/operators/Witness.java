@@ -6,31 +6,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Hears what was changed and what was done, and finds what was done by two at once and what was waited for. Thread-safe. */
+/**
+ * Records updates and reconciliations, and computes wait times and concurrent reconciliations of the same object.
+ * Thread-safe.
+ */
 public final class Witness {
     /** All guarded by this. */
     private final Map<String, List<Effect>> effects = new TreeMap<>();
     private final List<Change> changes = new ArrayList<>();
 
     /**
-     * An object was changed, and is to be reconciled.
+     * An update that needs to be reconciled.
      *
-     * @param round of the object, growing
-     * @param at when the API server had accepted it, in milliseconds
+     * @param round the object's increasing round number
+     * @param at when the API server accepted it, in milliseconds
      */
     public record Change(String key, long round, long at) {}
 
     /**
-     * How long changes waited to be answered.
+     * How long updates waited to be reconciled.
      *
-     * @param changes how many there were
-     * @param median of the waits, in milliseconds; 0 without changes
-     * @param longest of them; those not answered yet count until now
-     * @param unanswered how many were not answered
+     * @param changes the number of updates
+     * @param median the median wait in milliseconds; 0 without updates
+     * @param longest the maximum wait, counting pending updates until now
+     * @param unanswered the number of updates not yet reconciled
      */
     public record Waits(int changes, long median, long longest, int unanswered) {}
 
-    /** Takes a line that a replica has told. */
+    /** Records a line of a replica's output. */
     public void hear(String line) {
         Effect.parse(line).ifPresent(effect -> {
             synchronized (this) {
@@ -39,12 +42,12 @@ public final class Witness {
         });
     }
 
-    /** Takes note of a change. */
+    /** Records an update. */
     public synchronized void changed(Change change) {
         changes.add(change);
     }
 
-    /** Effects of a replica on an object to which another had written since it began, as far as they ended in a span. */
+    /** The reconciliations that ended in a period and overlapped another replica's write to the same object. */
     public synchronized List<String> doubles(long from, long to) {
         List<String> found = new ArrayList<>();
         for (List<Effect> some : effects.values()) {
@@ -55,13 +58,13 @@ public final class Witness {
         return found;
     }
 
-    /** How many effects ended in a span. */
+    /** The number of reconciliations that ended in a period. */
     public synchronized long done(long from, long to) {
         return effects.values().stream().flatMap(List::stream).filter(one -> one.end() >= from && one.end() < to)
                 .count();
     }
 
-    /** How long the changes of a span waited; one is answered by the first effect that has seen it or a later one. */
+    /** The waits of the updates in a period. A wait ends with the first reconciliation of that round or a later one. */
     public synchronized Waits waits(long from, long to, long now) {
         List<Long> waits = new ArrayList<>();
         int unanswered = 0;

@@ -1,6 +1,6 @@
 /**
- * Operators of which one replica acts, of which each has a fixed part, and of which all share: what happens to the objects when a replica is added, stands still or
- * dies. Behind {@code highlander bench operators}; what it finds is discussed in {@code docs/shards/operators.md}.
+ * {@code highlander bench operators}: compares leader election, static shards and dynamic shards when an operator's
+ * replica is added, paused or killed. {@code docs/shards/operators.md} discusses the results.
  */
 @NullMarked
 package dev.highlander.bench.operators;

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Servers of etcd on this machine, in plain text, as they come but for their addresses. */
+/** A temporary etcd cluster on loopback, with default settings and without TLS. */
 public final class EtcdServers implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration ANSWER = Duration.ofSeconds(2);
@@ -38,12 +38,12 @@ public final class EtcdServers implements AutoCloseable {
     }
 
     /**
-     * Starts them, and waits until each says that it is healthy, which takes a leader.
+     * Starts the servers, and waits until all are healthy, which requires a leader.
      *
-     * @param count how many
-     * @param parent where they keep their data: a file system on disk, or one in memory
-     * @param folder where they log
-     * @throws NotAvailableException if there is no etcd
+     * @param count the number of servers
+     * @param parent the parent of their data directories, on disk or tmpfs
+     * @param folder the log directory
+     * @throws NotAvailableException if etcd is not installed
      */
     public static EtcdServers start(int count, Path parent, Path folder, TimeSource time)
             throws ElectionException, NotAvailableException, IOException, InterruptedException {
@@ -119,7 +119,7 @@ public final class EtcdServers implements AutoCloseable {
         return "etcd " + version;
     }
 
-    /** Where clients go. */
+    /** The client URLs. */
     public List<String> endpoints() {
         return clientPorts.stream().map(port -> "http://127.0.0.1:" + port).toList();
     }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writers on etcd: a process with jetcd, which is not on our class path. */
+/** Runs a write load against etcd in a child process, because jetcd is not on Highlander's class path. */
 public final class EtcdWriters {
     private static final String MAIN = "dev.highlander.bench.peers.EtcdLoad";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -26,10 +26,10 @@ public final class EtcdWriters {
     private EtcdWriters() {}
 
     /**
-     * The class path of the process.
+     * The class path of the child process.
      *
-     * @param folder with jetcd and all that it needs; null if none is known
-     * @throws NotAvailableException if it is not there
+     * @param folder the directory with jetcd and its dependencies; null if unknown
+     * @throws NotAvailableException if jetcd is missing
      */
     public static String classPath(@Nullable Path folder) throws NotAvailableException, IOException {
         String how = "build it by mvn package, or give --peers";
@@ -48,10 +48,10 @@ public final class EtcdWriters {
     }
 
     /**
-     * Writes with each number of clients in turn.
+     * Measures writes for each number of clients.
      *
-     * @param classPath of {@link #classPath}
-     * @param folder where the process logs
+     * @param classPath the result of {@link #classPath}
+     * @param folder the log directory
      */
     static Map<Integer, WriteLoad.Figures> run(String classPath, EtcdServers servers, RaftBenchOptions options,
             Path folder) throws ElectionException, IOException, InterruptedException {

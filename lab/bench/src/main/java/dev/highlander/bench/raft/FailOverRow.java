@@ -8,43 +8,42 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Kills of the leader of one kind.
+ * The results of repeatedly killing the Raft leader.
  *
- * @param restarted whether another node had been restarted a second before
- * @param runs the kills
+ * @param restarted whether a follower was restarted one second before each kill
+ * @param runs the result of each kill
  */
 public record FailOverRow(boolean restarted, List<FailOverRun> runs) {
     private static final double MEDIAN_BOUND = 300;
     private static final double P99_BOUND = 600;
 
-    /** Copies the list. */
     public FailOverRow {
         runs = List.copyOf(runs);
     }
 
-    /** For people. */
+    /** The label in the table. */
     String title() {
         return restarted ? "kill -9, another restarted 1 s before" : "kill -9 of the leader";
     }
 
-    /** A percentile of the gap in milliseconds; nothing without runs. */
+    /** A percentile of the write outage, in milliseconds; empty without runs. */
     Optional<Double> gap(double part) {
         return part(run -> Optional.of(run.gap()), part);
     }
 
-    /** A percentile of a part of the gap in milliseconds, of those runs in which it was seen. */
+    /** A percentile of one stage of the outage, in milliseconds, over the runs in which it was observed. */
     Optional<Double> part(Function<FailOverRun, Optional<Duration>> of, double part) {
         return Percentiles.of(
                 runs.stream().flatMap(run -> of.apply(run).stream()).map(found -> found.toNanos() / 1e6).toList(),
                 part);
     }
 
-    /** How many kills took more than one term. */
+    /** The number of failovers that took more than one term. */
     long furtherTerms() {
         return runs.stream().filter(run -> run.terms() > 1).count();
     }
 
-    /** What is to be reached. */
+    /** The performance targets. */
     List<Aim> aims() {
         return java.util.stream.Stream.concat(
                 gap(0.5).map(found -> new Aim("p50", found, MEDIAN_BOUND, false, " ms")).stream(),

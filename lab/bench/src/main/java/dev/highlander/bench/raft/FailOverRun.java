@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What became of one kill of the leader. The parts are as the others' roles were seen, once in a millisecond; none is there where too much
- * happened between two looks.
+ * The result of killing the leader once. The stages come from sampling the survivors' roles every millisecond, and are
+ * empty if a transition was missed.
  *
- * @param gap from the signal to the first write that was accepted afterwards
- * @param detection from the signal until somebody stood for election
- * @param election from then until somebody led
- * @param readiness from then until the new leader took commands
- * @param terms how many terms it took: 1 unless votes were split
+ * @param gap from the signal to the next accepted write
+ * @param detection from the signal until a node became a candidate
+ * @param election from then until a node became the leader
+ * @param readiness from then until the new leader accepted commands
+ * @param terms the number of terms needed; 1 unless there was a split vote
  */
 public record FailOverRun(Duration gap, Optional<Duration> detection, Optional<Duration> election,
         Optional<Duration> readiness, long terms) {}

@@ -21,11 +21,11 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Kills the leader again and again, while writes are tried through the others. */
+/** Repeatedly kills the Raft leader, and measures the write outage through the other nodes. */
 final class FailOverTrial {
     static final Duration LOOK_EVERY = Duration.ofMillis(1);
     private static final Duration LONGEST = Duration.ofSeconds(60);
-    /** After it all nodes have been connected for longer than the pauses between tries of connections first are. */
+    /** The settling time before a kill, which exceeds the initial reconnect backoff. */
     private static final Duration SETTLED = Duration.ofSeconds(3);
     private static final int TRIES = 5;
     private static final int RANDOM_PART_MILLIS = 500;
@@ -42,11 +42,11 @@ final class FailOverTrial {
     }
 
     /**
-     * Kills the leader and starts it again once another's write has been accepted. A kill that hit a node which had just lost its leadership
-     * does not count; there is another one instead.
+     * Kills the leader, and restarts it once writes succeed again. The run is repeated if the killed node had just lost
+     * its leadership.
      *
-     * @param restarted how long before the kill another node, which was killed as well, has begun to take part again; null for not at all
-     * @throws ElectionException if nobody took over, or the leader changed by itself each time
+     * @param restarted how long before the kill a follower is killed and restarted; null for no restart
+     * @throws ElectionException if no node took over, or the leader changed before every attempt
      */
     FailOverRun run(@Nullable Duration restarted) throws ElectionException, IOException, InterruptedException {
         for (int tries = 0; tries < TRIES; tries++) {
@@ -97,7 +97,7 @@ final class FailOverTrial {
         List<CompletableFuture<NodeAnswer>> asked = survivors.stream()
                 .map(survivor -> survivor.firstAccepted(killed, false)).toList();
         try {
-            // Who does not lead accepts by way of the leader, so a little later: all are there soon after the first.
+            // A follower's writes go through the leader, so they succeed shortly after the leader's own.
             CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).get(LONGEST.toSeconds(),
                     TimeUnit.SECONDS);
         } catch (TimeoutException e) {
@@ -117,7 +117,7 @@ final class FailOverTrial {
         return accepted.stream().min(Comparator.comparingLong(at -> at - killed)).orElseThrow();
     }
 
-    /** What the survivors' events tell of the time between the kill and the first accepted write; nothing if none of them came to lead. */
+    /** Derives the failover's stages from the survivors' events; empty if none of them became the leader. */
     static Optional<FailOverRun> judge(List<NodeEvent> events, long killed, long accepted, long term) {
         List<NodeEvent> after = events.stream()
                 .filter(event -> event.kind() == NodeEvent.Kind.PLACE && event.nanos() - killed >= 0)

@@ -6,19 +6,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node that does nothing else takes of its machine.
+ * The resource use of an idle Raft node.
  *
  * @param node follower or leader
- * @param processor the part of one core that it takes while nobody writes; negative if not measured
- * @param resident its memory now, in bytes
- * @param peak the most it has had so far, in bytes
- * @param threads how many it has
- * @param after what happened before
+ * @param processor its CPU use, as a fraction of one core; negative if not measured
+ * @param resident its current RSS, in bytes
+ * @param peak its peak RSS, in bytes
+ * @param threads its number of threads
+ * @param after a description of the preceding load
  */
 public record IdleRow(String node, double processor, long resident, long peak, int threads, String after) {
-    /** Who hears of the leader only. */
     static final String FOLLOWER = "follower";
-    /** Who sends heartbeats. */
     static final String LEADER = "leader";
     private static final double MEBI = 1 << 20;
     private static final double PROCESSOR_BOUND = 2;
@@ -29,12 +27,12 @@ public record IdleRow(String node, double processor, long resident, long peak, i
         return bytes / MEBI;
     }
 
-    /** The part of a core in percent. */
+    /** The CPU use, in percent of one core. */
     Optional<Double> percent() {
         return processor < 0 ? Optional.empty() : Optional.of(processor * 100);
     }
 
-    /** What is to be reached. */
+    /** The performance targets. */
     List<Aim> aims() {
         List<Aim> aims = new ArrayList<>();
         if (node.equals(FOLLOWER)) {

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** What Linux counts of a process. */
+/** Reads a process's CPU time and memory from {@code /proc}. */
 final class ProcessFigures {
-    /** Of {@code /proc/PID/stat}; 100 on every architecture that Linux is built for with its usual settings. */
+    /** The tick rate of {@code /proc/PID/stat} (USER_HZ), which is 100 on all common Linux builds. */
     private static final long TICKS_PER_SECOND = 100;
-    /** Of the words after the command's name, which may hold spaces and so is cut off: {@code utime} and {@code stime}. */
+    /** The positions of {@code utime} and {@code stime}, counted after the command name, which may contain spaces. */
     private static final int USER = 11;
     private static final int SYSTEM = 12;
     private static final long KIBI = 1024;
@@ -19,15 +19,15 @@ final class ProcessFigures {
     private ProcessFigures() {}
 
     /**
-     * Memory of a process.
+     * A process's memory use.
      *
-     * @param resident now, in bytes (VmRSS)
-     * @param peak at most so far, in bytes (VmHWM)
-     * @param threads how many
+     * @param resident the current RSS in bytes (VmRSS)
+     * @param peak the peak RSS in bytes (VmHWM)
+     * @param threads the number of threads
      */
     record Memory(long resident, long peak, int threads) {}
 
-    /** How much of the processors it has taken so far, to 10 ms. */
+    /** The CPU time so far, with a resolution of 10 ms. */
     static Duration processorTime(long pid) throws ElectionException {
         return processorTime(read(pid, "stat").getFirst());
     }
@@ -38,7 +38,6 @@ final class ProcessFigures {
         return Duration.ofMillis(ticks * 1000 / TICKS_PER_SECOND);
     }
 
-    /** Its memory. */
     static Memory memory(long pid) throws ElectionException {
         return memory(read(pid, "status"));
     }

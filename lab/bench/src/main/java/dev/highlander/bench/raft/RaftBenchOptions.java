@@ -4,23 +4,22 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How much is measured.
+ * The settings of the Raft benchmark.
  *
- * @param phases what
- * @param runs how often the leader is killed, in each of the two ways
- * @param transfers how often leadership is handed over
- * @param idle how long nobody writes
- * @param writing how long each row of writes takes, after a warm-up of the same length
- * @param clients how many write at once, one row for each
- * @param valueBytes of each written value
- * @param seed of the instants at which things happen
+ * @param phases the phases to run
+ * @param runs the number of leader kills, both with and without a preceding follower restart
+ * @param transfers the number of leadership transfers
+ * @param idle the duration of the idle measurement
+ * @param writing the duration of each write measurement, and of its warm-up
+ * @param clients the numbers of concurrent writers to measure
+ * @param valueBytes the size of each written value
+ * @param seed the random seed for the timing of kills
  */
 public record RaftBenchOptions(List<RaftPhase> phases, int runs, int transfers, Duration idle, Duration writing,
         List<Integer> clients, int valueBytes, long seed) {
-    /** Nodes of each group. */
+    /** The number of nodes in each group. */
     public static final int NODES = 3;
 
-    /** Checks and copies. */
     public RaftBenchOptions {
         phases = List.copyOf(phases);
         clients = List.copyOf(clients);

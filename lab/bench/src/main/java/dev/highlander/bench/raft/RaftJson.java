@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A report for programs: times in milliseconds. */
+/** Formats a {@link RaftReport} as JSON, with times in milliseconds. */
 public final class RaftJson {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -2,15 +2,15 @@ package dev.highlander.bench.raft;
 
 import java.util.Locale;
 
-/** What is measured. */
+/** The phases of the Raft benchmark. */
 public enum RaftPhase {
-    /** The leader's process ends without a word. */
+    /** The write outage after the leader is killed. */
     FAIL_OVER,
-    /** The leader lets another lead. */
+    /** The write outage during a leadership transfer. */
     TRANSFER,
-    /** Nobody writes. */
+    /** CPU and memory use without writes. */
     IDLE,
-    /** Everybody writes. */
+    /** Write throughput and latency. */
     WRITES;
 
     /** Its name on the command line. */

@@ -6,23 +6,22 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a run has found.
+ * The results of the Raft benchmark.
  *
- * @param began when
- * @param elapsed how long it took
- * @param machine where
- * @param options how much
- * @param failOvers kills of the leader
- * @param transfers planned transfers; no row or one
- * @param idles what nodes take
- * @param writes replicated writes
- * @param settings how nodes and others were set up, one line for each
- * @param missing what was not measured
+ * @param began the start time
+ * @param elapsed the total duration
+ * @param machine the machine on which it ran
+ * @param options the run's settings
+ * @param failOvers the results of killing the leader
+ * @param transfers the results of leadership transfers; at most one row
+ * @param idles the resource use of idle nodes
+ * @param writes the write throughput and latency
+ * @param settings lines that describe the nodes' configuration
+ * @param missing the measurements that were skipped or failed
  */
 public record RaftReport(Instant began, Duration elapsed, Machine machine, RaftBenchOptions options,
         List<FailOverRow> failOvers, List<TransferRow> transfers, List<IdleRow> idles, List<WriteRow> writes,
         List<String> settings, List<Missing> missing) {
-    /** Copies the lists. */
     public RaftReport {
         failOvers = List.copyOf(failOvers);
         transfers = List.copyOf(transfers);
@@ -33,15 +32,15 @@ public record RaftReport(Instant began, Duration elapsed, Machine machine, RaftB
     }
 
     /**
-     * What was not measured.
+     * A measurement that was skipped or failed.
      *
-     * @param what which part
-     * @param why in one line
-     * @param failed whether something that was there failed; otherwise it could not be had
+     * @param what the measurement
+     * @param why the reason, in one line
+     * @param failed true for a failure, false for a missing prerequisite
      */
     public record Missing(String what, String why, boolean failed) {}
 
-    /** Whether something that was there failed. */
+    /** Whether a measurement failed, as opposed to being skipped. */
     public boolean hasFailed() {
         return missing.stream().anyMatch(Missing::failed);
     }

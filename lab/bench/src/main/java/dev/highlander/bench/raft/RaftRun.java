@@ -28,14 +28,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** All phases, one after the other, each with nodes of its own. */
+/** Runs the phases of the Raft benchmark in order, each with a new group. */
 public final class RaftRun {
     private static final Duration RESTARTED_BEFORE = Duration.ofSeconds(1);
     private static final Path MEMORY = Path.of("/dev/shm");
-    /** Before a node's processor time is counted: its compilers have done what the start gave them to do. */
+    /** The time for JIT compilation to finish before idle CPU is measured. */
     private static final Duration CALM = Duration.ofSeconds(10);
     private static final int IDLE_CLIENTS = 16;
-    /** Transfers that led elsewhere: more of them than that, and something is wrong. */
+    /** The phase fails if more transfers than this do not reach their target. */
     private static final int MOST_FAILED = 10;
 
     private final RaftBenchOptions options;
@@ -55,12 +55,12 @@ public final class RaftRun {
     private final List<RaftReport.Missing> missing = new CopyOnWriteArrayList<>();
 
     /**
-     * A run.
+     * Prepares a run.
      *
-     * @param peers the folder with etcd's client; null if there is none
-     * @param folder where processes log
-     * @param clock says when it began
-     * @param progress told in a line what happens
+     * @param peers the directory with etcd's client library; may be null
+     * @param folder the log directory
+     * @param clock provides the report's start time
+     * @param progress receives progress messages
      */
     public RaftRun(RaftBenchOptions options, @Nullable Path peers, Path folder, TimeSource time, InstantSource clock,
             Consumer<String> progress) {
@@ -75,7 +75,7 @@ public final class RaftRun {
         this.start = time.nanos();
     }
 
-    /** Measures. A phase that fails ends its own figures only. Once for each object. */
+    /** Runs the benchmark. If a phase fails, the others are still measured. Call it only once. */
     public RaftReport run() throws IOException, InterruptedException {
         RaftLaunch plain = RaftLaunch.usual(folder);
         settings.add("nodes: " + String.join(" ", NodeFlags.jvm()) + "; "
@@ -102,7 +102,7 @@ public final class RaftRun {
         return report();
     }
 
-    /** What has been measured by now; from any thread. */
+    /** The results so far. Thread-safe. */
     public RaftReport report() {
         return new RaftReport(began, time.since(start), machine, options, failOvers, transfers, idles, writes, settings,
                 missing);
@@ -124,7 +124,6 @@ public final class RaftRun {
         return plain;
     }
 
-    // ---- Phases
 
     private void failOvers(RaftLaunch launch) throws ElectionException, IOException, InterruptedException {
         for (boolean restarted : List.of(false, true)) {
@@ -161,7 +160,7 @@ public final class RaftRun {
         int failed = 0;
         try (RaftProcesses group = group(launch, RaftProcesses.Storage.MEMORY, true)) {
             group.startAll();
-            // As nodes that have run for a while: what they do at each write is compiled.
+            // Warm up the JIT on the write path, as in a long-running node.
             group.awaitLeader().load(IDLE_CLIENTS, options.writing(), options.valueBytes());
             TransferTrial trial = new TransferTrial(group, time);
             while (found.size() < options.transfers()) {
@@ -275,9 +274,8 @@ public final class RaftRun {
         };
     }
 
-    // ---- What can't be measured
 
-    /** A part of the measuring. */
+    /** One measurement. */
     private interface Step {
         void take() throws ElectionException, NotAvailableException, IOException, InterruptedException;
     }
@@ -288,7 +286,7 @@ public final class RaftRun {
         } catch (NotAvailableException e) {
             miss(what, String.valueOf(e.getMessage()), false);
         } catch (ElectionException e) {
-            // A node that Ctrl-C has ended has not failed.
+            // Do not report a node that Ctrl-C stopped as a failure.
             AtExit.requireGoingOn();
             miss(what, String.valueOf(e.getMessage()), true);
         }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A report for people. */
+/** Formats a {@link RaftReport} as text tables. */
 public final class RaftTable {
     private static final double GIBI = 1 << 30;
 
@@ -14,7 +14,7 @@ public final class RaftTable {
 
     private RaftTable() {}
 
-    /** The tables, each line ended. */
+    /** Returns the tables, ending with a line break. */
     public static String of(RaftReport report) {
         RaftTable table = new RaftTable();
         table.head(report);

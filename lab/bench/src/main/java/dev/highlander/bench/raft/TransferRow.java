@@ -7,25 +7,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Planned transfers of leadership.
+ * The results of planned leadership transfers.
  *
- * @param gaps of each that led to whom it was to
- * @param failed how many did not, for example as another one won the election; they were tried again
+ * @param gaps the write outage of each successful transfer
+ * @param failed the number of transfers that failed and were retried, for example because another node won the election
  */
 public record TransferRow(List<Duration> gaps, int failed) {
     private static final double BOUND = 100;
 
-    /** Copies the list. */
     public TransferRow {
         gaps = List.copyOf(gaps);
     }
 
-    /** A percentile in milliseconds; nothing without runs. */
+    /** A percentile of the write outage, in milliseconds; empty without runs. */
     Optional<Double> gap(double part) {
         return Percentiles.of(gaps.stream().map(gap -> gap.toNanos() / 1e6).toList(), part);
     }
 
-    /** What is to be reached. */
+    /** The performance targets. */
     List<Aim> aims() {
         return gap(0.99).map(found -> new Aim("p99", found, BOUND, false, " ms")).stream().toList();
     }

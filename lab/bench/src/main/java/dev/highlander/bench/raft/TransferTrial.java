@@ -9,7 +9,7 @@ import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Lets another lead again and again, while both try to write. */
+/** Repeatedly transfers the Raft leadership while both nodes try to write, and measures the outage. */
 final class TransferTrial {
     private static final Duration SETTLED = Duration.ofMillis(500);
     private static final String KEY = "probe";
@@ -23,9 +23,9 @@ final class TransferTrial {
     }
 
     /**
-     * From the last write that the old leader accepted to the first of the new one.
+     * Returns the time from the old leader's last accepted write to the new leader's first.
      *
-     * @throws ElectionException if leadership went to another one, or nowhere
+     * @throws ElectionException if the target did not become the leader
      */
     Duration run() throws ElectionException, InterruptedException {
         RaftProcess old = group.awaitLeader();

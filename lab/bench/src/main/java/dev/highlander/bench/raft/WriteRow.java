@@ -3,14 +3,14 @@ package dev.highlander.bench.raft;
 import dev.highlander.bench.raft.node.WriteLoad;
 
 /**
- * Replicated writes of some clients at once.
+ * The results of one replicated write measurement.
  *
- * @param system whose, with its version
+ * @param system the system's name and version
  * @param storage where the log is: memory or disk
- * @param tls whether nodes, and clients if they are not in the node's process, talk by mutual TLS
- * @param through where the clients are and whom they ask
- * @param clients how many, each with one write under way
- * @param figures what came of it
+ * @param tls whether the nodes and any remote clients use mTLS
+ * @param through where the clients run, and which node they use
+ * @param clients the number of clients, each with one write in flight
+ * @param figures the throughput and latencies
  */
 public record WriteRow(String system, String storage, boolean tls, String through, int clients,
         WriteLoad.Figures figures) {}

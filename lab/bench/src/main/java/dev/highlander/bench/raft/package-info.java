@@ -1,10 +1,9 @@
 /**
- * Raft, measured: how long nobody takes writes when the leader's process ends or hands over, what a node takes of its machine, how many writes
- * three nodes agree on, beside etcd.
+ * The Raft benchmark: the write outage after a leader's crash or transfer, an idle node's CPU and memory, and write
+ * throughput compared with etcd.
  *
- * <p>In: {@link dev.highlander.bench.raft.RaftBenchOptions}. Out: {@link dev.highlander.bench.raft.RaftReport}, of which
- * {@link dev.highlander.bench.raft.RaftTable} makes a table and {@link dev.highlander.bench.raft.RaftJson} JSON. Nodes are processes of their
- * own ({@code raft.node}).
+ * <p>It takes {@link dev.highlander.bench.raft.RaftBenchOptions} and produces a
+ * {@link dev.highlander.bench.raft.RaftReport}. Each node is a child process (see {@code raft.node}).
  */
 @NullMarked
 package dev.highlander.bench.raft;

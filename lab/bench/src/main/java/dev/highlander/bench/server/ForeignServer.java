@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Somebody else's server, left as it is. */
+/** An external server, which the benchmark neither starts nor stops. */
 record ForeignServer(Endpoint endpoint) implements RunningServer {
     @Override
     public Optional<Duration> startUp() {

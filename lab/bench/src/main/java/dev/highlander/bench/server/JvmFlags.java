@@ -6,18 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The flags of a server's JVM: those of this one, so that both servers and their user's runs have the same. */
+/**
+ * Derives a child JVM's flags from this JVM's, so that compared servers run with the same settings as in normal use.
+ */
 public final class JvmFlags {
-    /** What belongs to this process alone: its start-up cache unless asked for, its debugger, its recording. */
+    /** The flags that children do not inherit: the AOT cache unless requested, agents, and flight recordings. */
     private static final List<String> OWN = List.of("-XX:AOT", "-agentlib:", "-agentpath:", "-javaagent:",
             "-XX:StartFlightRecording", "-XX:FlightRecorderOptions");
 
     private JvmFlags() {}
 
     /**
-     * The flags of this JVM that a server gets too.
+     * This JVM's flags for a child process.
      *
-     * @param startUpCache whether it also gets this process's start-up cache (JEP 514)
+     * @param startUpCache whether to include this process's AOT cache (JEP 514)
      */
     public static List<String> inherited(boolean startUpCache) {
         return inherited(ManagementFactory.getRuntimeMXBean().getInputArguments(), startUpCache);
@@ -31,9 +33,9 @@ public final class JvmFlags {
     }
 
     /**
-     * The flags with a recording of the whole life of the server, if one is wanted.
+     * Adds a flight recording of the server's whole run to the flags.
      *
-     * @param folder where {@code NAME.jfr} is written when the server ends, or null for no recording
+     * @param folder where {@code NAME.jfr} is written on exit; null for no recording
      */
     public static List<String> recorded(List<String> flags, @Nullable Path folder, String name) {
         if (folder == null) {

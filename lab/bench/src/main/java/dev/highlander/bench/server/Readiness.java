@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Asks a server whether it is ready until it is. */
+/** Polls an API server's {@code /readyz} endpoint. */
 final class Readiness {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(5);
@@ -19,10 +19,10 @@ final class Readiness {
     private Readiness() {}
 
     /**
-     * Waits for {@code /readyz}.
+     * Waits until the server is ready.
      *
-     * @param alive whether it is worth while to go on
-     * @throws LoadException if it does not become ready within a minute, or is no longer alive
+     * @param alive whether the server's process is still running
+     * @throws LoadException if it exits, or is not ready within a minute
      */
     static void await(Endpoint endpoint, TimeSource time, BooleanSupplier alive)
             throws LoadException, InterruptedException {
@@ -47,7 +47,7 @@ final class Readiness {
         throw new LoadException(endpoint + " is not ready: " + last, null);
     }
 
-    /** Lets a moment pass. */
+    /** Sleeps for one polling interval. */
     static void pause(TimeSource time) throws InterruptedException {
         CountDownLatch passed = new CountDownLatch(1);
         time.after(PAUSE, passed::countDown);

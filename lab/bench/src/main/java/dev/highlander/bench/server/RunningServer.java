@@ -5,26 +5,26 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** A server that is ready. */
+/** An API server that is ready for a benchmark. */
 public interface RunningServer extends AutoCloseable {
-    /** Where it is. */
+    /** Its address and credentials. */
     Endpoint endpoint();
 
-    /** From before its process was started until {@code /readyz} said so; empty if we did not start it. */
+    /** The time from launch until {@code /readyz} succeeded; empty for an external server. */
     Optional<Duration> startUp();
 
-    /** Its resident memory in bytes, as the kernel counts it; empty where that can't be known. */
+    /** Its RSS in bytes; empty if unknown. */
     OptionalLong residentBytes();
 
-    /** How much of the processors it has taken since its start; empty where that can't be known. */
+    /** Its total CPU time; empty if unknown. */
     Optional<Duration> processorTime();
 
-    /** Measures its JVM; empty if we did not start it. */
+    /** A probe for its JVM; empty for an external server. */
     default Optional<JvmProbe> jvm() {
         return Optional.empty();
     }
 
-    /** Ends it if we started it, and removes what it kept. */
+    /** Stops the server and deletes its temporary data, unless it is external. */
     @Override
     void close();
 }

@@ -8,27 +8,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A server that can be measured. */
+/** The kinds of API servers that a benchmark can start or connect to. */
 public sealed interface ServerUnderTest {
-    /** What it is called in the report. */
+    /** Its name in the report. */
     String name();
 
     /**
-     * Starts it, or finds it where it is, and waits until it is ready.
+     * Starts or connects to the server, and waits until it is ready.
      *
      * @throws LoadException if it does not become ready
      */
     RunningServer start(TimeSource time) throws LoadException, IOException, InterruptedException;
 
     /**
-     * Our API server by itself.
+     * Highlander's standalone API server.
      *
-     * @param flags of its JVM
+     * @param flags its JVM flags
      */
     record Ours(List<String> flags) implements ServerUnderTest {
         private static final String MAIN = "dev.highlander.app.Main";
 
-        /** Copies the list. */
         public Ours {
             flags = List.copyOf(flags);
         }
@@ -47,12 +46,11 @@ public sealed interface ServerUnderTest {
     }
 
     /**
-     * Our API server as {@code up} has it, with scheduler, controllers and a node in its process, but without workloads.
+     * {@code highlander up} without workloads: the API server, scheduler, controllers and a node in one process.
      *
-     * @param flags of its JVM
+     * @param flags its JVM flags
      */
     record Whole(List<String> flags) implements ServerUnderTest {
-        /** Copies the list. */
         public Whole {
             flags = List.copyOf(flags);
         }
@@ -73,15 +71,14 @@ public sealed interface ServerUnderTest {
     }
 
     /**
-     * A cluster with simulated nodes, in a folder that outlives it, so that another one can go on from there.
+     * A cluster with simulated nodes. Its data directory is kept, so that it can be restarted.
      *
-     * @param name what it is called in messages
-     * @param flags of its JVM
-     * @param nodes how many
-     * @param folder where it keeps everything
+     * @param name its name in messages
+     * @param flags its JVM flags
+     * @param nodes the number of nodes
+     * @param folder its data directory
      */
     record Simulated(String name, List<String> flags, int nodes, Path folder) implements ServerUnderTest {
-        /** Copies the list. */
         public Simulated {
             flags = List.copyOf(flags);
         }
@@ -89,7 +86,7 @@ public sealed interface ServerUnderTest {
         @Override
         public RunningServer start(TimeSource time) throws LoadException, IOException, InterruptedException {
             Path config = Files.writeString(folder.resolve("config.yaml"), "workloads:\n  processes: []\n");
-            // The one before said where it was, which is no longer true.
+            // The previous run's kubeconfig has an outdated port.
             Files.deleteIfExists(folder.resolve("kubeconfig"));
             return ChildServer.start(new ChildServer.Command(name, flags, Ours.MAIN,
                     List.of("up", "--data-dir", folder.toString(), "--port", "0", "--api-port", "0", "--config",
@@ -99,14 +96,13 @@ public sealed interface ServerUnderTest {
     }
 
     /**
-     * The limit: {@link dev.highlander.bench.bare.BareServer}.
+     * The minimal baseline, {@link dev.highlander.bench.bare.BareServer}.
      *
-     * @param flags of its JVM
+     * @param flags its JVM flags
      */
     record Bare(List<String> flags) implements ServerUnderTest {
         private static final String MAIN = "dev.highlander.bench.bare.BareServer";
 
-        /** Copies the list. */
         public Bare {
             flags = List.copyOf(flags);
         }
@@ -126,10 +122,10 @@ public sealed interface ServerUnderTest {
     }
 
     /**
-     * Any API server that runs already.
+     * An API server that is already running.
      *
-     * @param name what it is called in the report
-     * @param endpoint where it is
+     * @param name its name in the report
+     * @param endpoint its address and credentials
      */
     record External(String name, Endpoint endpoint) implements ServerUnderTest {
         @Override

@@ -1,8 +1,8 @@
 /**
- * The servers that are compared: ours and the bare one as processes of their own, or one that runs elsewhere.
+ * Starts API servers as child processes, or connects to external ones.
  *
- * <p>In: the flags of this JVM, or an address. Out: a running server's {@link dev.highlander.bench.load.Endpoint}, how long it took to be
- * ready and its memory. Whatever was started is ended, also when this process is interrupted.
+ * <p>A running server provides its {@link dev.highlander.bench.load.Endpoint}, startup time and memory use. Child
+ * processes are always stopped, even if the benchmark is interrupted.
  */
 @NullMarked
 package dev.highlander.bench.server;

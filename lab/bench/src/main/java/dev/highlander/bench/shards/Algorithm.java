@@ -3,27 +3,27 @@ package dev.highlander.bench.shards;
 import dev.highlander.sharding.ring.Strategy;
 import java.util.function.IntFunction;
 
-/** The ways to place keys that are compared: ours, and published ones. */
+/** The key placement algorithms that the benchmark compares: Highlander's strategies, and well-known alternatives. */
 public enum Algorithm {
-    /** Ours by default: a ring with 100 points for each worker. */
+    /** Highlander's default: a hash ring with 100 virtual nodes per worker. */
     CONSISTENT_HASH("consistent-hash", workers -> RingPlacement.of(strategy("consistent-hash", 1.25), workers)),
-    /** Ours with bounded loads. */
+    /** Highlander's consistent hashing with bounded loads, at a load factor of 1.25. */
     BOUNDED_HASH("bounded-hash, 1.25", workers -> RingPlacement.of(strategy("bounded-hash", 1.25), workers)),
-    /** The same with a tighter bound. */
+    /** Bounded loads at a load factor of 1.05. */
     TIGHT_HASH("bounded-hash, 1.05", workers -> RingPlacement.of(strategy("bounded-hash", 1.05), workers)),
-    /** Ours with equal parts. */
+    /** Highlander's strategy with equal shares. */
     ROUND_ROBIN("round-robin", workers -> RingPlacement.of(strategy("round-robin", 1.25), workers)),
-    /** Lamping and Veach. */
+    /** Jump consistent hash (Lamping and Veach). */
     JUMP("jump", JumpHash::new),
-    /** Eisenbud and others. */
+    /** Maglev hashing (Eisenbud et al.). */
     MAGLEV("maglev", Maglev::of),
-    /** Thaler and Ravishankar. */
+    /** Rendezvous hashing (Thaler and Ravishankar). */
     RENDEZVOUS("rendezvous", Rendezvous::of),
-    /** Mendelson and others. */
+    /** AnchorHash (Mendelson et al.). */
     ANCHOR("anchor", AnchorHash::of);
 
     private final String label;
-    // Each keeps nothing between two calls.
+    // The factories are stateless.
     @SuppressWarnings("ImmutableEnumChecker")
     private final IntFunction<Placement> placement;
 
@@ -32,12 +32,12 @@ public enum Algorithm {
         this.placement = placement;
     }
 
-    /** As it is called in tables. */
+    /** The name in reports. */
     public String label() {
         return label;
     }
 
-    /** Keys placed on so many workers. */
+    /** Builds a placement for a number of workers. */
     public Placement place(int workers) {
         return placement.apply(workers);
     }

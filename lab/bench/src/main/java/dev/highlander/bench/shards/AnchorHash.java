@@ -6,19 +6,20 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * AnchorHash (Mendelson, Vargaftik, Barabash, Lorenz, Keslassy and Orda, 2020), with the arrays of the paper's algorithm 3: minimal moves whoever goes, and a
- * few steps for a key. There can never be more workers than were thought of in the beginning; who joins takes the place of who went last.
+ * AnchorHash (Mendelson, Vargaftik, Barabash, Lorenz, Keslassy and Orda, 2020), with the arrays of the paper's
+ * algorithm 3. Removing any worker moves the minimum number of keys, and a lookup takes a few steps. The capacity is
+ * fixed at construction, and a new worker reuses the most recently removed bucket.
  */
 final class AnchorHash implements Placement {
-    /** The paper's A: 0 for a worker that is there, else how many were left when it went. */
+    /** The paper's A: 0 for an active worker, otherwise the number of workers left after its removal. */
     private final int[] left;
-    /** K: who took the place of one that went. */
+    /** K: the worker that replaced each removed one. */
     private final int[] successors;
-    /** W: the workers that are there, in its first places. */
+    /** W: the active workers, at the start of the array. */
     private final int[] present;
-    /** L: the place of each in {@link #present}. */
+    /** L: each worker's index in {@link #present}. */
     private final int[] places;
-    /** R: those that went, the last one first. */
+    /** R: the stack of removed workers. */
     private final Deque<Integer> gone;
     private int count;
 
@@ -31,7 +32,7 @@ final class AnchorHash implements Placement {
         this.count = count;
     }
 
-    /** So many workers, with room for a tenth more. */
+    /** Creates a placement with 10% spare capacity. */
     static AnchorHash of(int workers) {
         int most = workers + Math.max(1, workers / 10);
         int[] numbers = new int[most];

@@ -8,15 +8,15 @@ import dev.highlander.resources.shard.ShardConfigSpec;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.time.Duration;
 
-/** ShardConfigs whose workers join by themselves. */
+/** Builds the benchmark's ShardConfigs, whose workers are unmanaged. */
 final class Configs {
     static final String NAME = "bench";
-    /** So long that nobody is missed while something else is measured. */
+    /** Long enough that no worker times out during a measurement. */
     private static final Duration LONG = Duration.ofMinutes(10);
 
     private Configs() {}
 
-    /** One that names only its strategy. */
+    /** A config with a placement strategy and no sharded resources. */
     static ShardConfig plain(String strategy, double factor) {
         ShardConfig config = new ShardConfig();
         config.setMetadata(new ObjectMetaBuilder().withName(NAME).withNamespace("default").build());
@@ -29,9 +29,9 @@ final class Configs {
     }
 
     /**
-     * One that divides the config maps with the label {@code app=bench}.
+     * A config that shards the ConfigMaps labelled {@code app=bench}.
      *
-     * @param lease how long a worker that is not heard of keeps its keys
+     * @param lease how long a worker keeps its keys without a heartbeat
      */
     static ShardConfig configMaps(Duration lease) {
         ShardConfig config = plain("round-robin", 2);
@@ -41,7 +41,7 @@ final class Configs {
         return config;
     }
 
-    /** What a config says. */
+    /** Parses a config's spec. */
     static ShardConfigSpec spec(ShardConfig config) {
         return config.read(new Problems())
                 .orElseThrow(() -> new IllegalStateException("our own config cannot be read"));

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Many workers, as far as their manager can tell: objects that say what workers would. */
+/** Builds ShardInstances that look to a manager like live workers, without running any. */
 final class Crowd {
     private static final Duration LEASE = Duration.ofMinutes(10);
 
@@ -27,20 +27,20 @@ final class Crowd {
         return "process-" + worker;
     }
 
-    /** A shard with a worker. */
+    /** The spec of a shard that a worker holds. */
     static ShardInstanceSpec spec(int worker, long epoch, List<HashRange> ranges) {
         return new ShardInstanceSpec(name(worker), Configs.NAME, epoch, token(worker),
                 ranges.isEmpty() ? null : ranges.getFirst(), ranges, List.of(), List.of());
     }
 
-    /** What the worker has reported. */
+    /** The status of a running worker. */
     static ShardInstanceStatus status(int worker, long epoch, int keys) {
         return new ShardInstanceStatus(ShardPhase.Running, epoch,
                 new WorkerProcess(token(worker), "", "", "", State.Acting), null, 1, LEASE.toMillis(), null, 0.5, 16, 0,
                 keys, List.of(), 0, 0, List.of(), List.of());
     }
 
-    /** The object of a shard that owns nothing yet. */
+    /** A ShardInstance that owns no ranges yet. */
     static ShardInstance joining(int worker, int keys) {
         ShardInstance shard = new ShardInstance();
         shard.setMetadata(new ObjectMetaBuilder().withNamespace("default").withName(name(worker))

@@ -23,7 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 
-/** What is decided without asking anybody: whose a key is, who is alive, who is to own what. By processor time. */
+/** Measures the CPU time of in-memory sharding decisions: key lookup, heartbeat evaluation and rebalancing. */
 final class DecisionTrial {
     private static final long TERM = 1_000_000;
     private static final int OBJECTS = 1 << 12;

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Watches some workers of one config, and notes for how long nobody may begin with the keys of a slot. */
+/** Polls a config's workers, and records how long each slot is without an owner. */
 final class Gaps implements AutoCloseable {
     private static final long INTERVAL_NANOS = 100_000;
 
@@ -48,7 +48,7 @@ final class Gaps implements AutoCloseable {
         }
     }
 
-    /** How long each gap was that is over, in nanoseconds. */
+    /** The duration of each completed gap, in nanoseconds. */
     List<Long> found() {
         synchronized (found) {
             return List.copyOf(found);

@@ -21,7 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** An API server in this process that knows shards, and waiting there. */
+/** An in-process API server with the shard CRDs, and helpers for the shard benchmarks. */
 final class Home implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final ManagerSettings SETTINGS = new ManagerSettings("none", List.of(), Duration.ofMillis(100));
@@ -52,16 +52,16 @@ final class Home implements AutoCloseable {
                 "{\"metadata\":{\"labels\":{\"" + ShardNames.DRAIN + "\":\"" + drained + "\"}}}");
     }
 
-    /** A manager of all that is here. */
+    /** Starts a shard manager for this cluster. */
     ShardManager manage(String user) {
         return ShardManager.start(cluster.client(user, "system:masters"), SETTINGS, ManagerListener.NONE, time,
                 InstantSource.system());
     }
 
     /**
-     * Waits until something is so.
+     * Polls until a condition holds.
      *
-     * @throws TrialException it is not, after two minutes
+     * @throws TrialException after two minutes
      */
     void await(String what, BooleanSupplier condition) throws TrialException, InterruptedException {
         long begin = time.nanos();

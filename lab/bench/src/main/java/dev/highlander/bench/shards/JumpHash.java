@@ -3,9 +3,10 @@ package dev.highlander.bench.shards;
 import java.util.Optional;
 
 /**
- * "A Fast, Minimal Memory, Consistent Hash Algorithm" (Lamping and Veach, 2014): remembers nothing but the number of workers, of which only the last can go.
+ * Jump consistent hash ("A Fast, Minimal Memory, Consistent Hash Algorithm", Lamping and Veach, 2014). Its only state
+ * is the number of workers, so only the last worker can be removed.
  *
- * @param workers how many there are
+ * @param workers the number of workers
  */
 record JumpHash(int workers) implements Placement {
     @Override

@@ -4,11 +4,15 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Maglev hashing (Eisenbud and others, 2016): the workers take turns to choose a place of a table, each in an order of its own. Very even, one look into the
- * table for a key, and some keys move needlessly.
+ * Maglev hashing (Eisenbud et al., 2016). Workers take turns claiming entries of a lookup table, each following its own
+ * permutation. The balance is very even and a lookup is one table access, but a membership change moves some extra
+ * keys.
  */
 final class Maglev implements Placement {
-    /** A prime, as each worker's order must visit every place; the paper's small size, a hundred times a few hundred workers. */
+    /**
+     * The paper's smaller table size, about 100 entries each for several hundred workers. It must be prime, so that
+     * each permutation covers the table.
+     */
     private static final int PLACES = 65_537;
 
     private final int[] workers;

@@ -15,7 +15,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Managers that take many workers over from each other: a write for each worker through the API server, and as many more when the first one divides the ring. */
+/**
+ * Measures the write throughput of successive shard managers that take over many workers. Each takeover writes every
+ * ShardInstance once, and the first manager writes them again to divide the ring.
+ */
 final class ManagerTrial {
     private static final double MEBI = 1 << 20;
     private static final int MANAGERS = 10;
@@ -25,9 +28,9 @@ final class ManagerTrial {
     private final TimeSource time;
 
     /**
-     * A trial.
+     * Creates a trial.
      *
-     * @param keys that the workers have together
+     * @param keys the total number of keys that the workers report
      */
     ManagerTrial(int workers, int keys, TimeSource time) {
         this.workers = workers;
@@ -68,7 +71,7 @@ final class ManagerTrial {
         }
     }
 
-    /** Of the later half: the first managers pay for what the compilers do. */
+    /** The median of the second half, since the first managers include JIT warm-up. */
     private static double median(double[] figures) {
         double[] later = Arrays.copyOfRange(figures, MANAGERS / 2, MANAGERS);
         Arrays.sort(later);
@@ -109,7 +112,7 @@ final class ManagerTrial {
 
         @Override
         public void onDelete(ShardInstance shard, boolean unknown) {
-            // After the measurement.
+            // Deletions happen only after the measurement.
         }
 
         private static long size(ShardInstance shard) {

@@ -2,7 +2,7 @@ package dev.highlander.bench.shards;
 
 import java.util.Optional;
 
-/** Says to which worker a key belongs. Workers are numbers, so that all ways to place keys can be compared. Immutable. */
+/** An immutable mapping from keys to workers. Workers are numbered, so that different algorithms can be compared. */
 public interface Placement {
     /**
      * The worker of a key.
@@ -11,18 +11,21 @@ public interface Placement {
      */
     int workerOf(long key);
 
-    /** A look-up as whoever needs the worker makes it, for its speed alone; the number says nothing. */
+    /** Performs the algorithm's native lookup, for timing only. The result has no meaning. */
     default int lookUp(long key) {
         return workerOf(key);
     }
 
-    /** The same after one more worker has joined, which has the next number. */
+    /** Returns the placement after adding a worker with the next number. */
     Placement grown();
 
-    /** The same without one of its workers; nothing if that cannot be done this way. */
+    /** Returns the placement after removing a worker; empty if the algorithm cannot remove that one. */
     Optional<Placement> without(int worker);
 
-    /** Mixes two numbers into a hash: MurmurHash3's finalizer (Appleby), as the published algorithms want one hash for each worker or place. */
+    /**
+     * Hashes a key with a salt using MurmurHash3's finalizer (Appleby), for algorithms that need a hash per worker or
+     * bucket.
+     */
     static long mix(long key, long salt) {
         long hash = key ^ (salt + 1) * 0x9E37_79B9_7F4A_7C15L;
         hash = (hash ^ (hash >>> 33)) * 0xFF51_AFD7_ED55_8CCDL;
@@ -30,7 +33,7 @@ public interface Placement {
         return hash ^ (hash >>> 33);
     }
 
-    /** A hash as a number below a bound, without a division. */
+    /** Maps a hash to the range from 0 to {@code bound - 1}, without a division. */
     static int below(long hash, int bound) {
         return (int) (((hash >>> 32) * bound) >>> 32);
     }

@@ -3,7 +3,7 @@ package dev.highlander.bench.shards;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Places the same keys by each algorithm, and lets a worker join and another go. */
+/** Measures each placement algorithm's balance, lookup time, and key movement when a worker joins or leaves. */
 final class PlacementTrial {
     private static final int PROBES = 1 << 14;
 
@@ -13,22 +13,22 @@ final class PlacementTrial {
     private final int many;
 
     /**
-     * What an algorithm came to.
+     * One algorithm's results.
      *
-     * @param peakToMean keys of the fullest worker beside the mean
-     * @param joined part of the keys that moved when a worker joined
-     * @param gone part of the keys that moved when one in the middle went; of jump the last, as no other can go
-     * @param lookUpNanos processor time of a look-up among many workers
-     * @param buildMicros processor time to begin with so many
+     * @param peakToMean the most loaded worker's keys, divided by the mean
+     * @param joined the fraction of keys that moved when a worker joined
+     * @param gone the fraction that moved when the middle worker left, or the last one for jump hash
+     * @param lookUpNanos the CPU time of a lookup
+     * @param buildMicros the CPU time to build the placement
      */
     record Row(Algorithm algorithm, double peakToMean, double joined, double gone, double lookUpNanos,
             double buildMicros) {}
 
     /**
-     * A trial.
+     * Creates a trial.
      *
-     * @param workers among which keys are divided to see how even they are, and how many move
-     * @param many among how many a worker is looked up
+     * @param workers the number of workers for measuring balance and movement
+     * @param many the number of workers for measuring lookup and build time
      */
     PlacementTrial(int keys, int workers, int many) {
         this.keys = new SplittableRandom(1).longs(keys).toArray();
@@ -74,7 +74,7 @@ final class PlacementTrial {
         });
     }
 
-    /** So that nothing is left out because nobody needs it. */
+    /** Prevents dead-code elimination. */
     private static volatile int blackHole;
 
     private int[] place(Placement placement) {

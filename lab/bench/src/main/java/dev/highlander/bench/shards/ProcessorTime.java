@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 
-/** Measures by the time that the calling thread has had a processor, which other work on the machine changes little. */
+/** Times code by the calling thread's CPU time, which background load barely affects. */
 final class ProcessorTime {
     private static final int ROUNDS = 7;
     private static final long WARM_UP_NANOS = 150_000_000;
@@ -15,10 +15,10 @@ final class ProcessorTime {
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
     /**
-     * How long a step takes.
+     * Measures an operation after a warm-up.
      *
-     * @param step many of the same in a row, as many as it is told
-     * @return nanoseconds for each, the median of some rounds
+     * @param step runs the operation the given number of times
+     * @return nanoseconds per operation, as the median of several rounds
      */
     double of(IntConsumer step) {
         int count = 1;
@@ -43,7 +43,7 @@ final class ProcessorTime {
         return Math.max(1, threads.getCurrentThreadCpuTime() - begin);
     }
 
-    /** What all threads of this process have had. */
+    /** The CPU time of the whole process. */
     static Duration ofAll() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.OperatingSystemMXBean system
                 ? Duration.ofNanos(system.getProcessCpuTime())

@@ -3,7 +3,10 @@ package dev.highlander.bench.shards;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Rendezvous hashing (Thaler and Ravishankar, 1998): each key goes to the worker with which it has the highest hash. Asks them all. */
+/**
+ * Rendezvous hashing (Thaler and Ravishankar, 1998). Each key goes to the worker with the highest combined hash, so a
+ * lookup is linear in the number of workers.
+ */
 final class Rendezvous implements Placement {
     private final int[] workers;
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Our own ring, by one of its strategies. */
+/** Adapts Highlander's hash ring, with one of its strategies, to {@link Placement}. */
 final class RingPlacement implements Placement {
     private final Strategy strategy;
     private final List<Member> members;
@@ -23,7 +23,7 @@ final class RingPlacement implements Placement {
         return new RingPlacement(strategy, Ring.EMPTY, members(workers));
     }
 
-    /** So many workers, each called by its number. */
+    /** Creates members named by their numbers. */
     static List<Member> members(int workers) {
         List<Member> members = new ArrayList<>();
         for (int worker = 0; worker < workers; worker++) {
@@ -37,7 +37,7 @@ final class RingPlacement implements Placement {
         return Integer.parseInt(ownerOf(key));
     }
 
-    /** Our own code asks for a name. */
+    /** Looks up only the owner's name, as production code does. */
     @Override
     public int lookUp(long key) {
         return ownerOf(key).length();

@@ -54,7 +54,7 @@ final class ScalingTrial {
                     return Row.of("scaling", "from a report of overload to a larger StatefulSet, with a window of 1 s",
                             (time.nanos() - reported) / 1e6, "ms").atMost(5000);
                 } finally {
-                    // A worker that is closed waits for its task.
+                    // Finish the task, since closing the worker waits for it.
                     measured.countDown();
                 }
             }

@@ -7,20 +7,19 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a run came to.
+ * The results of the shard benchmark.
  *
- * @param figures of our own parts
- * @param placements how keys lie, by each algorithm
- * @param workers among how many they were placed
- * @param many among how many a worker was looked up
+ * @param figures the measurements of Highlander's manager and workers
+ * @param placements the results of each placement algorithm
+ * @param workers the number of workers for balance and movement
+ * @param many the number of workers for lookup time
  */
 public record ShardsReport(ClusterReport figures, List<PlacementTrial.Row> placements, int workers, int many) {
-    /** Copies the list. */
     public ShardsReport {
         placements = List.copyOf(placements);
     }
 
-    /** For people. */
+    /** Formats the report as text tables. */
     public String table() {
         StringBuilder text = new StringBuilder(figures.table());
         if (!placements.isEmpty()) {
@@ -38,7 +37,7 @@ public record ShardsReport(ClusterReport figures, List<PlacementTrial.Row> place
         return text.toString();
     }
 
-    /** For programs. */
+    /** Formats the report as JSON. */
     public String json() {
         ObjectNode root = figures.tree();
         ArrayNode rows = root.putArray("placements");

@@ -14,11 +14,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Everything about shards, one trial after the other. */
+/** Runs all trials of the shard benchmark in sequence. */
 public final class ShardsRun {
-    /** Among so many workers keys are placed to see how even they lie. */
+    /** The number of workers for measuring balance. */
     private static final int PLACED = 100;
-    /** Each config map stands for so many of a large cluster. */
+    /** Trials that need no real objects use this many times as many keys. */
     private static final int SCALE = 50;
 
     private final int workers;
@@ -31,11 +31,11 @@ public final class ShardsRun {
     private final List<PlacementTrial.Row> placements = Collections.synchronizedList(new ArrayList<>());
 
     /**
-     * A run.
+     * Prepares a run.
      *
-     * @param workers of the manager
-     * @param keys that a worker processes
-     * @param progress told in a line what happens
+     * @param workers the number of workers per manager
+     * @param keys the number of keys that a worker processes
+     * @param progress receives progress messages
      */
     public ShardsRun(int workers, int keys, TimeSource time, InstantSource clock, Consumer<String> progress) {
         this.workers = workers;
@@ -45,7 +45,7 @@ public final class ShardsRun {
         this.began = clock.instant();
     }
 
-    /** What was found until now. */
+    /** The results so far. */
     public ShardsReport report() {
         Map<String, Integer> how = new LinkedHashMap<>();
         how.put("workers", workers);

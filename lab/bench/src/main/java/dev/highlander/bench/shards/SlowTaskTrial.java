@@ -50,7 +50,7 @@ final class SlowTaskTrial {
                 try (Gaps gaps = Gaps.watch(tenures, time)) {
                     home.drain(slowShard.join(), true);
                     home.await("the other slots have moved", () -> target.owned().size() >= SlotSet.SLOTS - 1);
-                    // For the watcher to see that too.
+                    // Let the polling thread observe the move too.
                     home.pause(Duration.ofMillis(100));
                     return Row
                             .of("slow-task-pause",

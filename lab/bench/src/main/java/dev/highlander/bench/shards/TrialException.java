@@ -1,10 +1,9 @@
 package dev.highlander.bench.shards;
 
-/** Something that was to be measured did not happen. */
+/** A shard benchmark timed out while waiting for an expected state. */
 public final class TrialException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** With what did not. */
     TrialException(String message) {
         super(message);
     }

@@ -28,13 +28,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Workers with nothing to do for each key but to count it: everything moves from one to the other and back, and then one can't reach the API server any
- * more, which to all others is as if it had died.
+ * Measures workers whose processor only counts keys. All keys move back and forth between two workers. Then a third is
+ * cut off from the API server, which looks like a crash to the others.
  */
 final class WorkerTrial {
     private static final Duration LEASE = Duration.ofSeconds(2);
     private static final int TURNS = 6;
-    /** The first ones pay for what the compilers do. */
+    /** The number of initial moves that are excluded as JIT warm-up. */
     private static final int WARM_UPS = 2;
 
     private final int keys;
@@ -45,7 +45,7 @@ final class WorkerTrial {
         this.time = time;
     }
 
-    /** A worker, and what it has counted. */
+    /** A worker and its counters. */
     private record Hand(String name, ShardWorker worker, AtomicInteger done, AtomicLong first, AtomicLong last) {
         void reset() {
             done.set(0);
@@ -80,7 +80,7 @@ final class WorkerTrial {
         }
     }
 
-    /** Makes the objects; returns the slot of each. */
+    /** Creates the objects, and returns the slot of each. */
     private List<Integer> fill(Home home) {
         KeyRule rule = KeyRule.parse("uid");
         List<Integer> slots = new ArrayList<>();
@@ -108,7 +108,7 @@ final class WorkerTrial {
                         }
                     }
 
-                    // Else there would be nothing to count.
+                    // Reprocesses keys after each move, since there would otherwise be nothing to count.
                     @Override
                     public boolean beginsAnew() {
                         return true;
@@ -130,7 +130,7 @@ final class WorkerTrial {
         for (int turn = 0; turn < TURNS; turn++) {
             Hand from = turn % 2 == 0 ? one : two;
             Hand to = turn % 2 == 0 ? two : one;
-            // Until a worker has forgotten what it gave away: else it would get back what it still knows.
+            // Wait until the previous owner has dropped its state for these keys, so that they come back as new.
             home.pause(LEASE);
             to.reset();
             Duration before = ProcessorTime.ofAll();
@@ -203,7 +203,7 @@ final class WorkerTrial {
         }
     }
 
-    /** Notes when a worker's last report was seen. */
+    /** Records the time of a worker's latest heartbeat. */
     private final class Beats implements ResourceEventHandler<ShardInstance> {
         private final AtomicLong last;
 
@@ -225,7 +225,7 @@ final class WorkerTrial {
 
         @Override
         public void onDelete(ShardInstance shard, boolean unknown) {
-            // After the measurement.
+            // Deletions happen only after the measurement.
         }
     }
 }

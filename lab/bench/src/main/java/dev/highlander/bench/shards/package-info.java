@@ -1,8 +1,9 @@
 /**
- * How shards do: where keys lie beside published ways to place them, and what manager and workers take for their work.
+ * The shard benchmark: key placement compared with other consistent hashing algorithms, and the throughput and cost of
+ * managers and workers.
  *
- * <p>In: the options of {@code bench shards}. Out: a report. The published algorithms are written here for the comparison, and for nothing else. Manager,
- * workers and API server are in this process, as they are in {@code up}.
+ * <p>The other algorithms are implemented here only for that comparison. The manager, workers and API server share this
+ * process, as they do in {@code highlander up}.
  */
 @NullMarked
 package dev.highlander.bench.shards;

@@ -18,10 +18,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A store of ours.
+ * Adapts a Highlander store to the benchmark.
  *
- * @param writer takes the writes
- * @param watcher shows the changes: the same store, or another server of it
+ * @param writer the store that receives writes
+ * @param watcher the store that is watched: the same instance, or another one on the same database
  */
 record OurStore(Store writer, Store watcher) implements StoreTarget {
     private static final String COLLECTION = "configmaps";

@@ -4,14 +4,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How much is measured.
+ * The settings of the store benchmark.
  *
- * @param length of each row, and of the warm-up before it
- * @param clients how many write at once, a row for each number
+ * @param length the duration of each measurement, and of its warm-up
+ * @param clients the numbers of concurrent writers to measure
  * @param valueBytes the size of each value
  */
 public record StoreBenchOptions(Duration length, List<Integer> clients, int valueBytes) {
-    /** Copies. */
     public StoreBenchOptions {
         clients = List.copyOf(clients);
     }

@@ -14,12 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What every store has to do:
- *
+ * The workload that the benchmark runs against every store.
  * <ol>
- * <li>creations: each client creates another key as soon as it is answered;
- * <li>updates: each client replaces the values of eight keys of its own, on condition of the revision that it knows;
- * <li>watches: one client creates a key, and the next one when a watcher elsewhere has seen it; counted from the question.
+ * <li>Creates: each client creates new keys in a closed loop.
+ * <li>Updates: each client updates its own eight keys, conditional on their revisions.
+ * <li>Watches: one client creates a key, and waits until a watcher has seen it. Latency counts from the request.
  * </ol>
  */
 public final class StoreExercise {
@@ -30,19 +29,19 @@ public final class StoreExercise {
     private final TimeSource time;
     private final Found found;
 
-    /** Takes what was measured. */
+    /** Receives the results. */
     @FunctionalInterface
     public interface Found {
         /**
-         * A row.
+         * Receives one result.
          *
          * @param what {@code create}, {@code update} or {@code watch}
-         * @param clients how many at once
+         * @param clients the number of concurrent clients
          */
         void row(String what, int clients, WriteLoad.Figures figures);
     }
 
-    /** An exercise for a store. */
+    /** Prepares the workload for one store. */
     public StoreExercise(StoreTarget target, StoreBenchOptions options, TimeSource time, Found found) {
         this.target = target;
         this.options = options;
@@ -50,7 +49,7 @@ public final class StoreExercise {
         this.found = found;
     }
 
-    /** Measures, each row after a warm-up of the same kind and length. */
+    /** Runs each measurement after an identical warm-up. */
     public void run() throws Exception {
         AtomicLong names = new AtomicLong();
         for (int clients : options.clients()) {
@@ -99,7 +98,7 @@ public final class StoreExercise {
                 times.percentile(0.99), times.max(), "");
     }
 
-    /** The names of what is measured, in this order. */
+    /** The names of the operations, in the order of measurement. */
     static List<String> kinds() {
         return List.of("create", "update", "watch");
     }

@@ -11,14 +11,14 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a run has found.
+ * The results of the store benchmark.
  *
- * @param began when
- * @param elapsed how long it took
- * @param machine where
- * @param options how much
- * @param rows what was measured
- * @param missing what was not
+ * @param began the start time
+ * @param elapsed the total duration
+ * @param machine the machine on which it ran
+ * @param options the run's settings
+ * @param rows the results
+ * @param missing the stores that were skipped or failed
  */
 public record StoreReport(Instant began, Duration elapsed, Machine machine, StoreBenchOptions options,
         List<StoreRow> rows,
@@ -26,18 +26,17 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double GIBI = 1 << 30;
 
-    /** Copies the lists. */
     public StoreReport {
         rows = List.copyOf(rows);
         missing = List.copyOf(missing);
     }
 
-    /** Whether something that was there failed. */
+    /** Whether a store or a write failed. Skipped stores do not count. */
     public boolean hasFailed() {
         return missing.stream().anyMatch(Missing::failed) || rows.stream().anyMatch(row -> row.figures().failed() > 0);
     }
 
-    /** For people: a table, each line ended. */
+    /** Formats the report as a text table, ending with a line break. */
     public String table() {
         StringBuilder text = new StringBuilder();
         text.append("%d processors%s, %.0f GiB, %s, %s, files on %s, load %.1f before the run%n".formatted(
@@ -67,7 +66,7 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
                 .toString();
     }
 
-    /** For programs: JSON, times in milliseconds. */
+    /** Formats the report as JSON, with times in milliseconds. */
     public String json() {
         ObjectNode root = JSON.createObjectNode();
         root.put("began", began.toString()).put("elapsedMillis", elapsed.toMillis());

@@ -3,11 +3,11 @@ package dev.highlander.bench.store;
 import dev.highlander.bench.raft.node.WriteLoad;
 
 /**
- * One store at one kind of work.
+ * The results of one operation on one store.
  *
- * @param store its name
+ * @param store the store's name
  * @param what {@code create}, {@code update} or {@code watch}
- * @param clients how many at once
- * @param figures what came of it
+ * @param clients the number of concurrent clients
+ * @param figures the throughput and latencies
  */
 public record StoreRow(String store, String what, int clients, WriteLoad.Figures figures) {}

@@ -32,11 +32,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All stores, one after the other, each on a server of its own. */
+/** Runs the store benchmark on the journal, PostgreSQL, PostgreSQL with Redis, and etcd, one after another. */
 public final class StoreRun {
     private static final String ETCD = "dev.highlander.bench.peers.EtcdStoreLoad";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** Beside whatever else is in a database that somebody has given. */
+    /** A separate schema, so that an existing database's other contents are not affected. */
     private static final String SCHEMA = "highlander_bench";
 
     private final StoreBenchOptions options;
@@ -53,14 +53,14 @@ public final class StoreRun {
     private final List<Missing> missing = new CopyOnWriteArrayList<>();
 
     /**
-     * A run.
+     * Prepares a run.
      *
-     * @param database a PostgreSQL that runs already; null to start one
-     * @param redis the same for Redis
-     * @param peers the folder with etcd's client; null if there is none
-     * @param folder where processes log
-     * @param clock says when it began
-     * @param progress told in a line what happens
+     * @param database an existing PostgreSQL; null to start a temporary one
+     * @param redis an existing Redis; null to start a temporary one
+     * @param peers the directory with etcd's client library; may be null
+     * @param folder the log directory
+     * @param clock provides the report's start time
+     * @param progress receives progress messages
      */
     public StoreRun(StoreBenchOptions options, @Nullable StoreAddress database, @Nullable StoreAddress redis,
             @Nullable Path peers, Path folder, TimeSource time, InstantSource clock, Consumer<String> progress) {
@@ -80,7 +80,7 @@ public final class StoreRun {
         void run() throws Exception;
     }
 
-    /** Measures. A store that fails ends its own figures only. Once for each object. */
+    /** Runs the benchmark. If a store fails, the others are still measured. Call it only once. */
     public StoreReport run() throws InterruptedException {
         guarded("journal", this::journal);
         guarded("postgres", () -> postgres(false));
@@ -89,7 +89,7 @@ public final class StoreRun {
         return report();
     }
 
-    /** What has been measured by now; from any thread. */
+    /** The results so far. Thread-safe. */
     public StoreReport report() {
         return new StoreReport(began, time.since(start), machine, options, rows, missing);
     }
@@ -143,7 +143,10 @@ public final class StoreRun {
         }
     }
 
-    /** One server of etcd, as one of PostgreSQL; asked by a process with jetcd, which is not on our class path. */
+    /**
+     * Measures a single etcd server, to match the single PostgreSQL server. The clients run in a child process, because
+     * jetcd is not on this class path.
+     */
     private void etcd() throws ElectionException, NotAvailableException, IOException, InterruptedException {
         String classPath = EtcdWriters.classPath(peers);
         try (EtcdServers servers = EtcdServers.start(1, Path.of(System.getProperty("java.io.tmpdir")), folder, time)) {

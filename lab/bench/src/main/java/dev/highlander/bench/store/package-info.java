@@ -1,8 +1,8 @@
 /**
- * How fast the control plane's stores are, beside etcd.
+ * The store benchmark, which compares the API server's storage backends with etcd.
  *
- * <p>In: {@link dev.highlander.bench.store.StoreBenchOptions}. Out: a {@link dev.highlander.bench.store.StoreReport} with creations, updates
- * and watches of each store. What is measured stands in {@link dev.highlander.bench.store.StoreExercise}, once for all of them.
+ * <p>{@link dev.highlander.bench.store.StoreExercise} defines the creates, updates and watches that run against each
+ * store. The result is a {@link dev.highlander.bench.store.StoreReport}.
  */
 @NullMarked
 package dev.highlander.bench.store;

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The time, CPU and heap of this process. */
+/** Helpers for sleeping, and for measuring this process's CPU time and heap. */
 final class Meters {
     private Meters() {}
 

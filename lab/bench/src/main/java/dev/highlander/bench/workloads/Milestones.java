@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Hears when a controller has come through with all workloads. */
+/** A listener for waiting until a controller has created, started, adopted or verified all workloads. */
 final class Milestones implements WorkloadListener {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
@@ -45,7 +45,7 @@ final class Milestones implements WorkloadListener {
         verified.complete(time);
     }
 
-    /** How long it took a new owner to look at every workload. */
+    /** Waits until a new leader has verified every workload, and returns how long that took. */
     Duration awaitVerified() {
         return verified.join();
     }

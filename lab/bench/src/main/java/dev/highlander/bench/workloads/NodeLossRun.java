@@ -32,12 +32,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Many guarded processes, half of them with a standby. The API server stalls; then a tenth of the nodes is partitioned at once. */
+/**
+ * Measures how many guarded processes, half of them with a standby, survive a stall of the API server and then recover
+ * from the simultaneous partition of a tenth of the nodes.
+ */
 public final class NodeLossRun {
     private static final Duration LEASE = Duration.ofSeconds(15);
     private static final Duration STALL = Duration.ofSeconds(5);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    /** Added to the timeout of the start, in which each workload needs a dozen writes and several TLS handshakes. */
+    /** The startup timeout added per workload, since each needs a dozen writes and several TLS handshakes. */
     private static final Duration START_OF_ONE = Duration.ofMillis(400);
     private static final Duration POLL = Duration.ofMillis(250);
     private static final int WORKLOADS_OF_A_NODE = 10;
@@ -68,7 +71,7 @@ public final class NodeLossRun {
         this.began = clock.instant();
     }
 
-    /** What was found until now. */
+    /** The results so far. */
     public ClusterReport report() {
         return new ClusterReport(began, machine, String.format(Locale.ROOT,
                 "%,d guarded processes with a lease of %d s on %,d simulated nodes; controller and agents in one process, the cluster in another.",
@@ -76,9 +79,9 @@ public final class NodeLossRun {
     }
 
     /**
-     * Measures everything.
+     * Runs the benchmark.
      *
-     * @throws LoadException if a workload ran twice, or not again
+     * @throws LoadException if a workload ran twice, or did not recover
      */
     public ClusterReport run() throws LoadException, IOException, InterruptedException {
         progress.accept("starting " + workloads + " guarded processes on " + nodes + " simulated nodes");

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the runs of guarded workloads say about a loss of nodes.
+ * How guarded workloads recovered from a loss of nodes.
  *
- * @param affected workloads that ran on a lost node
- * @param recovered for each of them that has run again, how long after the loss; shortest first
+ * @param affected the number of workloads that ran on a lost node
+ * @param recovered the recovery time of each one that runs again, ascending
  * @param overlaps runs that began before the previous one had ended, or without a higher epoch
- * @param disturbed workloads that did not run on a lost node, and stopped or moved all the same
+ * @param disturbed workloads on other nodes that nevertheless stopped or moved
  */
 record Recovery(int affected, List<Duration> recovered, int overlaps, int disturbed) {
     /** Evaluates each workload's runs. */

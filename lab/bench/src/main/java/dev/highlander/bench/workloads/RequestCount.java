@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts what a client asks of the API server, and notes when it first writes. Thread-safe. */
+/** Counts a client's API requests, and records the time of its first write. Thread-safe. */
 final class RequestCount implements Interceptor {
     private static final long NONE = Long.MIN_VALUE;
 
@@ -23,13 +23,13 @@ final class RequestCount implements Interceptor {
         this.time = time;
     }
 
-    /** Makes connections that are counted. */
+    /** Creates HTTP clients whose requests are counted. */
     HttpClient.Factory factory() {
         RequestCount counted = this;
         return new HttpClient.Factory() {
             @Override
             public HttpClient.Builder newBuilder() {
-                // By its interface: the class that has the method is hidden.
+                // Call through the interface, since the implementing class is not public.
                 HttpClient.Builder connections = new JdkHttpClientFactory().newBuilder();
                 return connections.addOrReplaceInterceptor("count", counted);
             }
@@ -48,12 +48,12 @@ final class RequestCount implements Interceptor {
         }
     }
 
-    /** Writes but for events. */
+    /** The number of writes, excluding Events. */
     long writes() {
         return writes.get();
     }
 
-    /** Writes of events. */
+    /** The number of Event writes. */
     long events() {
         return events.get();
     }
@@ -62,7 +62,7 @@ final class RequestCount implements Interceptor {
         return reads.get();
     }
 
-    /** When the first write was sent, by the clock. */
+    /** The monotonic time of the first write. */
     OptionalLong firstWrite() {
         long at = firstWrite.get();
         return at == NONE ? OptionalLong.empty() : OptionalLong.of(at);

@@ -63,7 +63,7 @@ final class SimulatedAgents implements ResourceEventHandler<Pod>, AutoCloseable 
         this.clock = clock;
     }
 
-    /** From now on no request from these nodes arrives. Their programs run on until their deadlines. */
+    /** Drops all later requests from these nodes. Their programs keep running until their deadlines. */
     void partition(Set<String> nodes) {
         partitioned.addAll(nodes);
     }

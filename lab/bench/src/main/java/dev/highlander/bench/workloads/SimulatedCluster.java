@@ -18,7 +18,7 @@ import java.util.List;
  * @param target the namespace of {@link VariedPods}, in which pods can be created
  */
 record SimulatedCluster(RunningServer server, Target target, Path kubeconfig) implements AutoCloseable {
-    /** Starts one in a new subfolder. */
+    /** Starts a cluster in a new subdirectory. */
     static SimulatedCluster start(String name, int nodes, List<String> flags, Path parent, TimeSource time)
             throws LoadException, IOException, InterruptedException {
         Path folder = Files.createDirectory(parent.resolve(name));

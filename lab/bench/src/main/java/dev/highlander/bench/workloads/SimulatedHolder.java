@@ -24,7 +24,10 @@ import java.util.concurrent.atomic.LongAccumulator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The agent's real lease and witness code, with a UDP socket of its own, and without a gate or a watch. Not thread-safe. */
+/**
+ * Simulates a guarded pod's lease holder with the agent's production lease and witness code. It has its own UDP socket,
+ * but no gate or watch. Not thread-safe.
+ */
 final class SimulatedHolder {
     private static final Logger LOG = LoggerFactory.getLogger(SimulatedHolder.class);
     private static final Duration TOLERANCE = Duration.ofMinutes(15);
@@ -52,7 +55,7 @@ final class SimulatedHolder {
                 () -> true, witnessing, time, clock);
     }
 
-    /** Takes the lease, and returns once its renewals are heartbeats. */
+    /** Acquires the lease, and returns once it is renewed through heartbeats to a witness. */
     void start() throws IOException, InterruptedException {
         boolean _ = lease.initialize();
         while (!renew() || lease.lastRecord().filter(record -> record.writeInterval().isPositive()).isEmpty()) {

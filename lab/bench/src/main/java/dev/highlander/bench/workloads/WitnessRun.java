@@ -35,13 +35,16 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/** One real controller process is the only witness of many {@link SimulatedHolder}s: first of a tenth of them, then of all. */
+/**
+ * Measures the cost of one real controller process as the only witness for many {@link SimulatedHolder}s, first with a
+ * tenth of them and then with all.
+ */
 public final class WitnessRun {
     private static final String MAIN = "dev.highlander.app.Main";
     private static final Duration LEASE = Duration.ofSeconds(15);
     /** After so long without a renewal, a gate sends the stop signal. */
     private static final Duration STOP_SIGNAL = LEASE.multipliedBy(85).dividedBy(100);
-    /** Every holder writes once in it. */
+    /** The measurement window, in which every holder writes its Lease once. */
     private static final Duration WINDOW = LeaseRecord.LONGEST_WRITE_INTERVAL.plus(LEASE.dividedBy(6));
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final int STARTING_AT_ONCE = 32;
@@ -72,7 +75,7 @@ public final class WitnessRun {
         this.began = clock.instant();
     }
 
-    /** What was found until now. */
+    /** The results so far. */
     public ClusterReport report() {
         return new ClusterReport(began, machine, String.format(Locale.ROOT,
                 "%,d holders with a lease of %d s and a socket each; they, their witness and the cluster are three processes.",

@@ -23,10 +23,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Many bare pods as a baseline; then as many processes, from nothing to all running; then nothing to do; then another controller. */
+/**
+ * Runs the workloads benchmark. It starts bare pods as a baseline, then the same number of process workloads, and then
+ * measures the controller's idle cost and a takeover by a standby.
+ */
 public final class WorkloadsRun {
     private static final Duration IDLE = Duration.ofSeconds(10);
-    /** A standby is warm when it has looked at everything once, which it begins with its first complete view. */
+    /** The time for a standby to warm up by evaluating every workload once, after its caches have synced. */
     private static final Duration STANDING_BY = Duration.ofSeconds(5);
     private static final int PODS_OF_A_NODE = 100;
 
@@ -41,12 +44,12 @@ public final class WorkloadsRun {
     private final Instant began;
 
     /**
-     * A run.
+     * Prepares a run.
      *
-     * @param workloads how many processes
-     * @param flags of the cluster's JVM
-     * @param folder where the cluster keeps everything; the caller removes it
-     * @param progress told in a line what happens
+     * @param workloads the number of process workloads
+     * @param flags the cluster's JVM flags
+     * @param folder the cluster's data directory; the caller removes it
+     * @param progress receives progress messages
      */
     public WorkloadsRun(int workloads, List<String> flags, Path folder, TimeSource time, InstantSource clock,
             Consumer<String> progress) {
@@ -59,7 +62,7 @@ public final class WorkloadsRun {
         this.began = clock.instant();
     }
 
-    /** What was found until now. */
+    /** The results so far. */
     public ClusterReport report() {
         synchronized (rows) {
             return new ClusterReport(began, machine, String.format(Locale.ROOT,
@@ -128,7 +131,7 @@ public final class WorkloadsRun {
         return total.toNanos() / 1e3 / workloads;
     }
 
-    /** Events are written one after another while there is time: nothing is at rest before the last. */
+    /** Waits until the controller has written its queued Events, since it is not idle before then. */
     private void awaitQuiet(BenchController party) throws InterruptedException {
         long seen;
         do {

@@ -1,8 +1,8 @@
 /**
- * How the singleton controller does with many workloads.
+ * The benchmarks of the singleton controller with many workloads.
  *
- * <p>In: the options of {@code bench workloads}. Out: a report. The cluster is {@code up} with simulated nodes, in a process of its own; this
- * process is the controller, so that what it takes is its own.
+ * <p>The cluster is {@code highlander up} with simulated nodes, in a child process. The controller runs in the
+ * benchmark's process, so that its CPU and memory are measured separately.
  */
 @NullMarked
 package dev.highlander.bench.workloads;

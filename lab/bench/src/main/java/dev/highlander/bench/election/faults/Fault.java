@@ -1,43 +1,43 @@
 package dev.highlander.bench.election.faults;
 
-/** What is done, to whom, and what must come of it. */
+/** The faults that the election suite injects, each with its expected outcome. */
 public enum Fault {
-    /** The owner's process ends without a word. */
+    /** The owner is killed with SIGKILL. */
     KILL("kill", "kill -9 of the owner", Outcome.TAKEN_OVER, false),
-    /** The owner's process stands still for longer than the time to live, then goes on where it was. */
+    /** The owner is paused for longer than the TTL, and then resumed. */
     STOP("stop", "owner stands still (SIGSTOP)", Outcome.TAKEN_OVER, false),
-    /** Between owner and store nothing arrives any more, and nobody is told: half-open connections. */
+    /** All traffic between the owner and the store is dropped, leaving half-open connections. */
     CUT("cut", "network silent, both ways", Outcome.TAKEN_OVER, true),
-    /** What the owner sends does not arrive. */
+    /** The owner's requests are dropped. */
     CUT_REQUESTS("cut-requests", "network silent, to the store", Outcome.TAKEN_OVER, true),
-    /** What the store answers does not arrive: its writes take effect, and the owner does not know. */
+    /** The store's responses are dropped, so the owner's writes take effect without its knowledge. */
     CUT_ANSWERS("cut-answers", "network silent, from the store", Outcome.TAKEN_OVER, true),
     /** The owner's connections break and new ones are refused. */
     SEVER("sever", "network severed", Outcome.TAKEN_OVER, true),
-    /** All connections of both break once. */
+    /** Both contenders' connections are reset once. */
     RESET("reset", "connections reset once", Outcome.KEPT, true),
-    /** Both are severed from the store and reconnected four times within half of the time to live. */
+    /** Both contenders are disconnected and reconnected four times within half a TTL. */
     FLAP("flap", "network flaps", Outcome.KEPT, true),
-    /** The store is ended in order and started again. */
+    /** The store is restarted gracefully. */
     RESTART("restart", "store restarted", Outcome.OWNED_AGAIN, false),
     /** The store is killed and started again with its data. */
     CRASH("crash", "store killed, restarted", Outcome.OWNED_AGAIN, false),
-    /** The store stands still for longer than the time to live, connections open. */
+    /** The store is paused for longer than the TTL, with its connections open. */
     PAUSE("pause", "store stands still (SIGSTOP)", Outcome.OWNED_AGAIN, false),
-    /** Each message to and from the store takes as long as the time to live. */
+    /** Each message to or from the store is delayed by one TTL. */
     SLOW("slow", "store slow, by the time to live", Outcome.OWNED_AGAIN, true),
-    /** The store can't write any more, for longer than the time to live. */
+    /** The store rejects writes for longer than the TTL. */
     FULL("full", "store can't write", Outcome.OWNED_AGAIN, false),
-    /** The owner is told to end (SIGTERM). */
+    /** The owner receives SIGTERM. */
     HAND_OVER("hand-over", "planned hand-over (SIGTERM)", Outcome.TAKEN_OVER, false);
 
-    /** What must come of a fault, beside no double effect. */
+    /** The expected outcome of a fault, in addition to mutual exclusion. */
     public enum Outcome {
-        /** The other contender owns while the fault lasts. */
+        /** The other contender takes over during the fault. */
         TAKEN_OVER,
-        /** Somebody owns when the fault is over. */
+        /** The lease has an owner after the fault. */
         OWNED_AGAIN,
-        /** Nobody else owns at any time. */
+        /** The owner does not change. */
         KEPT
     }
 
@@ -63,20 +63,17 @@ public enum Fault {
         return title;
     }
 
-    /** What must come of it. */
+    /** The expected outcome. */
     public Outcome outcome() {
         return outcome;
     }
 
-    /** Whether it happens on the network, so that contenders reach the store through proxies. */
+    /** Whether this is a network fault, which requires proxies. */
     public boolean proxied() {
         return proxied;
     }
 
-    /**
-     * Whether the owner may be stopped between a check and its effect: then time alone can't keep that effect from coming late, only a
-     * fence can.
-     */
+    /** Whether the owner can be paused between a check and its write. Only fencing can stop such a late write. */
     public boolean stopsOwner() {
         return this == STOP;
     }

@@ -5,21 +5,20 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How much is done.
+ * The settings of the election fault suite.
  *
- * @param faults in this order
- * @param runs of each fault, 1 or more
- * @param ttl the leases' time to live
- * @param fenced whether the witness refuses what is stale; without, it shows what time alone can promise
- * @param seed of the instants at which faults happen
+ * @param faults the faults to inject, in order
+ * @param runs the number of runs per fault; at least 1
+ * @param ttl the leases' TTL
+ * @param fenced whether the witness rejects stale epochs; false shows what leases alone guarantee
+ * @param seed the random seed for the timing of faults
  */
 public record FaultOptions(List<Fault> faults, int runs, Duration ttl, boolean fenced, long seed) {
-    /** How often an owner does something: every 5 ms. */
+    /** The interval between an owner's writes. */
     public static final Duration EFFECT_EVERY = Duration.ofMillis(5);
-    /** How long it works for that between check and effect in the fault that is about it: 4 ms. */
+    /** The delay between an ownership check and its write, for faults that pause the owner. */
     public static final Duration THINK = Duration.ofMillis(4);
 
-    /** Checks and copies. */
     public FaultOptions {
         faults = List.copyOf(faults);
         if (runs < 1) {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.bench.api.Machine;
 import dev.highlander.bench.election.witness.Checker;
 
-/** A report for programs: times in milliseconds. */
+/** Formats a {@link FaultReport} as JSON, with times in milliseconds. */
 public final class FaultReportJson {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** A report for people. */
+/** Formats a {@link FaultReport} as a text table. */
 public final class FaultReportTable {
     private static final double GIBI = 1 << 30;
 
@@ -16,7 +16,7 @@ public final class FaultReportTable {
 
     private FaultReportTable() {}
 
-    /** The table, each line ended. */
+    /** Returns the table, ending with a line break. */
     public static String of(FaultReport report) {
         FaultReportTable table = new FaultReportTable();
         table.head(report);

@@ -8,26 +8,25 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fault on a store.
+ * The results of one fault on one store.
  *
- * @param fault what was done
- * @param store to which
- * @param fenced whether the witness refused what is stale
- * @param runs what came of it, each time
- * @param notRun why it could not be run, or not as often as it should; null if it could
+ * @param fault the fault
+ * @param store the store's name
+ * @param fenced whether the witness rejected stale epochs
+ * @param runs the result of each run
+ * @param notRun why some or all runs were skipped; null if none was
  */
 public record FaultRow(Fault fault, String store, boolean fenced, List<FaultRun> runs, @Nullable String notRun) {
-    /** Copies the list. */
     public FaultRow {
         runs = List.copyOf(runs);
     }
 
-    /** What was counted in all runs. */
+    /** The counts summed over all runs. */
     public Checker.Tally tally() {
         return runs.stream().map(FaultRun::tally).reduce(Checker.Tally.NONE, Checker.Tally::plus);
     }
 
-    /** How often what must come of it did not. */
+    /** The number of runs without the expected outcome. */
     public long misses() {
         return runs.stream().filter(run -> !run.reachedOutcome()).count();
     }
@@ -38,7 +37,7 @@ public record FaultRow(Fault fault, String store, boolean fenced, List<FaultRun>
     }
 
     /**
-     * The gap that this part of the runs did not exceed: the nearest rank.
+     * A percentile of the gaps, by the nearest-rank method.
      *
      * @param part from 0 to 1
      */
@@ -49,17 +48,17 @@ public record FaultRow(Fault fault, String store, boolean fenced, List<FaultRun>
                 : Optional.of(gaps.get(Math.max(0, (int) Math.ceil(part * gaps.size()) - 1)));
     }
 
-    /** How it was brought about, or what else is to be known of it, each thing once. */
+    /** The runs' distinct notes on how the fault was injected. */
     public Optional<String> how() {
         return runs.stream().flatMap(run -> Optional.ofNullable(run.how()).stream()).distinct()
                 .reduce((one, other) -> one + "; " + other);
     }
 
-    /** What was promised and not kept, in a few words each; none if all was. */
+    /** A short label for each violated guarantee. */
     public List<String> faults() {
         List<String> faults = new ArrayList<>();
         Checker.Tally tally = tally();
-        // Without a fence, an owner that was stopped between check and effect acts late: that is what fences are for.
+        // Without fencing, a late write is expected from an owner that was paused after its check.
         if (tally.doubles() > 0 && (fenced || !fault.stopsOwner())) {
             faults.add("DOUBLE EFFECTS");
         }

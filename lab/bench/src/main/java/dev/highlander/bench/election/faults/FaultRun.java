@@ -7,17 +7,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of one fault.
+ * The result of one fault injection.
  *
- * @param tally what the checker counted
- * @param gap the longest time in which nobody acted; nothing if nobody acts again
- * @param reachedOutcome whether what must come of it came
- * @param violations in words
- * @param how how the fault was brought about, or what else is to be known of it; null if nothing
+ * @param tally the checker's counts
+ * @param gap the longest time without a write; empty if writes never resumed
+ * @param reachedOutcome whether the expected outcome occurred
+ * @param violations descriptions of the violations
+ * @param how a note on how the fault was injected; may be null
  */
 public record FaultRun(Checker.Tally tally, Optional<Duration> gap, boolean reachedOutcome, List<String> violations,
         @Nullable String how) {
-    /** Copies the list. */
     public FaultRun {
         violations = List.copyOf(violations);
     }

@@ -20,9 +20,9 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** All faults on all stores, one after the other. */
+/** Runs each selected fault against each store, sequentially. */
 public final class FaultSuite {
-    /** Tries of a run that said nothing because somebody did not do its part, before the row is given up. */
+    /** A fault is abandoned after this many runs were inconclusive because a process failed. */
     private static final int TRIES = 2;
 
     private final FaultOptions options;
@@ -32,11 +32,11 @@ public final class FaultSuite {
     private final Consumer<String> progress;
 
     /**
-     * A suite.
+     * Creates the suite.
      *
-     * @param folder where contenders and witness log
-     * @param clock says when it began
-     * @param progress told in a line what happens
+     * @param folder the log directory of the contenders and the witness
+     * @param clock provides the report's start time
+     * @param progress receives progress messages
      */
     public FaultSuite(FaultOptions options, Path folder, TimeSource time, InstantSource clock,
             Consumer<String> progress) {
@@ -47,7 +47,9 @@ public final class FaultSuite {
         this.progress = progress;
     }
 
-    /** Runs it. A store that fails ends its own rows only: that is told as not run. */
+    /**
+     * Runs the suite. If a store fails, its remaining faults are reported as not run, and the other stores continue.
+     */
     public FaultReport run(List<StoreUnderTest> stores) throws ElectionException, IOException, InterruptedException {
         Machine machine = Machine.look();
         var began = clock.instant();
@@ -80,7 +82,7 @@ public final class FaultSuite {
             return notRun(fault, server.name(), "no proxy can stand before " + server.address());
         }
         List<FaultRun> runs = new ArrayList<>();
-        // A seed for each row, so that a row alone happens as it did among others.
+        // Each row has its own seed, so that it can be reproduced on its own.
         SplittableRandom random = new SplittableRandom(
                 options.seed() + 31L * fault.id().hashCode() + server.name().hashCode());
         int tries = 0;
@@ -93,7 +95,7 @@ public final class FaultSuite {
                     FaultRun run = trial.run();
                     runs.add(run);
                     progress.accept(told(title, runs.size(), run));
-                    // Whoever did not take over may never do so: the next run begins with new contenders.
+                    // A contender that failed to take over may be stuck, so the next run starts new ones.
                     usable = run.reachedOutcome();
                 }
             } catch (NotAvailableException e) {

@@ -20,14 +20,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fault, again and again in one arena.
- *
+ * Injects one fault repeatedly into an arena. Each run:
  * <ol>
- * <li>The same contender has owned for one to two times to live, by chance.
- * <li>The fault begins, and lasts: for one and a half times to live, and until the other has taken over if that must come of it; or for
- * as long as the doing takes.
- * <li>It is mended. Whoever comes back has its chance to act late, for half a time to live and longer.
- * <li>The witness' history is read.
+ * <li>Waits until the ownership has been stable for one to two TTLs.
+ * <li>Injects the fault. A lasting fault continues for 1.5 TTLs, and until the takeover if one is expected.
+ * <li>Heals the fault, and waits at least half a TTL for late writes from the old owner.
+ * <li>Checks the witness's history.
  * </ol>
  */
 final class FaultTrial {
@@ -56,10 +54,10 @@ final class FaultTrial {
     }
 
     /**
-     * Does it once.
+     * Performs one run.
      *
-     * @throws ElectionException if contenders or store do not do their part, so that the run says nothing
-     * @throws NotAvailableException if the fault can't be brought about here
+     * @throws ElectionException if a contender or the store fails, which makes the run inconclusive
+     * @throws NotAvailableException if the fault cannot be injected in this environment
      */
     FaultRun run() throws ElectionException, NotAvailableException, IOException, InterruptedException {
         Sighting calm = arena.awaitCalm(random);
@@ -91,7 +89,7 @@ final class FaultTrial {
         return new FaultRun(tally, checker.longestGap(began, ended), reached && acts.isPresent(), violations, how);
     }
 
-    /** What contenders told of epochs that went back counts like what the checker saw of it. */
+    /** Adds the epoch regressions that the contenders reported to those that the checker found. */
     private Checker.Tally withRegressions(Checker.Tally tally, long began, List<String> violations) {
         long told = 0;
         for (Arena.Seat seat : arena.seats()) {
@@ -111,7 +109,6 @@ final class FaultTrial {
         checker.read(next);
     }
 
-    // ---- What is done
 
     private void begin(Arena.Seat owner)
             throws ElectionException, NotAvailableException, IOException, InterruptedException {
@@ -144,7 +141,7 @@ final class FaultTrial {
             }
             Waiting.pause(time, each);
         }
-        // On a busy machine it takes longer than it should, and an owner may then lose its lease with good reason.
+        // Report the actual duration: on a busy machine it can be long enough for the lease to expire legitimately.
         how = "%,d ms long".formatted(time.since(began).toMillis());
     }
 
@@ -156,7 +153,7 @@ final class FaultTrial {
         how = "away for %,d ms".formatted(time.since(began).toMillis());
     }
 
-    /** Waits for as long as the fault lasts; whether what must come of it meanwhile came. */
+    /** Waits for the fault's duration. Returns false if an expected takeover did not happen. */
     private boolean lasts(Arena.Seat owner, long began) throws ElectionException, InterruptedException {
         boolean reached = fault.outcome() != Fault.Outcome.TAKEN_OVER
                 || arena.awaitEffect(began, owner, patience).isPresent();
@@ -188,14 +185,14 @@ final class FaultTrial {
         }
     }
 
-    /** Gives whoever comes back the chance to do what it must not. */
+    /** Gives the recovered process time to make a stale write. */
     private void aftermath(Arena.Seat owner, long began) throws ElectionException, InterruptedException {
         if (fault == Fault.STOP && !Waiting.until(time, patience,
                 () -> owner.contender().hasTold(ContenderEvent.Kind.LOST, began))) {
             throw new ElectionException("contender " + owner.name()
                     + " goes on after it stood still, and does not notice that it owns no more", null);
         }
-        // A change of owner that a short trouble leads to shows when the lease would have expired.
+        // If a brief fault causes a takeover, that shows only once the lease has expired.
         Duration rest = fault.outcome() == Fault.Outcome.KEPT
                 ? arena.ttl().multipliedBy(3).dividedBy(2)
                 : arena.ttl().dividedBy(2);

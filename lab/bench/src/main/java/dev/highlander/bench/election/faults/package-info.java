@@ -1,8 +1,9 @@
 /**
- * The fault suite: what may happen to an owner, its network and its store is done to real ones, and a witness counts what comes of it.
+ * The election fault suite. It injects faults into real contenders, networks and stores, while a witness records the
+ * owners' writes.
  *
- * <p>In: stores, faults, how often. Out: a {@link dev.highlander.bench.election.faults.FaultReport} that says for each fault how many effects
- * were done twice, which must be none, and for how long nobody owned; and what could not be run, and why.
+ * <p>The {@link dev.highlander.bench.election.faults.FaultReport} gives, for each fault, the number of conflicting
+ * writes, which must be zero, and the time without an owner, or the reason why the fault could not be run.
  */
 @NullMarked
 package dev.highlander.bench.election.faults;

@@ -5,9 +5,9 @@ import dev.highlander.bench.election.StoreAddress;
 import java.io.IOException;
 
 /**
- * A server whose clients hold their leases in sessions.
+ * Wraps a server so that its clients hold their leases in sessions.
  *
- * @param server which
+ * @param server the underlying server
  */
 record InSessions(StoreServer server) implements StoreServer {
     @Override

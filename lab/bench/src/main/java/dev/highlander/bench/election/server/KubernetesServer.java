@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Our own API server with its data on disk, as {@code highlander up --controllers 0} starts it. */
+/** A temporary Highlander API server with its data on disk, started with {@code highlander up --controllers 0}. */
 public final class KubernetesServer extends OwnServer {
     private static final String MAIN = "dev.highlander.app.Main";
     private static final String NAMESPACE = "default";
@@ -24,9 +24,9 @@ public final class KubernetesServer extends OwnServer {
     }
 
     /**
-     * Starts one.
+     * Starts the server.
      *
-     * @throws NotAvailableException if this JVM has no {@code highlander up} on its class path
+     * @throws NotAvailableException if {@code highlander up} is not on the class path
      */
     public static KubernetesServer start(TimeSource time)
             throws ElectionException, NotAvailableException, IOException, InterruptedException {
@@ -85,7 +85,7 @@ public final class KubernetesServer extends OwnServer {
     @Override
     public void allowWrites() throws ElectionException, NotAvailableException, IOException, InterruptedException {
         process.unlimitFiles();
-        // A journal that has failed once is not written to any more before a restart has read what it really holds.
+        // After a failed write, the journal stays read-only until a restart has recovered it.
         process.stop(true);
         process.start();
     }

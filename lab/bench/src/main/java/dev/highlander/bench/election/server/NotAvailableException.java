@@ -1,10 +1,10 @@
 package dev.highlander.bench.election.server;
 
-/** Something can't be had on this machine; the message says what is missing and how to get it. Not a failure. */
+/** A prerequisite is missing on this machine, so a measurement is skipped. This does not count as a failure. */
 public final class NotAvailableException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** With what is missing and what to do. */
+    /** Creates an exception whose message says what is missing and how to get it. */
     public NotAvailableException(String message) {
         super(message);
     }

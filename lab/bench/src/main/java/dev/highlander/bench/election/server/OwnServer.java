@@ -3,11 +3,11 @@ package dev.highlander.bench.election.server;
 import dev.highlander.bench.election.ElectionException;
 import java.io.IOException;
 
-/** A server that was started for the purpose: what is done to every such one alike is done to its process. */
+/** The base class of servers that the benchmark starts itself, and can therefore stop, restart and pause. */
 abstract class OwnServer implements StoreServer {
     final ServerProcess process;
 
-    /** A server in this process, which is closed with it. */
+    /** Takes ownership of the server's process. */
     OwnServer(ServerProcess process) {
         this.process = process;
     }

@@ -7,8 +7,8 @@ import java.net.ServerSocket;
 import java.util.random.RandomGenerator;
 
 /**
- * Ports for servers that must come back where they were. Not from the range that the system gives to connections: while the server is
- * down, somebody's connection could get its port, even one to that very port.
+ * Finds ports for servers that must restart on the same port. They are below the ephemeral range, where an outgoing
+ * connection, even one to that same port, could take the port while the server is down.
  */
 public final class Ports {
     private static final int FIRST = 20_000;
@@ -17,7 +17,7 @@ public final class Ports {
 
     private Ports() {}
 
-    /** A port of the loopback address that nobody has now. */
+    /** Returns a loopback port that is currently free. */
     public static int free() throws IOException {
         RandomGenerator random = RandomGenerator.getDefault();
         for (int tries = 0; tries < TRIES; tries++) {
@@ -26,7 +26,7 @@ public final class Ports {
                 socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
                 return port;
             } catch (IOException e) {
-                // Taken: the next one.
+                // The port is in use, so try another.
             }
         }
         throw new IOException("no free port from " + FIRST + " to " + LAST);

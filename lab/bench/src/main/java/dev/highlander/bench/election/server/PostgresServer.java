@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 
-/** A PostgreSQL server with a database of its own, as it comes: nothing is set but where it listens. */
+/** A temporary PostgreSQL server with default settings. */
 public final class PostgresServer extends OwnServer {
     private static final String USER = "highlander";
 
@@ -34,10 +34,10 @@ public final class PostgresServer extends OwnServer {
     }
 
     /**
-     * Starts one from the PATH, or from where Debian puts it. It refuses to run for root; then it runs as the user {@code postgres} or
-     * {@code nobody}.
+     * Starts the server from the PATH or Debian's installation directory. PostgreSQL refuses to run as root, so root
+     * runs it as {@code postgres} or {@code nobody}.
      *
-     * @throws NotAvailableException if there is none
+     * @throws NotAvailableException if PostgreSQL is not installed
      */
     public static PostgresServer start(TimeSource time)
             throws ElectionException, NotAvailableException, IOException, InterruptedException {
@@ -82,7 +82,7 @@ public final class PostgresServer extends OwnServer {
         List<String> line = joined(prefix, server.toString(), "-D", data.toString(), "-c",
                 "listen_addresses=127.0.0.1",
                 "-c", "port=" + port, "-c", "unix_socket_directories=" + folder.path());
-        // SIGINT is its "fast" shutdown, what service managers use; SIGTERM waits for all clients to go.
+        // SIGINT requests a fast shutdown, as service managers do. SIGTERM would wait for all clients to disconnect.
         PostgresServer[] made = new PostgresServer[1];
         ServerProcess process = new ServerProcess("postgres", folder, line, Child.Signal.INT, () -> {
             try (Connection _ = made[0].connect()) {

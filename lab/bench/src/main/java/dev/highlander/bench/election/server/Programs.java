@@ -12,14 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds programs, and asks them which version they are. */
+/** Finds and runs external programs. */
 public final class Programs {
     private static final Pattern VERSION = Pattern.compile("\\d+(\\.\\d+)+");
     private static final Path DEBIAN_POSTGRES = Path.of("/usr/lib/postgresql");
 
     private Programs() {}
 
-    /** The program of that name in the folders of the PATH. */
+    /** Finds a program on the PATH. */
     public static Optional<Path> find(String name) {
         String path = System.getenv("PATH");
         return path == null
@@ -28,7 +28,7 @@ public final class Programs {
                         .map(folder -> Path.of(folder, name)).filter(Files::isExecutable).findFirst();
     }
 
-    /** The program of PostgreSQL of that name: from the PATH, or of the newest version where Debian puts them. */
+    /** Finds a PostgreSQL program on the PATH, or else in Debian's directory of the newest version. */
     static Optional<Path> findPostgres(String name) {
         Optional<Path> onPath = find(name);
         if (onPath.isPresent() || !Files.isDirectory(DEBIAN_POSTGRES)) {
@@ -44,17 +44,17 @@ public final class Programs {
         }
     }
 
-    /** The version that a program tells on {@code --version}; {@code ?} if none. */
+    /** The version that a program prints for {@code --version}; {@code ?} if it prints none. */
     public static String version(Path program) throws IOException, InterruptedException {
         Matcher found = VERSION.matcher(run(List.of(program.toString(), "--version")));
         return found.find() ? found.group() : "?";
     }
 
     /**
-     * Runs a program to its end.
+     * Runs a program and waits for it.
      *
-     * @return what it printed
-     * @throws IOException if it fails, with what it printed
+     * @return its output
+     * @throws IOException if it fails; the message includes its output
      */
     static String run(List<String> line) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
@@ -67,16 +67,11 @@ public final class Programs {
         return printed;
     }
 
-    /** Whether this process may do everything. */
     static boolean isRoot() {
         return "root".equals(System.getProperty("user.name"));
     }
 
-    /**
-     * The beginning of a command that runs the rest as another user, who is none of importance.
-     *
-     * @param user a line of {@code /etc/passwd}
-     */
+    /** The command prefix that runs a program as an unprivileged user. */
     static List<String> as(User user) {
         List<String> line = new ArrayList<>(List.of("setpriv", "--reuid=" + user.number(), "--regid=" + user.group(),
                 "--clear-groups", "--"));
@@ -84,14 +79,14 @@ public final class Programs {
     }
 
     /**
-     * A user of the system.
+     * An entry of {@code /etc/passwd}.
      *
-     * @param name its name
-     * @param number its number
-     * @param group the number of its group
+     * @param name the user name
+     * @param number the UID
+     * @param group the GID
      */
     record User(String name, int number, int group) {
-        /** The first of these that there is. */
+        /** The first of these users that exists. */
         static Optional<User> find(String... names) throws IOException {
             List<String> lines = Files.readAllLines(Path.of("/etc/passwd"));
             for (String name : names) {

@@ -16,7 +16,7 @@ import java.util.List;
 
 /** A {@code redis-server} that keeps its data in an append-only file. */
 public final class RedisServer extends OwnServer {
-    /** Without it a server that has answered may forget what it answered when it is killed. */
+    /** The {@code appendfsync} policy under which no acknowledged write is lost in a crash. */
     private static final String EACH_WRITE = "always";
     private static final int PROBE_MILLIS = 500;
 
@@ -30,9 +30,9 @@ public final class RedisServer extends OwnServer {
     }
 
     /**
-     * Starts one from the PATH.
+     * Starts {@code redis-server} from the PATH.
      *
-     * @throws NotAvailableException if there is none
+     * @throws NotAvailableException if it is not installed
      */
     public static RedisServer start(TimeSource time)
             throws ElectionException, NotAvailableException, IOException, InterruptedException {
@@ -41,12 +41,12 @@ public final class RedisServer extends OwnServer {
         return start(program, time);
     }
 
-    /** Starts this one. */
+    /** Starts the given executable. */
     public static RedisServer start(Path program, TimeSource time)
             throws ElectionException, IOException, InterruptedException {
         int port = Ports.free();
         TemporaryFolder folder = TemporaryFolder.make("highlander-bench-redis-");
-        // A file that may not grow is an answer to the writer (EFBIG) if the signal that comes with it is ignored, and the end otherwise.
+        // Ignore SIGXFSZ, so that exceeding the file size limit returns EFBIG instead of killing the server.
         List<String> line = List.of("sh", "-c", "trap '' XFSZ; exec \"$@\"", "redis", program.toString(), "--port",
                 Integer.toString(port), "--bind", "127.0.0.1", "--dir", folder.path().toString(), "--appendonly", "yes",
                 "--appendfsync", EACH_WRITE, "--save", "");
@@ -75,7 +75,7 @@ public final class RedisServer extends OwnServer {
     @Override
     public String refuseWrites() throws NotAvailableException, IOException, InterruptedException {
         process.requireLimits();
-        // With "always" it would end itself on the first write that fails; so it refuses and can be watched coming back.
+        // With "always", Redis exits on the first failed write. With "everysec", it rejects writes and later recovers.
         configure("everysec");
         process.limitFiles();
         return "its file can't grow (prlimit), appendfsync everysec";
@@ -94,7 +94,7 @@ public final class RedisServer extends OwnServer {
         }
     }
 
-    /** One command without quoting; the first line of its answer. */
+    /** Sends an inline command, and returns the first line of the response. */
     private static String command(int port, String line) throws IOException {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PROBE_MILLIS);

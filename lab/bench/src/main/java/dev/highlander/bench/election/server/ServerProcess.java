@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A server's process that can be ended and started again in its folder. */
+/** A server process that can be stopped and restarted with the same data directory. */
 final class ServerProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -22,20 +22,20 @@ final class ServerProcess implements AutoCloseable {
     private final TimeSource time;
     private @Nullable Child child;
 
-    /** Whether the server answers. */
+    /** A readiness probe. */
     @FunctionalInterface
     interface Probe {
         boolean answers() throws IOException, InterruptedException;
     }
 
     /**
-     * A server that has not been started.
+     * Prepares a server without starting it.
      *
-     * @param name what it is called in messages
-     * @param folder where it keeps everything; removed in the end
-     * @param line its command
-     * @param gracefully the signal that ends it in order
-     * @param answers whether it answers by now; an {@link IOException} says no as well
+     * @param name its name in messages
+     * @param folder its data directory, which is deleted on close
+     * @param line its command line
+     * @param gracefully the signal for a graceful shutdown
+     * @param answers the readiness probe; an {@link IOException} means not ready
      */
     ServerProcess(String name, TemporaryFolder folder, List<String> line, Child.Signal gracefully, Probe answers,
             TimeSource time) {
@@ -88,17 +88,20 @@ final class ServerProcess implements AutoCloseable {
         return folder.path();
     }
 
-    /** Lets no file grow, as a full disk doesn't: {@code prlimit}, which needs no rights over one's own processes. */
+    /**
+     * Simulates a full disk by limiting the file size with {@code prlimit}, which needs no privileges for a child
+     * process.
+     */
     void limitFiles() throws NotAvailableException, IOException, InterruptedException {
         prlimit("1:");
     }
 
-    /** Lets files grow again. */
+    /** Removes the file size limit. */
     void unlimitFiles() throws NotAvailableException, IOException, InterruptedException {
         prlimit("unlimited:");
     }
 
-    /** Makes sure that files can be limited, before anything else is done for it. */
+    /** Checks that {@code prlimit} is installed. */
     void requireLimits() throws NotAvailableException {
         if (Programs.find("prlimit").isEmpty()) {
             throw new NotAvailableException("no prlimit on the PATH; install the package util-linux");

@@ -3,10 +3,10 @@ package dev.highlander.bench.election.server;
 import dev.highlander.bench.election.StoreAddress;
 
 /**
- * A server that runs anyway and is left alone.
+ * An existing, external server, which the benchmark never stops, pauses or reconfigures.
  *
- * @param name what it is
- * @param address where it is
+ * @param name its name in the report
+ * @param address its address
  */
 public record SomebodysServer(String name, StoreAddress address) implements StoreServer {
     private NotAvailableException notOurs(String what) {

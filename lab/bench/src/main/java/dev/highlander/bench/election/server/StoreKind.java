@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The stores that other processes can reach. */
+/** The kinds of lease stores that several processes can share. */
 public enum StoreKind {
     /** Redis. */
     REDIS("redis", "--redis-uri"),
@@ -16,7 +16,7 @@ public enum StoreKind {
     POSTGRES("postgres", "--database-url"),
     /** Kubernetes' Lease objects. */
     KUBERNETES("kubernetes", "--kubeconfig"),
-    /** The same, with the leases of each process in a session. */
+    /** Kubernetes' Lease objects, with each process's leases held in a session. */
     SESSIONS("sessions", "--kubeconfig");
 
     private final String id;
@@ -27,7 +27,7 @@ public enum StoreKind {
         this.option = option;
     }
 
-    /** The one of this name, if there is one. */
+    /** Looks up a kind by its id. */
     public static Optional<StoreKind> of(String id) {
         return Arrays.stream(values()).filter(kind -> kind.id.equals(id)).findFirst();
     }
@@ -37,7 +37,7 @@ public enum StoreKind {
         return id;
     }
 
-    /** The option that names one that runs already. */
+    /** The command-line option for an existing server of this kind. */
     public String option() {
         return option;
     }
@@ -45,8 +45,8 @@ public enum StoreKind {
     /**
      * A store of this kind.
      *
-     * @param address where it is; null for one that is started for the purpose
-     * @throws IllegalArgumentException if the address is that of another kind
+     * @param address an existing server's address; null to start a temporary server
+     * @throws IllegalArgumentException if the address is for another kind of store
      */
     public StoreUnderTest at(@Nullable StoreAddress address) {
         boolean fits = address == null || switch (this) {

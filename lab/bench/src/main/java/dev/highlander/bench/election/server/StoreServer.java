@@ -4,37 +4,40 @@ import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.election.StoreAddress;
 import java.io.IOException;
 
-/** A store's server, running. */
+/** A running lease store server, into which faults can be injected. */
 public interface StoreServer extends AutoCloseable {
-    /** What it is, with its version, for the report: {@code redis 7.0.15}. */
+    /** The name and version for the report, such as {@code redis 7.0.15}. */
     String name();
 
-    /** Where it is. */
+    /** The address for clients. */
     StoreAddress address();
 
     /**
-     * Ends it, so that it can be started again with its data.
+     * Stops the server, and keeps its data.
      *
-     * @param abruptly as {@code kill -9} does, otherwise as its service manager does
+     * @param abruptly true for SIGKILL, false for a graceful shutdown
      */
     void stop(boolean abruptly) throws ElectionException, NotAvailableException, IOException, InterruptedException;
 
-    /** Starts it again where it was, and waits until it answers. */
+    /** Restarts the server at the same address, and waits until it is ready. */
     void start() throws ElectionException, NotAvailableException, IOException, InterruptedException;
 
-    /** Lets it stand still, its connections open. */
+    /** Pauses the server, leaving its connections open. */
     void freeze() throws NotAvailableException, IOException, InterruptedException;
 
-    /** Lets it go on. */
+    /** Resumes the server. */
     void thaw() throws NotAvailableException, IOException, InterruptedException;
 
-    /** Makes it refuse writes, as a full disk or a replica does; returns how, for the report. */
+    /**
+     * Makes the server reject writes, as with a full disk or a replica. Returns a description of the method, for the
+     * report.
+     */
     String refuseWrites() throws ElectionException, NotAvailableException, IOException, InterruptedException;
 
-    /** Lets it write again. */
+    /** Makes the server accept writes again. */
     void allowWrites() throws ElectionException, NotAvailableException, IOException, InterruptedException;
 
-    /** Ends it if it was started for the purpose, and removes what it kept. */
+    /** Stops the server and deletes its data, if it is a temporary one. */
     @Override
     void close();
 }

@@ -4,17 +4,17 @@ import dev.highlander.bench.election.ElectionException;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 
-/** A store that may be had. */
+/** A store selected for a benchmark, before its server is started. */
 public interface StoreUnderTest {
-    /** What it is called if it can't be had. */
+    /** The name to report if the store is unavailable. */
     String name();
 
     /**
-     * Starts its server, or finds it where it is.
+     * Starts a temporary server, or returns the existing one.
      *
-     * @param time outlives the server
-     * @throws NotAvailableException if it can't be had here
-     * @throws ElectionException if it does not start
+     * @param time must outlive the server
+     * @throws NotAvailableException if the server is not installed
+     * @throws ElectionException if it fails to start
      */
     StoreServer start(TimeSource time)
             throws ElectionException, NotAvailableException, IOException, InterruptedException;

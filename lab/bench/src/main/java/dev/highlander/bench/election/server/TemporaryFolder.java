@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A temporary folder that is removed with all that is in it: when it is closed, or when this process ends. */
+/** A temporary directory that is deleted recursively on close, or when the JVM shuts down. */
 public final class TemporaryFolder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TemporaryFolder.class);
 
@@ -23,24 +23,23 @@ public final class TemporaryFolder implements AutoCloseable {
         this.ending = AtExit.add(this::remove);
     }
 
-    /** Makes one, before the processes that use it are started, so that they end before it is removed. */
+    /** Creates a directory. Call this before starting the processes that use it, so that shutdown stops them first. */
     public static TemporaryFolder make(String prefix) throws IOException {
         return new TemporaryFolder(Files.createTempDirectory(prefix));
     }
 
-    /** Makes one in a folder of one's choice. */
+    /** Creates a directory under the given parent. */
     public static TemporaryFolder make(Path parent, String prefix) throws IOException {
         return new TemporaryFolder(Files.createTempDirectory(parent, prefix));
     }
 
-    /** Where it is. */
     public Path path() {
         return path;
     }
 
     @Override
     public void close() {
-        // Two who remove it would stumble over each other.
+        // Avoid racing with the shutdown hook.
         if (ending.cancel()) {
             remove();
         }

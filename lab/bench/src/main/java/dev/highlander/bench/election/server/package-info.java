@@ -1,8 +1,8 @@
 /**
- * The stores' servers as something to be hurt: started for the purpose in temporary folders, or somebody's, which are left alone.
+ * Redis, PostgreSQL and Kubernetes servers for the benchmarks.
  *
- * <p>In: programs from the PATH, or an address. Out: a {@link dev.highlander.bench.election.server.StoreServer} that can be stopped, killed,
- * started again with its data, made to stand still or to refuse writes; or, as an exception's message, what is missing for that.
+ * <p>A temporary {@link dev.highlander.bench.election.server.StoreServer} can be stopped, killed, restarted with its
+ * data, paused, or made to reject writes. An external server, given by its address, is never disturbed.
  */
 @NullMarked
 package dev.highlander.bench.election.server;

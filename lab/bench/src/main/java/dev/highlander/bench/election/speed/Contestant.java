@@ -3,13 +3,12 @@ package dev.highlander.bench.election.speed;
 import dev.highlander.bench.election.ContenderProgram;
 
 /**
- * A library whose changes of owners are measured.
+ * A leader election library whose failover is measured.
  *
- * @param name with its version
- * @param ours whether it is ours: it has a fence, and aims
- * @param program what its contenders run
+ * @param name its name and version
+ * @param ours whether it is Highlander, which uses fencing and has performance targets
+ * @param program the program of its contenders
  */
 record Contestant(String name, boolean ours, ContenderProgram program) {
-    /** Ours. */
     static final Contestant OURS = new Contestant("highlander", true, ContenderProgram.ours());
 }

@@ -5,24 +5,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What holding leases took; rates are medians of the rounds.
+ * The cost of holding a number of leases. Rates are medians of the rounds.
  *
- * @param store the server
- * @param wanted how many leases were to be held
- * @param held how many were, at the end
- * @param processor of one core, as a part: what the holding process took
- * @param batches that process' requests to the store per second, as it counts them
- * @param requests per second as the store counts them; nothing if it does not tell
- * @param operations per second inside the store: commands, rows written, requests; nothing if it does not tell
- * @param changes of owners while it was measured, which should be none
- * @param note what else is to be said, null if nothing
+ * @param store the server's name
+ * @param wanted the number of leases to hold
+ * @param held the number held at the end
+ * @param processor the holder's CPU use, as a fraction of one core
+ * @param batches requests per second, counted by the holder
+ * @param requests requests per second, counted by the store; empty if unavailable
+ * @param operations the store's commands, row writes or requests per second; empty if unavailable
+ * @param changes ownership changes during the measurement, which should be 0
+ * @param note a remark for the report; may be null
  */
 public record CostRow(String store, int wanted, int held, double processor, double batches, Optional<Double> requests,
         Optional<Double> operations, long changes, @Nullable String note) {
     private static final int MANY = 10_000;
     private static final double MOST_PERCENT = 15;
 
-    /** What we want to reach: 10,000 leases for 15 % of a core. Nothing for fewer. */
+    /** The target: 10,000 leases on 15% of a core. Empty for fewer leases. */
     public Optional<Aim> aim() {
         return wanted < MANY
                 ? Optional.empty()

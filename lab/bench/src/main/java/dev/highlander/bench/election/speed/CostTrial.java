@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One process that holds some leases, and what that takes of it and of the store. */
+/** Measures the CPU use and store load of one process that holds many leases. */
 final class CostTrial {
     static final Duration TO_TAKE = Duration.ofMinutes(3);
     private static final Duration LOOK_EVERY = Duration.ofMillis(500);
-    /** A JVM compiles what is hot for several seconds; each lease is renewed twice in a window. */
+    /** The windows to skip for JIT warm-up. Each lease is renewed twice per window. */
     private static final int WARM_UP_WINDOWS = 3;
 
     private final String server;
@@ -28,10 +28,10 @@ final class CostTrial {
     private final Consumer<String> progress;
 
     /**
-     * Of a store.
+     * Creates a trial for one store.
      *
-     * @param server its name
-     * @param address where it is; null for the holder's own memory
+     * @param server the store's name
+     * @param address its address; null for the in-process store
      */
     CostTrial(String server, @Nullable StoreAddress address, SpeedOptions options, Path folder, TimeSource time,
             Consumer<String> progress) {
@@ -43,13 +43,13 @@ final class CostTrial {
         this.progress = progress;
     }
 
-    /** Everything that is counted, at one instant. */
+    /** A sample of all counters. */
     private record Instant(long nanos, Duration processor, Holder.Count holder, StoreMeter.@Nullable Reading store) {}
 
     /**
-     * Takes so many leases, holds them, and lets them go.
+     * Acquires the leases, and measures the cost of holding them.
      *
-     * @param gently whether they are released in the end; a store that is thrown away does not need that
+     * @param gently whether to release them at the end, which a temporary store does not need
      */
     CostRow run(String prefix, int count, boolean gently) throws ElectionException, IOException, InterruptedException {
         Optional<StoreMeter> meter = address == null ? Optional.empty() : StoreMeter.of(address);

@@ -8,29 +8,29 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Takes leases on a Kubernetes API server through all that becomes of them, unmeasured: what is recorded meanwhile, such as a start-up
- * cache (JEP 514), then holds all that an election needs. A controller's first hand-over, often the only one of its life, is no slower then
- * than later ones.
+ * Runs every lease operation against a Kubernetes API server without measuring, so that an AOT cache (JEP 514) recorded
+ * meanwhile covers the election code. A controller's first handover, often its only one, is then as fast as later ones.
  */
 public final class ElectionExercise {
     private static final String NAMESPACE = "default";
     private static final String LEASE = "exercise";
-    /** What is done this often counts as hot. */
+    /** Enough iterations for the JIT to treat the code as hot. */
     private static final int STEPS = 150;
     private static final int HAND_OVERS = 4;
-    /** The shortest there is, as who has handed over lets others go first for a third of it. */
+    /** The minimum TTL, because a previous owner waits for a third of the TTL before it competes again. */
     private static final Duration TTL = Duration.ofMillis(500);
 
-    /** Long enough for answers of cold code. */
+    /** Long enough for slow responses before the JIT has warmed up. */
     private static final Duration STEP_TTL = Duration.ofSeconds(8);
 
     private ElectionExercise() {}
 
     /**
-     * Takes, renews, releases and hands over. Leases called {@code exercise…} stay in the namespace {@code default}, owned by nobody.
+     * Acquires, renews, releases and hands over leases. Unowned Leases named {@code exercise…} remain in the
+     * {@code default} namespace.
      *
-     * @param kubeconfig the way to the server, with the right to read and write leases
-     * @throws ElectionException if the server refuses, or nobody takes over
+     * @param kubeconfig must allow reading and writing Leases
+     * @throws ElectionException if a request fails, or no candidate takes over
      */
     public static void run(Path kubeconfig, TimeSource time) throws ElectionException, InterruptedException {
         try (OpenedStore opened = new StoreAddress.Kubernetes(kubeconfig, null, NAMESPACE).open(STEP_TTL, time)) {

@@ -8,16 +8,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of owners of one kind on one store by one library.
+ * The failover results for one scenario, store and library.
  *
- * @param part which kind
- * @param store the server
- * @param kind of the store; null for memory
- * @param library which one
- * @param ours whether it is ours, which has aims
- * @param ttl of the leases
- * @param runs what happened each time
- * @param note what else is to be said, null if nothing
+ * @param part the scenario
+ * @param store the server's name
+ * @param kind the kind of store; null for the in-process store
+ * @param library the library's name
+ * @param ours whether the library is Highlander, which has targets
+ * @param ttl the leases' TTL
+ * @param runs the result of each run
+ * @param note a remark for the report; may be null
  */
 public record GapRow(Part part, String store, @Nullable StoreKind kind, String library, boolean ours, Duration ttl,
         List<GapRun> runs, @Nullable String note) {
@@ -26,32 +26,34 @@ public record GapRow(Part part, String store, @Nullable StoreKind kind, String l
     private static final double WAKE_UP_MILLIS = 100;
     private static final double NANOS_PER_MILLI = 1e6;
 
-    /** Copies the list. */
     public GapRow {
         runs = List.copyOf(runs);
     }
 
-    /** The time to the new owner that a part of the runs did not exceed, in milliseconds; nothing if nobody took over. */
+    /** A percentile of the takeover time, in milliseconds; empty if there was no takeover. */
     public Optional<Double> takeOver(double part) {
         return Percentiles.of(runs.stream().flatMap(run -> run.takeOver().stream()).map(GapRow::millis).toList(), part);
     }
 
-    /** The time without an effect that a part of the runs did not exceed, in milliseconds; nothing if none is known. */
+    /** A percentile of the time without writes, in milliseconds; empty if it was not measured. */
     public Optional<Double> idle(double part) {
         return Percentiles.of(runs.stream().flatMap(run -> run.idle().stream()).map(GapRow::millis).toList(), part);
     }
 
-    /** Effects of old owners after the new ones had begun. */
+    /** The number of writes by an old owner after its successor's first. */
     public long doubles() {
         return runs.stream().mapToLong(GapRun::doubles).sum();
     }
 
-    /** How often nobody took over. */
+    /** The number of runs without a takeover. */
     public long missed() {
         return runs.stream().filter(run -> run.takeOver().isEmpty()).count();
     }
 
-    /** What we want to reach: of effects where they are watched, or else of take-overs. Nothing for peers, and for what has no aim. */
+    /**
+     * The p99 target for the time without writes or, if that was not measured, the takeover time. Empty for other
+     * libraries and for scenarios without a target.
+     */
     public Optional<Aim> aim() {
         Optional<Double> found = idle(0.99).or(() -> takeOver(0.99));
         if (!ours || found.isEmpty()) {
@@ -66,7 +68,7 @@ public record GapRow(Part part, String store, @Nullable StoreKind kind, String l
         };
     }
 
-    /** A run in which nobody took over misses any aim. */
+    /** Any run without a takeover misses the target. */
     private Aim aim(double found, double bound) {
         return new Aim("p99", missed() > 0 ? Double.POSITIVE_INFINITY : found, bound, false, " ms");
     }

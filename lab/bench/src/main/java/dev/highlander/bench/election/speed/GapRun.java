@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A change of owners.
+ * The measurements of one change of owner.
  *
- * @param takeOver of a hand-over: from when the old owner gave up until the new one knew that it owns; else from the fault until the new
- *            owner's first effect. Nothing if there was none
- * @param idle from the old owner's last effect before the new one's first until that one; negative if the old one went on after it. Nothing
- *            if nobody took over, or effects are not watched
- * @param doubles effects of the old owner after the new one's first
+ * @param takeOver for a handover, the time from the old owner's loss to the new owner's gain; otherwise from the fault
+ *     to the new owner's first write; empty without a takeover
+ * @param idle the time between the new owner's first write and the old owner's last one before it; empty without a
+ *     takeover, or if writes were not recorded
+ * @param doubles the old owner's writes after the new owner's first
  */
 public record GapRun(Optional<Duration> takeOver, Optional<Duration> idle, long doubles) {
-    /** Nobody took over. */
+    /** A run without a takeover. */
     static final GapRun NOT_TAKEN_OVER = new GapRun(Optional.empty(), Optional.empty(), 0);
 }

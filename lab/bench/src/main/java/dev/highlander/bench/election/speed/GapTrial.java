@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Changes of owners of one kind in one arena, again and again. */
+/** Repeatedly forces a change of owner by handover, kill or partition, and measures the gap. */
 final class GapTrial {
-    /** Long enough for a successor to be in its stride. */
+    /** The time for a new owner to reach a steady state. */
     private static final Duration CALM = Duration.ofMillis(300);
     private static final Duration PRESENT = Duration.ofMillis(250);
 
@@ -39,15 +39,18 @@ final class GapTrial {
         this.patience = arena.ttl().multipliedBy(5).plusSeconds(10);
     }
 
-    /** Who has handed over lets others go first: ours for a third of the time to live, peers for all of it. */
+    /**
+     * The pause between handovers. A previous owner does not compete for a third of the TTL in Highlander, and for a
+     * whole TTL in the other libraries.
+     */
     static Duration rest(Duration ttl) {
         return CALM.plus(ttl);
     }
 
     /**
-     * Does it once.
+     * Performs one run.
      *
-     * @throws ElectionException if nobody owns before, so that there is nothing to measure
+     * @throws ElectionException if the lease has no stable owner beforehand
      */
     GapRun run() throws ElectionException, IOException, InterruptedException {
         Arena.Seat owner = settle();
@@ -62,7 +65,7 @@ final class GapTrial {
         }
         boolean taken = arena.awaitEffect(began, owner, patience).isPresent();
         if (part == Part.PARTITION && taken) {
-            // The old owner has its chance to go on for too long.
+            // Give the old owner time to make stale writes.
             Waiting.pause(time, arena.ttl().dividedBy(4));
         }
         GapRun run = taken ? judge(owner, next, began) : GapRun.NOT_TAKEN_OVER;
@@ -70,13 +73,14 @@ final class GapTrial {
         return run;
     }
 
-    /** Waits until one has acted for a while, and chance says when it has done so long enough. */
+    /** Waits until one contender has been writing for a random period, and returns it. */
     private Arena.Seat settle() throws ElectionException, InterruptedException {
         arena.awaitReady();
         long began = time.nanos();
         while (time.since(began).compareTo(Arena.PATIENCE) < 0) {
             Optional<Sighting> before = arena.awaitEffect(time.nanos(), null, patience);
-            // A planned hand-over does not depend on where in its life a lease is, the others do.
+            // The result of a kill or partition depends on the point in the renewal cycle, so randomize that. A
+            // handover's does not.
             Duration third = arena.ttl().dividedBy(3);
             Waiting.pause(time, part == Part.HAND_OVER
                     ? rest.plusNanos(random.nextLong(CALM.toNanos()))
@@ -98,11 +102,11 @@ final class GapTrial {
     }
 
     /**
-     * What a history says of a change.
+     * Computes the gap from the witness's history.
      *
-     * @param history from an effect of the old owner's before the change on
+     * @param history starts with a write by the old owner, before the change
      * @param owner the old owner's name
-     * @param began when it was brought about
+     * @param began when the change was triggered
      */
     static GapRun judge(List<Sighting> history, String owner, long began) {
         Sighting last = null;
@@ -130,7 +134,7 @@ final class GapTrial {
 
     private Duration releasedToGained(Arena.Seat owner, Arena.Seat next, long began)
             throws ElectionException, InterruptedException {
-        // What contenders tell may be read later than what the witness saw.
+        // The contenders' events may arrive after the witness has seen the new owner.
         boolean told = Waiting.until(time, patience,
                 () -> first(owner, ContenderEvent.Kind.LOST, began).isPresent()
                         && first(next, ContenderEvent.Kind.GAINED, began).isPresent());
@@ -156,7 +160,7 @@ final class GapTrial {
                     throw new ElectionException("contender " + owner.name()
                             + " goes on after its partition, and does not notice that it owns no more", null);
                 }
-                // Connections come back with a back-off.
+                // Wait for the client's reconnect backoff.
                 Waiting.pause(time, arena.ttl());
             }
             case HAND_OVER, LATENCY, COST, SUCCESSION -> {

@@ -19,11 +19,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A process that holds many leases and does nothing else.
+ * The main class of a process that only holds many leases.
  *
- * <p>Arguments: prefix of the leases' names, how many, their time to live in nanoseconds. Standard input: in the first line
- * {@code memory} or a {@link StoreAddress}; then {@code count}, answered by one line {@code holder HELD CHANGES BATCHES STEPS}, as often as
- * wanted; {@code end} hands everything over and ends, the end of the input ends without a word.
+ * <p>Its arguments are the lease name prefix, the number of leases, and the TTL in nanoseconds. The first line of
+ * standard input is {@code memory} or a {@link StoreAddress}. After that, {@code count} prints
+ * {@code holder HELD CHANGES BATCHES STEPS}, and {@code end} releases all leases and exits. At the end of the input, it
+ * exits without releasing them.
  */
 final class Holder implements OwnershipListener {
     static final String MEMORY = "memory";
@@ -36,12 +37,12 @@ final class Holder implements OwnershipListener {
     private Holder() {}
 
     /**
-     * What a holder tells.
+     * A holder's counters.
      *
-     * @param held how many leases it has
-     * @param changes gains and losses so far
-     * @param batches sent to the store so far
-     * @param steps in them
+     * @param held the leases that it holds
+     * @param changes its gains and losses so far
+     * @param batches the batches sent to the store so far
+     * @param steps the requests in those batches
      */
     record Count(int held, long changes, long batches, long steps) {
         String line() {

@@ -14,7 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A running {@link Holder}. */
+/** Controls a {@link Holder} child process. */
 final class HolderProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration TO_END = Duration.ofSeconds(60);
@@ -28,9 +28,9 @@ final class HolderProcess implements AutoCloseable {
     }
 
     /**
-     * Starts one.
+     * Starts a holder.
      *
-     * @param address where the leases are; null for its own memory
+     * @param address the lease store; null for an in-process store
      */
     static HolderProcess start(@Nullable StoreAddress address, String prefix, int count, Duration ttl, Path folder)
             throws IOException {
@@ -52,7 +52,7 @@ final class HolderProcess implements AutoCloseable {
         return holder;
     }
 
-    /** How it stands. */
+    /** Queries the holder's counters. */
     Holder.Count count() throws ElectionException, InterruptedException {
         try {
             say(Holder.COUNT);
@@ -66,15 +66,15 @@ final class HolderProcess implements AutoCloseable {
         return count;
     }
 
-    /** What it has taken of the processors so far. */
+    /** The process's CPU time so far. */
     Duration processorTime() {
         return child.processorTime();
     }
 
     /**
-     * Waits until it has all leases.
+     * Waits until the process holds all leases.
      *
-     * @return false if it has not within {@code longest}
+     * @return false on a timeout
      */
     boolean awaitAll(int count, Duration longest, Duration lookEvery, TimeSource time)
             throws ElectionException, InterruptedException {
@@ -88,18 +88,18 @@ final class HolderProcess implements AutoCloseable {
         return true;
     }
 
-    /** Ends it at once, without a word to anybody. */
+    /** Kills the process without releasing its leases. */
     void kill() throws InterruptedException {
         child.kill();
     }
 
-    /** Lets it hand everything over and end; without a word if that takes too long. */
+    /** Asks the process to release its leases and exit, and waits for that with a timeout. */
     void end() throws InterruptedException {
         try {
             say(Holder.END);
             child.awaitEnd(TO_END);
         } catch (IOException e) {
-            // It has ended already.
+            // The process has already exited.
         }
     }
 

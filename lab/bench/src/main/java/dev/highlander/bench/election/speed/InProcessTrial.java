@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Planned hand-overs between two electors of this process, on one store. */
+/** Measures planned handovers between two electors in this process. */
 final class InProcessTrial {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -30,13 +30,13 @@ final class InProcessTrial {
         this.time = time;
     }
 
-    /** An elector that owns since an instant. */
+    /** Which elector became the owner, and when. */
     private record Gain(int elector, long nanos) {}
 
     /**
-     * Hands over, again and again.
+     * Performs the given number of handovers.
      *
-     * @throws ElectionException if nobody takes over
+     * @throws ElectionException if no elector takes over
      */
     List<GapRun> run(int times, Duration ttl) throws ElectionException, InterruptedException {
         LinkedBlockingQueue<Gain> gains = new LinkedBlockingQueue<>();

@@ -17,9 +17,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** One client that takes a lease, renews it and releases it, one step after the answer to the one before. */
+/** Measures the latency of acquire, renew and release with a single sequential client. */
 final class LatencyTrial {
-    /** So few that their rows are in every cache, as with any store that is in use. */
+    /** Few enough to stay in the store's caches, as leases in active use would. */
     private static final int LEASES = 16;
     private static final int WARM_UP_PART = 2;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -41,10 +41,10 @@ final class LatencyTrial {
     }
 
     /**
-     * Some rounds, after half a round that does not count.
+     * Runs the rounds, after a warm-up of half a round.
      *
      * @param server the store's name
-     * @throws ElectionException if the store refuses, or does not answer
+     * @throws ElectionException if a request is rejected or times out
      */
     List<LatencyRow> run(String server, int operations, int rounds) throws ElectionException, InterruptedException {
         connect(server);
@@ -66,7 +66,7 @@ final class LatencyTrial {
                 LatencyRow.of(server, "release", released));
     }
 
-    /** The first connection may take its time. */
+    /** Waits for the first connection, which is not measured. */
     private void connect(String server) throws ElectionException, InterruptedException {
         boolean answers = Waiting.until(time, PATIENCE, () -> {
             try {
@@ -97,7 +97,7 @@ final class LatencyTrial {
         timed(release, () -> store.release(lease, holder, epoch));
     }
 
-    /** A step at the store. */
+    /** One request to the store. */
     private interface Step {
         CompletionStage<LeaseAnswer> take();
     }

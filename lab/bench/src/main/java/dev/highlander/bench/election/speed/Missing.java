@@ -1,11 +1,11 @@
 package dev.highlander.bench.election.speed;
 
 /**
- * What was not measured.
+ * A measurement that was skipped or failed.
  *
- * @param store on which store
- * @param what of it
- * @param why in one line
- * @param failed whether something that was there failed; otherwise it could not be had
+ * @param store the store's name
+ * @param what the measurement
+ * @param why the reason, in one line
+ * @param failed true for a failure, false for a missing prerequisite
  */
 public record Missing(String store, String what, String why, boolean failed) {}

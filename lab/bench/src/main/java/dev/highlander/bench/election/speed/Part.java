@@ -2,19 +2,19 @@ package dev.highlander.bench.election.speed;
 
 import java.util.Locale;
 
-/** What is measured. */
+/** The measurements of the election benchmark. */
 public enum Part {
-    /** How long a step takes, one after the other. */
+    /** The latency of sequential acquire, renew and release requests. */
     LATENCY("acquire, renew, release"),
-    /** The owner gives the lease up in order. */
+    /** The gap after a graceful handover. */
     HAND_OVER("planned hand-over"),
-    /** The owner's process ends without a word. */
+    /** The gap after the owner is killed. */
     KILL("kill -9 of the owner"),
-    /** Owner and store hear nothing of each other. */
+    /** The gap after the owner is partitioned from the store. */
     PARTITION("partition of the owner"),
-    /** What holding leases takes. */
+    /** The CPU use and store load of holding leases. */
     COST("leases held"),
-    /** The process that has them all ends without a word, and one that has waited for them takes them. */
+    /** The time for a standby to take over all leases of a killed process. */
     SUCCESSION("kill -9, all leases");
 
     private final String title;
@@ -23,7 +23,7 @@ public enum Part {
         this.title = title;
     }
 
-    /** For people. */
+    /** The label in the table. */
     public String title() {
         return title;
     }

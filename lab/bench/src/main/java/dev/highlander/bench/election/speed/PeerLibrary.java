@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The libraries that people use for the same on the same stores. */
+/** The third-party libraries with which Highlander is compared, one for each store. */
 public enum PeerLibrary {
     /** Redisson's lock. */
     REDISSON(StoreKind.REDIS, "redisson", "redisson-",
@@ -43,26 +43,25 @@ public enum PeerLibrary {
         this.settings = settings;
     }
 
-    /** What stands beside ours on a store of this kind; nothing beside sessions, which nobody else has. */
+    /** The library for a kind of store; empty for sessions, which no other library has. */
     static Optional<PeerLibrary> on(StoreKind kind) {
         return Arrays.stream(values()).filter(peer -> peer.store == kind).findFirst();
     }
 
-    /** Its name. */
     String id() {
         return id;
     }
 
-    /** How it is set up. */
+    /** A description of the library's configuration, for the report. */
     String settings() {
         return settings;
     }
 
     /**
-     * The library, ready to run.
+     * Locates the library's jars.
      *
-     * @param folder with its jar and all that it needs; null if none is known
-     * @throws NotAvailableException if it is not there
+     * @param folder the directory with the library and its dependencies; null if unknown
+     * @throws NotAvailableException if the library is missing
      */
     Contestant find(@Nullable Path folder) throws NotAvailableException, IOException {
         String how = "build it by mvn package, or give --peers";

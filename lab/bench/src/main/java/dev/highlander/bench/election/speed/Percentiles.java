@@ -4,15 +4,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Figures of a few. */
+/** Exact percentiles of small samples. */
 public final class Percentiles {
     private Percentiles() {}
 
     /**
-     * The smallest value that a part of all does not exceed ("nearest rank"): of fewer than a hundred the 99th percentile is the greatest.
+     * Returns a percentile by the nearest-rank method. With fewer than 100 values, the 99th percentile is the maximum.
      *
      * @param part more than 0, at most 1
-     * @return nothing if there are no values
+     * @return empty if there are no values
      */
     public static Optional<Double> of(Collection<Double> values, double part) {
         if (!(part > 0 && part <= 1)) {
@@ -24,7 +24,7 @@ public final class Percentiles {
                 : Optional.of(sorted.get((int) Math.ceil(part * sorted.size()) - 1));
     }
 
-    /** The middle one, or the mean of the two in the middle; at least one value. */
+    /** The median of one or more values. */
     public static double median(Collection<Double> values) {
         List<Double> sorted = values.stream().sorted().toList();
         int middle = sorted.size() / 2;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.bench.api.Aim;
 import java.util.Optional;
 
-/** A report for programs: times in milliseconds. */
+/** Formats a {@link SpeedReport} as JSON, with times in milliseconds. */
 public final class SpeedJson {
     private static final ObjectMapper JSON = new ObjectMapper();
 

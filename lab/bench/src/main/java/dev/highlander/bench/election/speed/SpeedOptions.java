@@ -5,27 +5,29 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How much is measured.
+ * The settings of the election benchmark.
  *
- * @param parts what
- * @param operations how many leases are taken, renewed and released one after the other for the latencies, in each round
- * @param handOvers how many planned hand-overs, in all rounds
- * @param runs how often an owner is killed, and how often cut off, in all rounds
- * @param ownerships how many leases are held for the cost, one figure for each
- * @param rounds how often ours and the peer have their turns, 1 or more; latencies and costs are medians of the rounds
- * @param ttl of the leases that change owners
- * @param heldTtl of those held for the cost, and of those of the latencies
- * @param seed of the instants at which things happen
+ * @param parts the measurements to run
+ * @param operations the acquire, renew and release cycles in each latency round
+ * @param handOvers the total number of planned handovers
+ * @param runs the total number of kills, and of partitions
+ * @param ownerships the numbers of leases for which the cost is measured
+ * @param rounds the rounds per library, at least 1; latencies and costs are medians of the rounds
+ * @param ttl the TTL for the failover measurements
+ * @param heldTtl the TTL for the cost and latency measurements
+ * @param seed the random seed for the timing of faults
  */
 public record SpeedOptions(List<Part> parts, int operations, int handOvers, int runs, List<Integer> ownerships,
         int rounds,
         Duration ttl, Duration heldTtl, long seed) {
-    /** How often an owner does something: what a gap can be told to. */
+    /** The interval between an owner's writes, which is the resolution of a measured gap. */
     public static final Duration EFFECT_EVERY = Duration.ofMillis(5);
-    /** How often a contender of ours takes, renews and releases another lease first; HotSpot compiles what has run 200 times. */
+    /**
+     * The acquire, renew and release cycles with which a Highlander contender warms up. HotSpot compiles a method after
+     * 200 calls.
+     */
     static final int WARM_UP = 100;
 
-    /** Checks and copies. */
     public SpeedOptions {
         parts = List.copyOf(parts);
         ownerships = List.copyOf(ownerships);
@@ -38,7 +40,7 @@ public record SpeedOptions(List<Part> parts, int operations, int handOvers, int 
         ElectorConfig.builder("speed", "a").ttl(heldTtl).build();
     }
 
-    /** How long a round of the cost lasts: each lease is renewed twice. */
+    /** The length of a cost round, in which each lease is renewed twice. */
     public Duration window() {
         return heldTtl.multipliedBy(2).dividedBy(3);
     }

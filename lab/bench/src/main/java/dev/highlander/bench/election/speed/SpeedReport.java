@@ -6,22 +6,21 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a run has found.
+ * The results of the election benchmark.
  *
- * @param began when
- * @param elapsed how long it took
- * @param machine where
- * @param options how much
- * @param latencies of steps
- * @param gaps changes of owners
- * @param costs of holding
- * @param settings of the libraries that were measured, one line for each
- * @param missing what was not measured
+ * @param began the start time
+ * @param elapsed the total duration
+ * @param machine the machine on which it ran
+ * @param options the run's settings
+ * @param latencies the latencies of lease operations
+ * @param gaps the failover times
+ * @param costs the costs of holding leases
+ * @param settings one line on the configuration of each compared library
+ * @param missing the measurements that were skipped or failed
  */
 public record SpeedReport(Instant began, Duration elapsed, Machine machine, SpeedOptions options,
         List<LatencyRow> latencies, List<GapRow> gaps, List<CostRow> costs, List<String> settings,
         List<Missing> missing) {
-    /** Copies the lists. */
     public SpeedReport {
         latencies = List.copyOf(latencies);
         gaps = List.copyOf(gaps);
@@ -30,7 +29,7 @@ public record SpeedReport(Instant began, Duration elapsed, Machine machine, Spee
         missing = List.copyOf(missing);
     }
 
-    /** Whether a server or a process of ours failed. */
+    /** Whether a measurement failed, as opposed to being skipped. */
     public boolean hasFailed() {
         return missing.stream().anyMatch(Missing::failed);
     }

@@ -29,14 +29,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything on all stores, one store after the other. On a store ours and the peer have their turns alternately, so that whatever else the
- * machine does happens to both.
+ * Runs the election benchmark on one store after another. Highlander's rounds alternate with those of the compared
+ * library, so that background noise affects both equally.
  */
 public final class SpeedRun {
     private static final String MEMORY = "memory";
-    /** From so many leases on a process had better hold them in a session where each renewal is a request of its own: they are measured there. */
+    /**
+     * On Kubernetes each renewal is a separate request, so this many leases or more are measured only with sessions.
+     */
     private static final int MANY = 1_000;
-    /** Tries of a round whose processes did not do their part. */
+    /** The attempts at a round whose processes fail. */
     private static final int TRIES = 2;
 
     private final SpeedOptions options;
@@ -55,12 +57,12 @@ public final class SpeedRun {
     private final List<Missing> missing = new CopyOnWriteArrayList<>();
 
     /**
-     * A run.
+     * Prepares a run.
      *
-     * @param peers the folder with the libraries of the peers; null if there is none
-     * @param folder where processes log
-     * @param clock says when it began
-     * @param progress told in a line what happens
+     * @param peers the directory of the compared libraries; may be null
+     * @param folder the log directory
+     * @param clock provides the report's start time
+     * @param progress receives progress messages
      */
     public SpeedRun(SpeedOptions options, @Nullable Path peers, Path folder, TimeSource time, InstantSource clock,
             Consumer<String> progress) {
@@ -75,7 +77,7 @@ public final class SpeedRun {
         this.start = time.nanos();
     }
 
-    /** Measures. A store that fails ends its own figures only. Once for each object. */
+    /** Runs the benchmark. If a store fails, the others are still measured. Call it only once. */
     public SpeedReport run(List<SpeedStore> stores) throws IOException, InterruptedException {
         for (SpeedStore store : stores) {
             if (store.isMemory()) {
@@ -87,7 +89,7 @@ public final class SpeedRun {
         return report();
     }
 
-    /** What has been measured by now; from any thread. */
+    /** The results so far. Thread-safe. */
     public SpeedReport report() {
         return new SpeedReport(began, time.since(start), machine, options, latencies, gaps, costs, settings, missing);
     }
@@ -158,7 +160,7 @@ public final class SpeedRun {
                 .accept("%s: %s, p50 %.2f ms, p99 %.2f ms".formatted(server, row.step(), row.p50(), row.p99())));
     }
 
-    /** How many leases nobody would hold there. */
+    /** The exclusive upper limit on the number of leases measured on a store. */
     private static int most(SpeedStore store) {
         return store.kind() == StoreKind.KUBERNETES ? MANY : Integer.MAX_VALUE;
     }
@@ -200,9 +202,8 @@ public final class SpeedRun {
         return contestants;
     }
 
-    // ---- Changes of owners
 
-    /** What has been found of a library so far. */
+    /** One library's results so far. */
     private record Turns(Contestant contestant, List<GapRun> found) {}
 
     private void gaps(Part part, SpeedStore store, StoreServer server, List<Contestant> contestants)
@@ -218,7 +219,7 @@ public final class SpeedRun {
             for (Turns turns : all) {
                 Contestant contestant = turns.contestant();
                 List<GapRun> found = turns.found();
-                // The last round takes what the division left over.
+                // Spread the runs over the rounds, so that the last round completes the total.
                 int upTo = times * round / options.rounds();
                 try {
                     round(part, contestant, server, upTo, found);
@@ -247,7 +248,7 @@ public final class SpeedRun {
                 while (usable && found.size() < upTo) {
                     GapRun run = trial.run();
                     found.add(run);
-                    // Whoever did not take over may never do so: the next run begins with new contenders.
+                    // A contender that failed to take over may be stuck, so the next run starts new ones.
                     usable = run.takeOver().isPresent();
                 }
             } catch (ElectionException e) {
@@ -274,9 +275,8 @@ public final class SpeedRun {
                         .map(gap -> "%.0f".formatted(gap.toNanos() / 1e6)).toList() + " ms without an effect";
     }
 
-    // ---- What can't be measured
 
-    /** A part of the measuring. */
+    /** One measurement. */
     private interface Step {
         void take() throws ElectionException, IOException, InterruptedException;
     }

@@ -10,13 +10,13 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store to measure.
+ * A store selected for the election benchmark.
  *
- * @param of its kind; null for this process' memory
- * @param server which; null for memory
+ * @param of its kind; null for the in-process store
+ * @param server its server; null for the in-process store
  */
 public record SpeedStore(@Nullable StoreKind of, @Nullable StoreUnderTest server) {
-    /** The memory of each process, the base line. */
+    /** The in-process store, as a baseline. */
     public static final SpeedStore MEMORY = new SpeedStore(null, null);
 
     boolean isMemory() {

@@ -4,7 +4,7 @@ import dev.highlander.bench.api.Aim;
 import dev.highlander.bench.api.Machine;
 import java.util.Optional;
 
-/** A report for people. */
+/** Formats a {@link SpeedReport} as text tables. */
 public final class SpeedTable {
     private static final double GIBI = 1 << 30;
 
@@ -12,7 +12,7 @@ public final class SpeedTable {
 
     private SpeedTable() {}
 
-    /** The tables, each line ended. */
+    /** Returns the tables, ending with a line break. */
     public static String of(SpeedReport report) {
         SpeedTable table = new SpeedTable();
         table.head(report);
@@ -71,7 +71,7 @@ public final class SpeedTable {
         line("");
     }
 
-    /** What the peer takes, by what ours takes, in the middle. */
+    /** Prints each library's median takeover time as a multiple of Highlander's. */
     private void ratios(SpeedReport report) {
         for (GapRow peer : report.gaps()) {
             if (peer.ours()) {

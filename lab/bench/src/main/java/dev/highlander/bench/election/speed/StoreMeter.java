@@ -17,26 +17,25 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
 
-/** What a store counts of the work that it is given. */
+/** Reads a store's own request and operation counters. */
 interface StoreMeter extends AutoCloseable {
-    /** How long a store may take to say it. */
+    /** The timeout for reading the counters. */
     Duration PATIENCE = Duration.ofSeconds(10);
 
     /**
-     * What has been counted so far, by everybody.
+     * The store's cumulative counters, for all clients.
      *
-     * @param requests from clients: calls of scripts, transactions, requests about leases
-     * @param operations inside: commands, rows written, requests about leases
+     * @param requests script calls in Redis, transactions in PostgreSQL, or Lease requests in Kubernetes
+     * @param operations commands in Redis, rows written in PostgreSQL, or Lease requests in Kubernetes
      */
     record Reading(long requests, long operations) {}
 
-    /** Reads it. */
     Reading read() throws ElectionException;
 
     @Override
     void close();
 
-    /** The meter of a store; nothing if it has several servers, whose counts nobody adds up. */
+    /** The meter for a store; empty if it has several servers, whose counters are not aggregated. */
     static Optional<StoreMeter> of(StoreAddress address) {
         return switch (address) {
             case StoreAddress.Redis redis -> redis.socket().map(_ -> new OfRedis(redis));
@@ -46,7 +45,7 @@ interface StoreMeter extends AutoCloseable {
         };
     }
 
-    /** {@code INFO commandstats}: commands inside scripts count as well. */
+    /** Reads {@code INFO commandstats}, which includes commands run by scripts. */
     final class OfRedis implements StoreMeter {
         private final RedisClient client;
 
@@ -87,7 +86,7 @@ interface StoreMeter extends AutoCloseable {
         }
     }
 
-    /** {@code pg_stat_database}, which sessions bring up to date about once a second. */
+    /** Reads {@code pg_stat_database}, which sessions update about once a second. */
     final class OfPostgres implements StoreMeter {
         private final DataSource database;
 
@@ -113,7 +112,7 @@ interface StoreMeter extends AutoCloseable {
         public void close() {}
     }
 
-    /** {@code apiserver_request_total} of leases; watches count when they end. */
+    /** Reads {@code apiserver_request_total} for Leases. A watch is counted when it ends. */
     final class OfKubernetes implements StoreMeter {
         private final KubernetesClient client;
 

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** One process has many leases and is killed; how long it takes until another, which has waited for all of them, has the last. */
+/** Kills a process that holds many leases, and measures how long a standby takes to acquire them all. */
 final class SuccessionTrial {
     private static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
@@ -19,10 +19,10 @@ final class SuccessionTrial {
     private final TimeSource time;
 
     /**
-     * On a store.
+     * Creates a trial for one store.
      *
-     * @param ttl of the leases
-     * @param folder where the processes log
+     * @param ttl the leases' TTL
+     * @param folder the log directory
      */
     SuccessionTrial(StoreAddress address, Duration ttl, Path folder, TimeSource time) {
         this.address = address;
@@ -32,10 +32,10 @@ final class SuccessionTrial {
     }
 
     /**
-     * Does it once.
+     * Performs one run.
      *
-     * @param gently whether the leases are released in the end
-     * @throws ElectionException if the first process does not get all leases, so that there is nothing to take over
+     * @param gently whether to release the leases at the end
+     * @throws ElectionException if the first process does not acquire all leases
      */
     GapRun run(String prefix, int count, boolean gently) throws ElectionException, IOException, InterruptedException {
         try (HolderProcess holder = HolderProcess.start(address, prefix, count, ttl, folder)) {
@@ -46,7 +46,7 @@ final class SuccessionTrial {
                         null);
             }
             try (HolderProcess heir = HolderProcess.start(address, prefix, count, ttl, folder)) {
-                // It answers once it has asked for all of them; a time to live later it waits as it would for days.
+                // The standby responds once it competes for all leases, and reaches its steady state one TTL later.
                 heir.count();
                 Waiting.pause(time, ttl);
                 long killed = time.nanos();

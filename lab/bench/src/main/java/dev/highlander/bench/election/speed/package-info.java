@@ -1,9 +1,9 @@
 /**
- * How fast ownership is on each store, and what it costs, beside what others do with the same stores.
+ * The election benchmark: lease latency, failover time and the cost of holding leases on each store, compared with
+ * other libraries.
  *
- * <p>In: stores, {@link dev.highlander.bench.election.speed.SpeedOptions}, a folder with the peers' libraries or none. Out: a
- * {@link dev.highlander.bench.election.speed.SpeedReport} with latencies, times without an owner and costs, each aim with its verdict; and what
- * could not be measured, and why.
+ * <p>It takes {@link dev.highlander.bench.election.speed.SpeedOptions}, and produces a {@link
+ * dev.highlander.bench.election.speed.SpeedReport} with the results, their targets, and any skipped measurements.
  */
 @NullMarked
 package dev.highlander.bench.election.speed;

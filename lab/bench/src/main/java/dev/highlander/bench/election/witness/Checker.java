@@ -11,37 +11,39 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads a history as it grows, in the order in which the witness saw it.
- *
+ * Checks the witness's history incrementally for violations of mutual exclusion. An <em>effect</em> is an owner's
+ * write.
  * <ul>
- * <li>A <em>double effect</em> is one that was taken although a newer epoch had been seen, or another claim with the same one.
- * <li>A <em>stale</em> one is the same, but was refused: what a fence is for.
- * <li>An <em>epoch regression</em> is an epoch that two claims have, or a later claim of a contender with no higher epoch than its
- * earlier one: the store gave it twice or went back. That a claim is heard of late says nothing: it may have stood still.
- * <li>A <em>change of owner</em> is the first effect of a newer epoch than all before.
+ * <li>A <em>double effect</em> was accepted although the witness had seen a higher epoch, or the same epoch from
+ *     another holder.
+ * <li>A <em>stale effect</em> is such a write that the fence rejected.
+ * <li>An <em>epoch regression</em> means that two holders have the same epoch, or that a contender's new epoch is not
+ *     above its previous one. An old epoch that merely arrives late is not a regression, since its holder may have been
+ *     paused.
+ * <li>A <em>change of owner</em> is the first effect with a new highest epoch.
  * </ul>
  */
 public final class Checker {
     /**
-     * What has been found so far.
+     * The checker's counts.
      *
-     * @param effects taken
+     * @param effects accepted effects
      * @param doubles double effects
-     * @param stale effects and raised fences that were refused
+     * @param stale rejected effects and attempts to raise the fence
      * @param regressions epoch regressions
-     * @param changes changes of owner, without the first one to own
+     * @param changes changes of owner, not counting the first owner
      */
     public record Tally(long effects, long doubles, long stale, long regressions, long changes) {
-        /** Nothing. */
+        /** All counts zero. */
         public static final Tally NONE = new Tally(0, 0, 0, 0, 0);
 
-        /** What has been found since an earlier tally. */
+        /** The difference from an earlier tally. */
         public Tally since(Tally earlier) {
             return new Tally(effects - earlier.effects, doubles - earlier.doubles, stale - earlier.stale,
                     regressions - earlier.regressions, changes - earlier.changes);
         }
 
-        /** Both together. */
+        /** The sum of two tallies. */
         public Tally plus(Tally other) {
             return new Tally(effects + other.effects, doubles + other.doubles, stale + other.stale,
                     regressions + other.regressions, changes + other.changes);
@@ -61,12 +63,12 @@ public final class Checker {
     private Epoch highest = Epoch.NONE;
     private Epoch highestActed = Epoch.NONE;
 
-    /** Reads what was seen next. */
+    /** Checks the next entries of the history. */
     public void read(List<Sighting> next) {
         next.forEach(this::read);
     }
 
-    /** Reads what was seen next. */
+    /** Checks the next entry of the history. */
     public void read(Sighting sighting) {
         HolderId owner = claims.putIfAbsent(sighting.epoch(), sighting.holder());
         boolean shared = owner != null && !owner.equals(sighting.holder());
@@ -112,27 +114,27 @@ public final class Checker {
         }
     }
 
-    /** What has been found so far. */
+    /** The counts so far. */
     public Tally tally() {
         return new Tally(effects, doubles, stale, regressions, changes);
     }
 
-    /** The violations in words, in their order. */
+    /** Descriptions of the violations, in order. */
     public List<String> violations() {
         return List.copyOf(violations);
     }
 
-    /** The epoch of the newest owner that has acted, {@link Epoch#NONE} before that. */
+    /** The highest epoch with an accepted effect; {@link Epoch#NONE} if there is none. */
     public Epoch epoch() {
         return highestActed;
     }
 
     /**
-     * The longest time without an effect that lies in a span, or reaches into it.
+     * The longest interval between consecutive effects that overlaps a period.
      *
-     * @param from beginning of the span, by the machine's monotonic clock
+     * @param from the period's start, by the machine's monotonic clock
      * @param to its end
-     * @return from one effect to the next; nothing if there is none after some instant of the span
+     * @return empty if there is no effect at or after the period's end
      */
     public Optional<Duration> longestGap(long from, long to) {
         long longest = -1;

@@ -9,17 +9,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was done under one lease, and the fence before it. Thread-safe: one thing happens after the other.
+ * The witness's history and fence for one lease. Thread-safe.
  *
- * <p>With a fence it takes what carries the highest epoch that it has seen, from the claim that brought it first, or a higher one.
- * Without, it takes everything.
+ * <p>With fencing, it accepts a request with a new highest epoch, or with the current epoch from the holder that first
+ * presented it. Without fencing, it accepts everything.
  */
 final class Ledger {
-    /** About a hundred bytes each. */
+    /** The maximum number of entries, which take about 100 bytes each. */
     private static final int MOST = 5_000_000;
 
     private final boolean fenced;
-    // Guarded by this: all below.
+    // The following fields are guarded by this.
     private final List<Sighting> history = new ArrayList<>();
     private @Nullable Sighting lastAccepted;
     private Epoch highest = Epoch.NONE;
@@ -30,15 +30,15 @@ final class Ledger {
     }
 
     /**
-     * Takes or refuses an effect.
+     * Accepts or rejects a write, and records it.
      *
-     * @throws IllegalStateException if no more can be remembered
+     * @throws IllegalStateException if the history is full
      */
     synchronized Fence.Answer effect(long nanos, HolderId holder, Epoch epoch, long sequence) {
         return note(nanos, Sighting.Kind.EFFECT, holder, epoch, sequence);
     }
 
-    /** Takes or refuses a raised fence; raising to no epoch asks only. */
+    /** Tries to raise the fence. {@link Epoch#NONE} only queries the highest epoch. */
     synchronized Fence.Answer raise(long nanos, HolderId holder, Epoch epoch) {
         return epoch.equals(Epoch.NONE)
                 ? new Fence.Answer(true, highest)
@@ -62,7 +62,7 @@ final class Ledger {
         return new Fence.Answer(accepted, highest);
     }
 
-    /** What was seen, from the one with this index, from 0. */
+    /** The history, starting at a zero-based index. */
     synchronized List<Sighting> history(int from) {
         if (from < 0) {
             throw new IllegalArgumentException("from: " + from + ", expected 0 or more");
@@ -70,7 +70,7 @@ final class Ledger {
         return List.copyOf(history.subList(Math.min(from, history.size()), history.size()));
     }
 
-    /** The last effect that was taken. */
+    /** The last accepted write. */
     synchronized Optional<Sighting> last() {
         return Optional.ofNullable(lastAccepted);
     }

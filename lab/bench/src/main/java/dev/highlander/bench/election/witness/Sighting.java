@@ -4,34 +4,34 @@ import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
 
 /**
- * Something that the witness saw.
+ * One request in the witness's history.
  *
  * @param nanos when it was received, by the machine's monotonic clock
- * @param kind what it was
- * @param holder the claim that it came from
- * @param epoch the epoch that it carried
- * @param sequence which of that claim's effects it was, from 1; 0 for a raised fence
- * @param accepted whether the witness took it; refused if it had seen a higher epoch, or this one of another claim
+ * @param kind the type of request
+ * @param holder the sender
+ * @param epoch the sender's epoch
+ * @param sequence the write's number for that holder, from 1; 0 for raising the fence
+ * @param accepted false if the witness had seen a higher epoch, or the same epoch from another holder
  */
 public record Sighting(long nanos, Kind kind, HolderId holder, Epoch epoch, long sequence, boolean accepted) {
-    /** What a claim sends. */
+    /** The types of requests. */
     public enum Kind {
-        /** Something done as the owner. */
+        /** A write by the owner. */
         EFFECT,
-        /** A new owner's epoch, shown before it acts. */
+        /** A new owner raises the fence to its epoch before it writes. */
         RAISE
     }
 
-    /** As one line, which {@link #parse} reads. */
+    /** Formats the entry as one line, for {@link #parse}. */
     String line() {
         return nanos + " " + kind + " " + holder + " " + epoch + " " + sequence + " "
                 + (accepted ? "accepted" : "refused");
     }
 
     /**
-     * Reads a line.
+     * Parses the format of {@link #line()}.
      *
-     * @throws IllegalArgumentException if it is not one of {@link #line()}
+     * @throws IllegalArgumentException if the line is malformed
      */
     static Sighting parse(String line) {
         String[] words = line.split(" ", -1);

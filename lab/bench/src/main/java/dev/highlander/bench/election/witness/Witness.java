@@ -19,22 +19,22 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The witness's process. It listens on a free loopback port, which it prints, and ends with its standard input.
+ * The main class of the witness: a fenced resource that records every write by a lease's owners. It listens on a free
+ * loopback port, prints that port, and exits at the end of its standard input.
  *
- * <p>A process of its own, so that nothing that is done to contenders, stores or whoever does it stops its clock. One line asks, one line
- * (of a history: many) answers:
- *
+ * <p>It is a separate process, so that pausing a contender, a store or the benchmark does not affect its timestamps.
+ * The protocol is line-based:
  * <pre>
  * effect LEASE HOLDER EPOCH SEQUENCE   → accepted HIGHEST | refused HIGHEST
  * raise LEASE HOLDER EPOCH             → accepted HIGHEST | refused HIGHEST
  * last LEASE                           → NANOS EFFECT HOLDER EPOCH SEQUENCE accepted | none
  * history LEASE FROM                   → one such line for each, then end
  * </pre>
- *
- * Anything else is answered by {@code error} and why, and ends the connection. HOLDER is {@link HolderId} as text.
+ * Any other request gets an {@code error} response with the reason, and the connection is closed. HOLDER is a
+ * {@link HolderId} as text.
  */
 public final class Witness {
-    /** What it prints before its port. */
+    /** The prefix of the output line with the port. */
     public static final String PORT = "port ";
 
     private static final String WITH_FENCE = "with-fence";
@@ -51,13 +51,13 @@ public final class Witness {
         this.fenced = fenced;
     }
 
-    /** The arguments of a witness that has a fence, or takes everything. */
+    /** The command-line arguments for a witness with or without fencing. */
     public static List<String> arguments(boolean fenced) {
         return List.of(fenced ? WITH_FENCE : WITHOUT_FENCE);
     }
 
     /**
-     * Runs it.
+     * Runs the witness.
      *
      * @param arguments {@code with-fence} or {@code without-fence}
      */
@@ -74,7 +74,7 @@ public final class Witness {
             out.println(PORT + listener.getLocalPort());
             out.flush();
             while (System.in.read() >= 0) {
-                // Nothing is said here; the end of it is the end of whoever started this.
+                // The input is ignored. It ends when the parent process exits.
             }
         }
     }
@@ -83,7 +83,7 @@ public final class Witness {
         while (!listener.isClosed()) {
             try {
                 Socket client = listener.accept();
-                // Platform threads: a contender's request is answered when it comes, whoever else is being served.
+                // A platform thread per connection, so that no request waits for another client's.
                 Thread.ofPlatform().name("witness-" + client.getPort()).daemon().start(() -> serve(client));
             } catch (IOException e) {
                 if (!listener.isClosed()) {
@@ -112,11 +112,11 @@ public final class Witness {
                 }
             }
         } catch (IOException e) {
-            // The contender is gone, as happens here.
+            // The contender was killed, which is expected.
         }
     }
 
-    /** The answer to a request, without the end of its last line. */
+    /** The response to a request, without the final line break. */
     String answer(String line, long received) {
         String[] words = line.split(" ", -1);
         try {

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A connection to the witness: asks and waits for the answer. Thread-safe: one asks after the other. */
+/** A blocking client of the {@link Witness}. Thread-safe: requests are serialized. */
 public final class WitnessLink implements AutoCloseable {
     private static final int CONNECT_MILLIS = 10_000;
 
@@ -46,24 +46,24 @@ public final class WitnessLink implements AutoCloseable {
         }
     }
 
-    /** Does something as the owner; the answer says whether the witness took it. */
+    /** Sends an owner's write, and returns whether the witness accepted it. */
     public synchronized Fence.Answer effect(LeaseName lease, HolderId holder, Epoch epoch, long sequence)
             throws IOException {
         return taken(ask("effect " + lease + " " + holder + " " + epoch + " " + sequence));
     }
 
-    /** Shows an epoch: {@link Fence#raise}. */
+    /** Raises the fence, like {@link Fence#raise}. */
     public synchronized Fence.Answer raise(LeaseName lease, HolderId holder, Epoch epoch) throws IOException {
         return taken(ask("raise " + lease + " " + holder + " " + epoch));
     }
 
-    /** The last effect under a lease that was taken. */
+    /** The last accepted write for a lease. */
     public synchronized Optional<Sighting> last(LeaseName lease) throws IOException {
         String line = ask("last " + lease);
         return line.equals(Witness.NONE) ? Optional.empty() : Optional.of(sighting(line));
     }
 
-    /** What was seen under a lease, in its order, from the one with this index, from 0. */
+    /** A lease's history, starting at a zero-based index. */
     public synchronized List<Sighting> history(LeaseName lease, int from) throws IOException {
         List<Sighting> history = new ArrayList<>();
         String line = ask("history " + lease + " " + from);
@@ -79,7 +79,7 @@ public final class WitnessLink implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // It is gone in any case.
+            // The socket is no longer used.
         }
     }
 

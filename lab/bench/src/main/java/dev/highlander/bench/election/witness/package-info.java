@@ -1,8 +1,9 @@
 /**
- * The witness: a process that everybody who owns writes to, that refuses what is stale, and remembers all of it in its order.
+ * The witness: a process that receives the owners' writes over loopback, rejects those with stale epochs, and records
+ * all of them in order.
  *
- * <p>In: effects and raised fences over loopback. Out: a history of {@link dev.highlander.bench.election.witness.Sighting}s, which the
- * {@link dev.highlander.bench.election.witness.Checker} reads.
+ * <p>The {@link dev.highlander.bench.election.witness.Checker} verifies its history of {@link
+ * dev.highlander.bench.election.witness.Sighting}s.
  */
 @NullMarked
 package dev.highlander.bench.election.witness;

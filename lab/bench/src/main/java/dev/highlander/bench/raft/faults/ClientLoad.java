@@ -22,22 +22,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * What clients do while faults happen, and what they are told.
- *
+ * The client workload of the Raft fault suite, which records the history of its operations.
  * <ul>
- * <li>Some clients read, write and conditionally write a few keys that all share, one operation after another, each by a node of its choice
- * until that fails: this is what linearizability is about.
- * <li>A writer sends each node in turn a write to a key of its own every few milliseconds, and does not wait: by these it shows whether
- * writes are accepted, and whether what was accepted is still there in the end.
+ * <li>Several sequential clients read, write and compare-and-set a few shared keys, for the linearizability check. Each
+ *     switches to another node after a failure.
+ * <li>One open-loop writer writes a new key every few milliseconds, through each node in turn. This shows when writes
+ *     are available, and whether acknowledged writes survive.
  * </ul>
  */
 final class ClientLoad implements AutoCloseable {
     private static final int CLIENTS = 5;
     private static final int SHARED_KEYS = 3;
     private static final Duration WRITE_EVERY = Duration.ofMillis(20);
-    /** Writes without an answer at the same time. */
+    /** The maximum number of writes in flight. */
     private static final int MOST_OPEN = 400;
-    /** Longer than nodes wait themselves. */
+    /** The client's timeout, which exceeds the nodes' request timeout. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(50);
     private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
@@ -59,9 +58,9 @@ final class ClientLoad implements AutoCloseable {
     }
 
     /**
-     * Begins.
+     * Starts the clients.
      *
-     * @param prefix of all keys; those must hold nothing yet
+     * @param prefix the prefix of all keys, which must be unused
      */
     static ClientLoad start(FaultGroup group, String prefix, TimeSource time, SplittableRandom random) {
         ClientLoad load = new ClientLoad(group, prefix, time);
@@ -75,7 +74,6 @@ final class ClientLoad implements AutoCloseable {
         return load;
     }
 
-    // ---- The writer
 
     private void write() {
         for (int i = 0; !closed; i++) {
@@ -94,7 +92,6 @@ final class ClientLoad implements AutoCloseable {
         }
     }
 
-    // ---- Clients of shared keys
 
     private void share(int client, SplittableRandom random) {
         Map<String, Entry> seen = new HashMap<>();
@@ -135,30 +132,29 @@ final class ClientLoad implements AutoCloseable {
         return record(client, node, key, action, asked, answer);
     }
 
-    // ---- Both
 
-    /** Complete with the answer, with one that is not done if there is none in time; never exceptionally. */
+    /** Sends an operation. The future never fails: a timeout completes it with an unsuccessful response. */
     private CompletableFuture<NodeAnswer> ask(RaftProcess node, String key, Action action) {
         CompletableFuture<NodeAnswer> asked = switch (action) {
             case Action.Read _ -> node.get(key);
             case Action.Write(String value) -> node.put(key, value);
             case Action.WriteIf(String value, long expected) -> node.put(key, value, expected);
         };
-        // A copy: the process completes its own when an answer comes too late.
+        // Time out a copy, since a late response still completes the original.
         return asked.copy().completeOnTimeout(new NodeAnswer(0, 0, 0, false, List.of("no answer")),
                 LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private Outcome record(int client, RaftProcess node, String key, Action action, long asked, NodeAnswer answer) {
         Outcome outcome = outcome(action, answer);
-        // The node's own instants are closer to what happened; all read one clock.
+        // Prefer the node's timestamps, which are tighter. All processes share one monotonic clock.
         long invoked = answer.done() ? answer.began() : asked;
         long completed = answer.done() ? answer.ended() : time.nanos();
         operations.add(new Operation(client, node.id(), key, action, invoked, completed, outcome));
         return outcome;
     }
 
-    /** What an answer says of an action. */
+    /** Converts a response to an outcome for the history. */
     static Outcome outcome(Action action, NodeAnswer answer) {
         if (!answer.done()) {
             return action instanceof Action.Read ? new Outcome.Failed() : new Outcome.Unknown();
@@ -177,18 +173,18 @@ final class ClientLoad implements AutoCloseable {
                 : Entry.ABSENT;
     }
 
-    /** Whether a write was accepted that another node than this one was asked for since an instant. */
+    /** Whether a write sent after the given time, to any node but {@code except}, was acknowledged. */
     boolean hasAccepted(long since, String except) {
         return operations.stream().anyMatch(operation -> operation.isAcknowledgedWrite()
                 && operation.invoked() - since > 0 && !operation.node().equals(except));
     }
 
-    /** What has been recorded so far. */
+    /** The operations recorded so far. */
     List<Operation> operations() {
         return List.copyOf(operations);
     }
 
-    /** Asks nothing more, and waits for what is under way: until it is answered or given up. */
+    /** Stops the clients, and waits until the operations in flight complete or time out. */
     @Override
     public void close() {
         closed = true;

@@ -17,19 +17,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * One run of a disk fault. Successive runs hit one follower, all members, the leader, the leader and a follower, and both followers.
+ * One run of a disk fault. Successive runs target one follower, all members, the leader, the leader and a follower, and
+ * both followers.
  *
- * <p>A member that only pretends to store does no visible harm while the others have everything. So after the fault, writes are committed through
- * a victim, and then its disk is the only one left that has them.
+ * <p>A member that acknowledges entries without storing them goes unnoticed while the others have them. After the
+ * fault, the run therefore commits writes with a victim in the quorum, and then makes its disk the only available copy.
  */
 record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource time, SplittableRandom random) {
-    /** The leader is 0. */
+    /** The victims of successive runs, as member indexes. The leader is 0. */
     private static final List<List<Integer>> VICTIMS = List.of(List.of(1), List.of(0, 1, 2), List.of(0), List.of(0, 1),
             List.of(1, 2));
     private static final Duration OUTAGE = Duration.ofSeconds(1);
     private static final String FILLER = "filler";
     private static final int BLOCK = 1024;
-    /** Together more than a segment of the log, whose space may be allocated already. */
+    /** Enough writes to exceed one log segment, whose space may be preallocated. */
     private static final int BALLAST_WRITES = 40;
     private static final String BALLAST = "x".repeat(8 * BLOCK);
     private static final int SEGMENT_HEADER = 8;
@@ -44,7 +45,7 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
         }
     }
 
-    /** Whether the group went on at each step. */
+    /** Injects the fault, and returns whether the group recovered at each step. */
     boolean run(int number, String leader) throws ElectionException, IOException, InterruptedException {
         List<String> members = Stream.concat(Stream.of(leader), group.others(leader).stream()).toList();
         List<String> victims = VICTIMS.get((number - 1) % VICTIMS.size()).stream().map(members::get).toList();

@@ -34,9 +34,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of a group, their network and their disks, to which things are done. For one thread, but for {@link #running}. */
+/**
+ * A group of Raft node processes, with a network and disks into which faults can be injected. Only {@link #running} is
+ * thread-safe.
+ */
 final class FaultGroup implements AutoCloseable {
-    /** How long anything may take on a machine that is busy with other things. */
+    /** The timeout of every wait, generous enough for a busy machine. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration LOOK_EVERY = Duration.ofMillis(5);
     private static final int READ_AGAIN = 5;
@@ -55,7 +58,7 @@ final class FaultGroup implements AutoCloseable {
     private final Map<String, NodeLife> running = new ConcurrentHashMap<>();
     private final List<NodeLife> lives = new ArrayList<>();
     private final @Nullable String diskMissing;
-    /** Who takes part, of all that the network is for. */
+    /** The current members, a subset of the nodes in the network. */
     private List<String> present;
     private @Nullable RaftProcess impostor;
 
@@ -75,11 +78,11 @@ final class FaultGroup implements AutoCloseable {
     }
 
     /**
-     * Starts a group and waits for its owner.
+     * Starts a group, and waits until its lease has an owner.
      *
-     * @param election the shortest election time-out
-     * @param logs where nodes log
-     * @throws NotAvailableException if the isolation can't be had
+     * @param election the minimum election timeout
+     * @param logs the nodes' log directory
+     * @throws NotAvailableException if the isolation method is unavailable
      */
     static FaultGroup open(RaftFault fault, Isolation isolation, Duration election, Path logs, TimeSource time)
             throws NotAvailableException, ElectionException, IOException, InterruptedException {
@@ -130,45 +133,43 @@ final class FaultGroup implements AutoCloseable {
         }
     }
 
-    /** How long the leader's lease lasts without renewal. */
+    /** The TTL of the leader's lease. */
     Duration lease() {
         return election.multipliedBy(4);
     }
 
-    /** How nodes are kept apart. */
     NodeNetwork network() {
         return network;
     }
 
-    /** A node's disk that can be stopped; none if there is none, because of {@link #diskMissing}. */
+    /** A node's freezable disk, if it has one. See {@link #diskMissing}. */
     Optional<StallingDisk> disk(String id) {
         return Optional.ofNullable(disks.get(id));
     }
 
-    /** Why there are no disks that can be stopped. */
+    /** Why freezable disks are unavailable; null if they are available or not needed. */
     @Nullable
     String diskMissing() {
         return diskMissing;
     }
 
-    /** The names of all that take part. */
+    /** The ids of the current members. */
     List<String> ids() {
         return present;
     }
 
-    /** All names but this one. */
+    /** The ids of all other members. */
     List<String> others(String id) {
         return ids().stream().filter(other -> !other.equals(id)).toList();
     }
 
-    /** Nodes whose processes run and don't stand still, in no order. From any thread. */
+    /** The nodes that are running and not paused, in any order. Thread-safe. */
     List<RaftProcess> running() {
         return running.values().stream().filter(life -> !life.isFrozen()).map(NodeLife::process).toList();
     }
 
-    // ---- Lives
 
-    /** Starts nodes that do not run, and waits until they take part. */
+    /** Starts stopped nodes, and waits until they are ready. */
     void start(Collection<String> ids) throws ElectionException, IOException, InterruptedException {
         for (String id : ids) {
             RaftNodeOptions options = options(id).withDataDir(folder(id));
@@ -197,7 +198,7 @@ final class FaultGroup implements AutoCloseable {
         return launch.withFlags(flags);
     }
 
-    /** Tells who takes part. */
+    /** Writes the current members to the discovery file. */
     private void announce() throws IOException {
         ListedMembers.write(listed,
                 network.members().stream().filter(member -> present.contains(member.id())).toList());
@@ -219,7 +220,7 @@ final class FaultGroup implements AutoCloseable {
         return disk == null ? data.path().resolve(id) : disk.path().resolve("raft");
     }
 
-    /** Kills nodes at once, and waits until they have gone. */
+    /** Kills nodes simultaneously, and waits for them to exit. */
     void kill(Collection<String> ids) {
         List<CompletableFuture<Void>> ends = new ArrayList<>();
         for (String id : ids) {
@@ -232,7 +233,7 @@ final class FaultGroup implements AutoCloseable {
         ends.forEach(CompletableFuture::join);
     }
 
-    /** Ends a node in order: it hands over what it leads. */
+    /** Stops a node gracefully, so that it transfers its leadership. */
     void stop(String id) throws ElectionException, InterruptedException {
         NodeLife life = life(id);
         running.remove(id);
@@ -242,9 +243,10 @@ final class FaultGroup implements AutoCloseable {
     }
 
     /**
-     * Lets so many take part, as a stateful set does: all new ones at once, the last go first, one after the other.
+     * Scales the group like a StatefulSet: new nodes start in parallel, and surplus ones stop one by one from the
+     * highest ordinal.
      *
-     * @return whether so many vote, in time
+     * @return whether the voters matched the new members in time
      */
     boolean scale(int count) throws ElectionException, IOException, InterruptedException {
         List<String> before = present;
@@ -268,7 +270,7 @@ final class FaultGroup implements AutoCloseable {
         });
     }
 
-    /** Starts a process in the place of one that does not run, with a certificate of another authority and no log. */
+    /** Starts an impostor for a stopped node, with an empty log and a certificate from an untrusted CA. */
     void impersonate(String id) throws ElectionException, IOException, InterruptedException {
         Path foreign = data.path().resolve("foreign-" + id + "-" + lives.size());
         certify(foreign, List.of(id));
@@ -279,7 +281,7 @@ final class FaultGroup implements AutoCloseable {
         process.awaitReady();
     }
 
-    /** Ends that process. Says whether it had found nobody who talks with it. */
+    /** Stops the impostor, and returns whether the group kept it out. */
     boolean unmask() throws ElectionException, InterruptedException {
         RaftProcess process = impostor;
         if (process == null) {
@@ -291,19 +293,19 @@ final class FaultGroup implements AutoCloseable {
         return !status.leads() && status.raft().leader() == null && status.raft().applied() < 0;
     }
 
-    /** Lets a node stand still. */
+    /** Pauses a node. */
     void freeze(String id) throws IOException, InterruptedException {
         life(id).frozen(true);
         life(id).process().child().freeze();
     }
 
-    /** Lets it go on. */
+    /** Resumes a paused node. */
     void thaw(String id) throws IOException, InterruptedException {
         life(id).process().child().thaw();
         life(id).frozen(false);
     }
 
-    /** A node that runs, or stands still. */
+    /** The current process of a running or paused node. */
     NodeLife life(String id) {
         NodeLife life = running.get(id);
         if (life == null) {
@@ -312,7 +314,7 @@ final class FaultGroup implements AutoCloseable {
         return life;
     }
 
-    /** Lets the nodes' network be whole, who stands still go on, and who does not run be started. */
+    /** Heals the network and disks, resumes paused nodes, and restarts stopped ones. */
     void mend() throws ElectionException, IOException, InterruptedException {
         network.heal();
         for (StallingDisk disk : disks.values()) {
@@ -326,12 +328,11 @@ final class FaultGroup implements AutoCloseable {
         start(ids().stream().filter(id -> !running.containsKey(id)).toList());
     }
 
-    // ---- What they say
 
     /**
-     * Who owns, once all that run follow it.
+     * Waits until all running nodes follow a leader that owns the lease, and returns its id.
      *
-     * @throws ElectionException if there is nobody in time
+     * @throws ElectionException on a timeout
      */
     String awaitOwner() throws ElectionException, InterruptedException {
         String[] found = {""};
@@ -358,19 +359,22 @@ final class FaultGroup implements AutoCloseable {
                 && all.stream().mapToLong(status -> status.raft().term()).distinct().count() == 1);
     }
 
-    /** Waits until another than this one, or anybody if null, has gained the ownership since an instant; whether it has. */
+    /**
+     * Waits until a node other than {@code except}, which may be null, has acquired the lease since the given time.
+     * Returns false on a timeout.
+     */
     boolean awaitGain(long since, @Nullable String except, Duration longest)
             throws ElectionException, InterruptedException {
         return Waiting.until(time, longest, () -> running.values().stream()
                 .anyMatch(life -> !life.id().equals(except) && life.gainedSince(since)));
     }
 
-    /** Whether anybody has gained the ownership since an instant. */
+    /** Whether any node has acquired the lease since the given time. */
     boolean anyGain(long since) {
         return lives.stream().anyMatch(life -> life.gainedSince(since));
     }
 
-    /** Waits until each node takes a write and all follow one owner; whether they do. */
+    /** Waits until every node accepts a write and all follow one owner. Returns false on a timeout. */
     boolean awaitWhole(String key) throws ElectionException, InterruptedException {
         for (String id : ids()) {
             RaftProcess process = life(id).process();
@@ -390,8 +394,8 @@ final class FaultGroup implements AutoCloseable {
     }
 
     /**
-     * What each node holds of these keys. A write whose client has given up may still be on its way: as long as they differ they are read
-     * again, a few times.
+     * Reads each node's final entries with this prefix. It retries a few times while they differ, since a timed-out
+     * write may still be in flight.
      */
     List<EndState> ends(String prefix) throws ElectionException, InterruptedException {
         List<EndState> ends = readEnds(prefix);
@@ -426,19 +430,19 @@ final class FaultGroup implements AutoCloseable {
         return entries;
     }
 
-    /** Who owned when, of all lives so far. */
+    /** The ownership intervals of all processes so far. */
     List<Reign> reigns() {
         return lives.stream().flatMap(life -> life.reigns().stream()).toList();
     }
 
-    /** Who led in which term, of all lives so far. */
+    /** The leaders and terms reported by all processes so far. */
     List<Lead> leads() {
         return lives.stream().flatMap(life -> life.leads().stream()).toList();
     }
 
     @Override
     public void close() {
-        // Who waits for a disk can't be killed.
+        // A process that is blocked on a frozen file system cannot be killed.
         disks.values().forEach(StallingDisk::release);
         running.values().forEach(life -> life.process().close());
         running.clear();

@@ -6,16 +6,19 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
-/** How long nothing was accepted, and nobody owned. Instants are nanoseconds of the machine's monotonic clock. */
+/**
+ * Computes the longest periods without an acknowledged write and without an owner. Times are nanoseconds of the
+ * machine's monotonic clock.
+ */
 final class Gaps {
     private Gaps() {}
 
     /**
-     * The longest time in which no write was accepted: between two of them, or from the last one to the end. What ended before the fault began
-     * does not count.
+     * The longest interval between acknowledged writes, or from the last one to the end. Intervals that ended before
+     * the fault are ignored.
      *
      * @param began when the fault began
-     * @param ended until when clients wrote
+     * @param ended when the clients stopped
      */
     static Duration withoutWrites(List<Operation> operations, long began, long ended) {
         List<Long> accepted = operations.stream().filter(Operation::isAcknowledgedWrite)
@@ -31,7 +34,7 @@ final class Gaps {
         return Duration.ofNanos(Math.max(longest, ended - began - last));
     }
 
-    /** The longest time in which no reign was, from the fault's beginning to the end. */
+    /** The longest time without an owner, between the start of the fault and the end of the run. */
     static Duration withoutOwner(List<Reign> reigns, long began, long ended) {
         long longest = 0;
         long covered = 0;

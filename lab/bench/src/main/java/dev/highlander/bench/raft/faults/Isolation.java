@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How nodes are kept apart. */
+/** How network partitions between nodes are created. */
 public enum Isolation {
-    /** Each in a network namespace of its own; Linux, root. */
+    /** A network namespace for each node. Requires Linux and root. */
     NAMESPACES,
-    /** A TCP proxy between each two; anywhere. */
+    /** A TCP proxy between each pair of nodes. Requires no privileges. */
     PROXY,
     /** Namespaces where they are permitted, else proxies. */
     AUTO;
@@ -22,17 +22,17 @@ public enum Isolation {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The one with this id. */
+    /** Looks up a method by its id. */
     public static Optional<Isolation> of(String id) {
         return Arrays.stream(values()).filter(each -> each.id().equals(id)).findFirst();
     }
 
     /**
-     * Makes a network.
+     * Creates the network.
      *
-     * @param ids the nodes' names
-     * @param folder for files that it needs
-     * @throws NotAvailableException if it can't be had here
+     * @param ids the nodes' ids
+     * @param folder a directory for temporary files
+     * @throws NotAvailableException if this method is unavailable on the machine
      */
     NodeNetwork open(List<String> ids, Path folder) throws NotAvailableException, IOException, InterruptedException {
         return switch (this) {

@@ -17,12 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Each node in a network namespace of its own, all connected to one more that routes between them: a star of veth pairs. A cut is a rule of
- * the router, {@code from A to B blackhole}: packets of that direction vanish, also those of open connections, and nobody is told. (A
- * blackhole route at the sender would tell it; a bridge has no way of its own to drop what one port sends to another.) It needs
- * {@code ip} and root, nothing else. The machine's own network is not touched: no address, route or name of it is used.
+ * A test network with one network namespace per node, each connected by a veth pair to a router namespace. It needs
+ * only {@code ip} and root, and does not change the host's network.
  *
- * <p>Namespaces are called {@code hlraft-PID-NUMBER-…}, so that those of a process that was killed are found and removed by the next.
+ * <p>A partition is a {@code from A to B blackhole} rule on the router, which silently drops packets in one direction,
+ * including those of open connections. A blackhole route on the sender would return an error to it, and a bridge alone
+ * cannot drop traffic between two ports.
+ *
+ * <p>The namespaces are named {@code hlraft-PID-NUMBER-…}, so that a later run can remove those left by a killed
+ * process.
  */
 final class Namespaces implements NodeNetwork {
     private static final Logger LOG = LoggerFactory.getLogger(Namespaces.class);
@@ -48,10 +51,10 @@ final class Namespaces implements NodeNetwork {
     }
 
     /**
-     * Makes a network.
+     * Creates the network.
      *
-     * @param ids the nodes' names: small letters and digits
-     * @throws NotAvailableException if this process may not, or can't; says why
+     * @param ids the nodes' ids, in lowercase letters and digits
+     * @throws NotAvailableException if namespaces cannot be created
      */
     static Namespaces open(List<String> ids) throws NotAvailableException, InterruptedException {
         Namespaces network = new Namespaces(ids);
@@ -86,7 +89,7 @@ final class Namespaces implements NodeNetwork {
             SystemTool.run("ip", "-n", node, "link", "set", "eth0", "up");
             SystemTool.run("ip", "-n", node, "route", "add", "default", "via", gateway);
         }
-        // That rules can be made is part of what is needed.
+        // Verify that routing rules work.
         rule("add", members.getFirst().id(), members.getLast().id());
         rule("del", members.getFirst().id(), members.getLast().id());
     }
@@ -150,7 +153,7 @@ final class Namespaces implements NodeNetwork {
             try {
                 SystemTool.run("ip", "netns", "del", namespace);
             } catch (IOException e) {
-                // It had not been made, or was removed by hand.
+                // The namespace was never created, or was removed manually.
                 LOG.debug("event=namespace-not-removed name={}", namespace, e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -160,7 +163,7 @@ final class Namespaces implements NodeNetwork {
         }
     }
 
-    /** Removes what processes left that have ended without cleaning up. */
+    /** Removes the namespaces left by processes that have exited. */
     static void removeLeftovers() throws IOException, InterruptedException {
         for (String line : SystemTool.run("ip", "netns", "list").lines().toList()) {
             String namespace = line.split(" ", 2)[0];
@@ -169,7 +172,7 @@ final class Namespaces implements NodeNetwork {
                 continue;
             }
             LOG.info("event=namespace-left-over name={}", namespace);
-            // Nodes end with who started them, unless they stand still.
+            // Nodes exit with their parent, unless they are paused.
             Stream.of(SystemTool.run("ip", "netns", "pids", namespace).split("\\s+")).filter(pid -> !pid.isEmpty())
                     .map(pid -> ProcessHandle.of(Long.parseLong(pid))).flatMap(Optional::stream)
                     .forEach(ProcessHandle::destroyForcibly);

@@ -9,18 +9,21 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** One process of a node, of which there may be several one after another, and what it told of itself. */
+/**
+ * One incarnation of a node, from the start of its process to its exit, with the ownerships and leaderships that it
+ * reported.
+ */
 final class NodeLife {
     private final RaftProcess process;
     private final int number;
     private volatile boolean frozen;
-    // When its end began, if it has; written by the trial's thread, read by it and by clients.
+    // When the process was stopped or killed; null while it runs. Written by the trial's thread.
     private volatile @Nullable Long ended;
 
     /**
-     * A life.
+     * Wraps a process.
      *
-     * @param number from 1
+     * @param number the incarnation's number, from 1
      */
     NodeLife(RaftProcess process, int number) {
         this.process = process;
@@ -43,26 +46,26 @@ final class NodeLife {
         return frozen;
     }
 
-    /** It ends now, or has been told to: it acts no more after this instant, or says itself when it stopped. */
+    /** Records the time of the process's stop or kill, after which it no longer acts as an owner. */
     void ended(long nanos) {
         ended = nanos;
     }
 
-    /** Whether it has gained the ownership since an instant. */
+    /** Whether it has acquired the lease since the given time. */
     boolean gainedSince(long nanos) {
         return process.events().stream()
                 .anyMatch(event -> event.kind() == NodeEvent.Kind.GAINED && event.nanos() - nanos >= 0);
     }
 
-    /** The times in which it owned for certain. */
+    /** The intervals in which it certainly owned the lease. */
     List<Reign> reigns() {
         return reigns(id(), number, process.events(), ended == null ? OptionalLong.empty() : OptionalLong.of(ended));
     }
 
     /**
-     * Reads what a process told.
+     * Derives the ownership intervals from a process's events.
      *
-     * @param ended when its end began; nothing if it runs
+     * @param ended when the process was stopped; empty if it is running
      */
     static List<Reign> reigns(String node, int life, List<NodeEvent> events, OptionalLong ended) {
         List<Reign> reigns = new ArrayList<>();
@@ -75,10 +78,10 @@ final class NodeLife {
         return reigns;
     }
 
-    /** The deadline as it was last prolonged, but not longer than until the loss that it told, or its end. */
+    /** The end of an ownership: the earliest of its last deadline, its reported loss, and the process's end. */
     private static long until(NodeEvent gain, long epoch, List<NodeEvent> events, OptionalLong ended) {
         long from = gain.nanos();
-        // Differences, as readings of the clock may be negative.
+        // Compare differences, since monotonic clock readings may be negative.
         long length = 0;
         for (NodeEvent event : events) {
             if (event.kind() == NodeEvent.Kind.HOLDS && event.number(0) == epoch) {
@@ -96,7 +99,7 @@ final class NodeLife {
         return from + Math.max(0, length);
     }
 
-    /** The terms in which it led. */
+    /** The terms in which it was the leader. */
     List<Lead> leads() {
         List<Lead> leads = new ArrayList<>();
         for (NodeEvent event : process.events()) {

@@ -4,27 +4,27 @@ import dev.highlander.ownership.raft.RaftMember;
 import java.io.IOException;
 import java.util.List;
 
-/** The network between the nodes of a group, which can be cut in each direction between each two of them. Not thread-safe. */
+/** The network of a test group, in which each direction between two nodes can be cut. Not thread-safe. */
 interface NodeNetwork extends AutoCloseable {
-    /** What it is, for the table. */
+    /** A description for the report. */
     String name();
 
-    /** The nodes and where the others reach them. */
+    /** The nodes and their advertised addresses. */
     List<RaftMember> members();
 
-    /** Words before the command of a node's process. */
+    /** The prefix of a node's command line. */
     List<String> before(String id);
 
-    /** Flags of a node's JVM. */
+    /** Extra flags for a node's JVM. */
     List<String> flags(String id);
 
-    /** What one node sends to another does not arrive from now on, and nobody is told. */
+    /** Silently drops all traffic from one node to another. */
     void cut(String from, String to) throws IOException, InterruptedException;
 
-    /** Everything arrives again. */
+    /** Removes all cuts. */
     void heal() throws IOException, InterruptedException;
 
-    /** Removes it. Idempotent. */
+    /** Tears down the network. Idempotent. */
     @Override
     void close();
 }

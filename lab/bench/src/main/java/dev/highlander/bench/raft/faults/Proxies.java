@@ -18,9 +18,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A proxy on loopback for each direction of each two nodes. All know each other by the same names, as members stand in the log; what a name
- * means is different for each node, by a hosts file of its JVM ({@code jdk.net.hosts.file}): the address at which the proxy between the two
- * listens. Node number F reaches T at 127.77.F.T, and T listens at 127.77.T.T.
+ * A test network with a loopback proxy for each ordered pair of nodes.
+ *
+ * <p>All nodes must use the same host names, since addresses are stored in the Raft log. Each JVM therefore gets its
+ * own hosts file ({@code jdk.net.hosts.file}), which resolves those names to its proxies: node number F reaches node T
+ * at 127.77.F.T, and T listens at 127.77.T.T.
  */
 final class Proxies implements NodeNetwork {
     private final Path folder;
@@ -34,10 +36,10 @@ final class Proxies implements NodeNetwork {
     }
 
     /**
-     * Makes a network.
+     * Creates the network.
      *
-     * @param ids the nodes' names
-     * @param folder where the hosts files are written
+     * @param ids the nodes' ids
+     * @param folder the directory for the hosts files
      */
     static Proxies open(List<String> ids, Path folder) throws IOException {
         List<RaftMember> members = new ArrayList<>();
@@ -77,7 +79,7 @@ final class Proxies implements NodeNetwork {
 
     private List<String> names(RaftMember from) {
         List<String> lines = new ArrayList<>();
-        // The file replaces the system's own names.
+        // The file replaces the system's resolver, so it must define the local names too.
         lines.add("127.0.0.1 localhost " + ownName());
         members.forEach(to -> lines.add(address(from, to).getAddress().getHostAddress() + " " + to.host()));
         return lines;
@@ -91,7 +93,7 @@ final class Proxies implements NodeNetwork {
         }
     }
 
-    /** Where one node finds another. */
+    /** The address at which one node reaches another. */
     private InetSocketAddress address(RaftMember from, RaftMember to) {
         byte[] bytes = {127, 77, (byte) (members.indexOf(from) + 1), (byte) (members.indexOf(to) + 1)};
         try {
@@ -135,7 +137,7 @@ final class Proxies implements NodeNetwork {
         }
     }
 
-    /** A connection carries what its client sends and what its server answers. */
+    /** Applies the cuts. A cut from A to B drops both A's requests to B and A's responses to B. */
     private void apply() {
         proxies.forEach((ends, proxy) -> {
             List<Direction> silent = new ArrayList<>();

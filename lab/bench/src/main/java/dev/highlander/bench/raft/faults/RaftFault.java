@@ -1,40 +1,40 @@
 package dev.highlander.bench.raft.faults;
 
-/** What is done, to how many nodes with their logs where, and what must come of it. */
+/** The faults of the Raft suite, each with its group size, log storage and expected outcome. */
 public enum RaftFault {
-    /** The leader's process ends without a word, and is started again after another has taken over. */
+    /** The leader is killed, and restarted after the takeover. */
     KILL_LEADER("kill-leader", "leader killed (kill -9)", 3, Outcome.TAKEN_OVER),
-    /** The leader's process stands still for three times the lease and until another has taken over, then goes on where it was. */
+    /** The leader is paused for three lease TTLs and until the takeover, and then resumed. */
     PAUSE_LEADER("pause-leader", "leader stands still (SIGSTOP)", 3, Outcome.TAKEN_OVER),
-    /** A follower's process ends without a word. */
+    /** A follower is killed. */
     KILL_FOLLOWER("kill-follower", "follower killed (kill -9)", 3, Outcome.KEPT),
-    /** Between the leader and all others nothing arrives any more. */
+    /** The leader is partitioned in both directions. */
     CUT_LEADER("cut-leader", "leader cut off, both ways", 3, Outcome.TAKEN_OVER),
-    /** What the leader sends does not arrive. */
+    /** The leader's outgoing traffic is dropped. */
     CUT_LEADER_OUT("cut-leader-out", "leader cut off, cannot send", 3, Outcome.TAKEN_OVER),
-    /** What is sent to the leader does not arrive. */
+    /** The leader's incoming traffic is dropped. */
     CUT_LEADER_IN("cut-leader-in", "leader cut off, cannot hear", 3, Outcome.TAKEN_OVER),
-    /** Leader and one follower of five are killed at once. */
+    /** The leader and one follower in a group of five are killed together. */
     MINORITY("minority", "2 of 5 killed, with the leader", 5, Outcome.TAKEN_OVER),
-    /** Leader and one follower of three are killed at once; nothing may be accepted until they are back. */
+    /** The leader and one follower in a group of three are killed together. No write may succeed until they return. */
     MAJORITY("majority", "2 of 3 killed, with the leader", 3, Outcome.NOTHING_ACCEPTED),
-    /** The leader's disk stands still again and again. */
+    /** The leader's disk stalls repeatedly. */
     SLOW_DISK("slow-disk", "leader's disk stalls", 3, Outcome.GOES_ON),
-    /** Each node in turn takes a snapshot, hands over, ends in order and is started again. */
+    /** Each node in turn takes a snapshot and is restarted gracefully. */
     ROLLING("rolling", "rolling restart", 3, Outcome.GOES_ON),
-    /** All are killed at once and started again; logs on disk. */
+    /** All nodes are killed together and restarted, with their logs on disk. */
     CRASH_ALL("crash-all", "all killed at once, disk", 3, Outcome.GOES_ON),
-    /** All are killed at once and started again; logs in memory, which outlives processes. */
+    /** All nodes are killed together and restarted, with their logs on tmpfs. */
     CRASH_ALL_MEMORY("crash-all-memory", "all killed at once, memory", 3, Outcome.GOES_ON),
-    /** Leadership is handed over again and again. */
+    /** The leadership is transferred repeatedly. */
     TRANSFER("transfer", "leadership handed over, 4 times", 3, Outcome.GOES_ON),
-    /** One node becomes three, five, and three again. */
+    /** The group scales from one node to three, five, and back to three. */
     SCALE("scale", "scale 1, 3, 5, 3", 5, Outcome.GOES_ON),
-    /** In a follower's place comes a process with a certificate of another authority; mutual TLS. */
+    /** Under mTLS, a follower is replaced by a process with a certificate from an untrusted CA. */
     FOREIGN("foreign", "foreign certificate", 3, Outcome.KEPT),
-    /** The nodes' wall clocks jump by up to a day, there and back. */
+    /** The nodes' wall clocks jump by up to a day in either direction. */
     WALL_CLOCK("wall-clock", "wall clocks jump", 3, Outcome.KEPT),
-    /** The leader's monotonic clock runs 0.5 % slower than true, all others' 0.5 % faster, and the leader is cut off. */
+    /** The leader's monotonic clock runs 0.5% slow and the others' 0.5% fast, and the leader is then partitioned. */
     DRIFT("drift", "clocks drift by 1 %, leader cut off", 3, Outcome.TAKEN_OVER),
     /** Some members' disks are full for a while. */
     FULL_DISK("full-disk", "disks full", 3, Outcome.GOES_ON),
@@ -43,15 +43,17 @@ public enum RaftFault {
     /** Some members lose power in the middle of an append. */
     TORN_TAIL("torn-tail", "last append torn", 3, Outcome.GOES_ON);
 
-    /** What must come of a fault, beside no violation, and beside that all goes on once it is mended. */
+    /**
+     * The expected outcome of a fault. Every fault must also cause no violation, and the group must recover afterwards.
+     */
     public enum Outcome {
-        /** Another owns, and writes are accepted, while the fault lasts. */
+        /** Another node takes over and accepts writes during the fault. */
         TAKEN_OVER("NOT TAKEN OVER"),
-        /** The owner stays. */
+        /** The owner does not change. */
         KEPT("OWNER CHANGED"),
         /** No write is accepted while the fault lasts. */
         NOTHING_ACCEPTED("ACCEPTED WITHOUT MAJORITY"),
-        /** Nothing but that it goes on afterwards. */
+        /** Only recovery is required. */
         GOES_ON("DID NOT GO ON");
 
         private final String missed;
@@ -60,7 +62,7 @@ public enum RaftFault {
             this.missed = missed;
         }
 
-        /** What the table says if it did not come. */
+        /** The report's label if the outcome did not occur. */
         String missed() {
             return missed;
         }
@@ -88,32 +90,30 @@ public enum RaftFault {
         return title;
     }
 
-    /** How many nodes. */
     int nodes() {
         return nodes;
     }
 
-    /** What must come of it. */
     Outcome outcome() {
         return outcome;
     }
 
-    /** Whether logs are on disk; else in memory, as usual. */
+    /** Whether the logs are on disk instead of the default tmpfs. */
     boolean onDisk() {
         return this == CRASH_ALL || this == SLOW_DISK || this == FULL_DISK || this == TORN_TAIL;
     }
 
-    /** Whether nodes talk by mutual TLS; else in plain text, which shows more of what is wrong. */
+    /** Whether the nodes use mTLS. The other faults use plain text, which is easier to debug. */
     boolean byTls() {
         return this == FOREIGN;
     }
 
-    /** How many nodes take part at first. */
+    /** The initial number of members. */
     int begins() {
         return this == SCALE ? 1 : nodes;
     }
 
-    /** Whether a group can be used for it once only. */
+    /** Whether each run needs a new group. */
     boolean usesUp() {
         return this == SCALE;
     }

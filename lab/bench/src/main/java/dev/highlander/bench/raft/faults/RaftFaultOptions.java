@@ -4,22 +4,22 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How much is done.
+ * The settings of the Raft fault suite.
  *
- * @param faults in this order
- * @param runs of each fault, 1 or more
- * @param isolation how nodes are kept apart
- * @param election the shortest election time-out, 50 ms to 10 s; the longest is twice that, the leader's lease four times that
- * @param seed of the instants at which faults happen and of what clients ask
+ * @param faults the faults to inject, in order
+ * @param runs the number of runs per fault; at least 1
+ * @param isolation how partitions are created
+ * @param election the minimum election timeout, from 50 ms to 10 s; the maximum is twice that, and the lease's TTL four
+ *     times
+ * @param seed the random seed for fault timing and client operations
  */
 public record RaftFaultOptions(List<RaftFault> faults, int runs, Isolation isolation, Duration election,
         long seed) {
-    /** A node's usual election time-out. */
+    /** The default minimum election timeout. */
     public static final Duration USUAL_ELECTION = Duration.ofMillis(150);
     private static final Duration SHORTEST_ELECTION = Duration.ofMillis(50);
     private static final Duration LONGEST_ELECTION = Duration.ofSeconds(10);
 
-    /** Copies and checks. */
     public RaftFaultOptions {
         faults = List.copyOf(faults);
         if (runs < 1) {

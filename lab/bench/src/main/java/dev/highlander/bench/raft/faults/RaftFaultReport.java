@@ -6,27 +6,26 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a suite came to.
+ * The results of the Raft fault suite.
  *
- * @param began when, by the wall clock
- * @param elapsed how long it took
- * @param machine where
- * @param options how
- * @param rows in the order of faults
+ * @param began the start time
+ * @param elapsed the total duration
+ * @param machine the machine on which it ran
+ * @param options the suite's settings
+ * @param rows one result per fault, in order
  */
 public record RaftFaultReport(Instant began, Duration elapsed, Machine machine, RaftFaultOptions options,
         List<RaftFaultRow> rows) {
-    /** Copies the list. */
     public RaftFaultReport {
         rows = List.copyOf(rows);
     }
 
-    /** Whether every promise was kept where something was run. */
+    /** Whether no run violated a guarantee. */
     public boolean isClean() {
         return rows.stream().allMatch(row -> row.faults().isEmpty());
     }
 
-    /** Whether all that was asked for was run. */
+    /** Whether every requested fault could be run. */
     public boolean isComplete() {
         return rows.stream().allMatch(row -> row.notRun() == null);
     }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.bench.api.Machine;
 
-/** A report for programs: times in milliseconds. */
+/** Formats a {@link RaftFaultReport} as JSON, with times in milliseconds. */
 public final class RaftFaultReportJson {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double NANOS_PER_MILLI = 1e6;

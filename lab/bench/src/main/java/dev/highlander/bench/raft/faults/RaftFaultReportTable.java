@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** A report for people. */
+/** Formats a {@link RaftFaultReport} as a text table. */
 public final class RaftFaultReportTable {
     private static final double GIBI = 1 << 30;
     private static final int MOST_VIOLATIONS = 20;
@@ -18,7 +18,7 @@ public final class RaftFaultReportTable {
 
     private RaftFaultReportTable() {}
 
-    /** The table, each line ended. */
+    /** Returns the table, ending with a line break. */
     public static String of(RaftFaultReport report) {
         RaftFaultReportTable table = new RaftFaultReportTable();
         table.head(report);

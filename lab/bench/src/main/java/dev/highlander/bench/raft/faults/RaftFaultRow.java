@@ -8,40 +8,39 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fault, and what came of it.
+ * The results of all runs of one fault.
  *
- * @param fault what was done
- * @param isolation how nodes were kept apart; empty if it did not come to that
- * @param runs what came of it, each time
- * @param notRun why it could not be run, or not as often as it should; null if it could
+ * @param fault the fault
+ * @param isolation the kind of network used; empty if no group was started
+ * @param runs the result of each run
+ * @param notRun why some or all runs were skipped; null if none was
  */
 public record RaftFaultRow(RaftFault fault, String isolation, List<RaftFaultRun> runs, @Nullable String notRun) {
-    /** Copies the list. */
     public RaftFaultRow {
         runs = List.copyOf(runs);
     }
 
-    /** Operations of all runs. */
+    /** The total number of client operations. */
     public int operations() {
         return runs.stream().mapToInt(RaftFaultRun::operations).sum();
     }
 
-    /** Those without an answer that says what became of them. */
+    /** The total number of operations with an unknown outcome. */
     public int unknown() {
         return runs.stream().mapToInt(RaftFaultRun::unknown).sum();
     }
 
-    /** What must not have been, in all runs. */
+    /** The total number of violations. */
     public int violations() {
         return runs.stream().mapToInt(run -> run.violations().size()).sum();
     }
 
-    /** The time without accepted writes that this part of the runs did not exceed, from 0 to 1: the nearest rank. */
+    /** A nearest-rank percentile, from 0 to 1, of the time without acknowledged writes. */
     public Optional<Duration> withoutWrites(double part) {
         return rank(RaftFaultRun::withoutWrites, part);
     }
 
-    /** The time without an owner that this part of the runs did not exceed, from 0 to 1: the nearest rank. */
+    /** A nearest-rank percentile, from 0 to 1, of the time without an owner. */
     public Optional<Duration> withoutOwner(double part) {
         return rank(RaftFaultRun::withoutOwner, part);
     }
@@ -53,13 +52,13 @@ public record RaftFaultRow(RaftFault fault, String isolation, List<RaftFaultRun>
                 : Optional.of(sorted.get(Math.max(0, (int) Math.ceil(part * sorted.size()) - 1)));
     }
 
-    /** How it was brought about, or what else is to be known of it, each thing once. */
+    /** The runs' distinct notes on how the fault was injected. */
     public Optional<String> how() {
         return runs.stream().flatMap(run -> Optional.ofNullable(run.how()).stream()).distinct()
                 .reduce((one, other) -> one + "; " + other);
     }
 
-    /** What was promised and not kept, in a few words each; none if all was. */
+    /** A short label for each violated guarantee. */
     public List<String> faults() {
         List<String> faults = new ArrayList<>();
         if (violations() > 0) {

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** All faults, one after the other, each in a group of its own. */
+/** Runs the selected Raft faults sequentially, each on a new group. */
 public final class RaftFaultSuite {
-    /** Tries of a run that said nothing because nodes did not do their part, before the row is given up. */
+    /** A fault is abandoned after this many runs were inconclusive because a node failed. */
     private static final int TRIES = 2;
 
     private final RaftFaultOptions options;
@@ -25,11 +25,11 @@ public final class RaftFaultSuite {
     private final Consumer<String> progress;
 
     /**
-     * A suite.
+     * Creates the suite.
      *
-     * @param folder where nodes log, and the histories of runs are written that broke a promise
-     * @param clock says when it began
-     * @param progress told in a line what happens
+     * @param folder the directory for the nodes' logs and the histories of failed runs
+     * @param clock provides the report's start time
+     * @param progress receives progress messages
      */
     public RaftFaultSuite(RaftFaultOptions options, Path folder, TimeSource time, InstantSource clock,
             Consumer<String> progress) {
@@ -40,7 +40,7 @@ public final class RaftFaultSuite {
         this.progress = progress;
     }
 
-    /** Runs it. */
+    /** Runs the suite. */
     public RaftFaultReport run() throws IOException, InterruptedException {
         Machine machine = Machine.look();
         var began = clock.instant();
@@ -54,7 +54,7 @@ public final class RaftFaultSuite {
 
     private RaftFaultRow run(RaftFault fault) throws IOException, InterruptedException {
         List<RaftFaultRun> runs = new ArrayList<>();
-        // A seed for each row, so that a row alone happens as it did among others.
+        // Each row has its own seed, so that it can be reproduced on its own.
         SplittableRandom random = new SplittableRandom(options.seed() + 31L * fault.id().hashCode());
         String isolation = "";
         int tries = 0;
@@ -68,7 +68,7 @@ public final class RaftFaultSuite {
                     RaftFaultRun run = trial.run(runs.size() + 1);
                     runs.add(run);
                     progress.accept(told(fault, runs.size(), run));
-                    // What went wrong once must not be counted again: the next run begins with a new group.
+                    // Start a new group after a failure, so that the same violation is not counted twice.
                     usable = run.isClean() && !fault.usesUp();
                 }
             } catch (NotAvailableException e) {

@@ -21,20 +21,19 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fault, again and again in one group.
- *
+ * Injects one fault repeatedly into a group. Each run:
  * <ol>
- * <li>Clients have worked for half a second to one and a half, by chance, on keys that hold nothing.
- * <li>The fault begins, and lasts: until another has taken over if that must come of it, or as long as the doing takes.
- * <li>It is mended, and all nodes take writes again. Whoever comes back has a chance to do what it must not.
- * <li>Clients stop, each node is asked what it holds, and the checker reads the history.
+ * <li>Runs the clients on new keys for a random 0.5 to 1.5 s.
+ * <li>Injects the fault, and keeps it until the takeover if one is expected.
+ * <li>Heals the fault, waits until all nodes accept writes, and allows time for stale actions by recovered nodes.
+ * <li>Stops the clients, reads each node's final state, and checks the history.
  * </ol>
  */
 final class RaftFaultTrial {
     private static final Duration CALM = Duration.ofMillis(500);
     private static final Duration CALM_SPREAD = Duration.ofSeconds(1);
     private static final Duration AFTERMATH = Duration.ofMillis(700);
-    /** Leases that a leader stands still for or is cut off at least. */
+    /** The minimum duration of a leader's pause or partition, in lease TTLs. */
     private static final int LEASES = 3;
     private static final Duration OUTAGE = Duration.ofSeconds(3);
     private static final Duration AWAY = Duration.ofSeconds(1);
@@ -42,7 +41,10 @@ final class RaftFaultTrial {
     private static final int STALLS = 10;
     private static final Duration STALL = Duration.ofMillis(300);
     private static final Duration FLOW = Duration.ofMillis(100);
-    /** A process that stands still can't answer anybody; its leases end sooner than its disk's troubles would make them. */
+    /**
+     * The process pause that substitutes for a disk stall. It is shorter, because a paused process cannot even send
+     * heartbeats.
+     */
     private static final Duration SHORT_STALL = Duration.ofMillis(120);
 
     private static final int TRANSFERS = 4;
@@ -61,9 +63,9 @@ final class RaftFaultTrial {
     private @Nullable String how;
 
     /**
-     * A trial.
+     * Creates a trial.
      *
-     * @param folder where the histories of runs are written that broke a promise
+     * @param folder the directory for the histories of failed runs
      */
     RaftFaultTrial(RaftFault fault, FaultGroup group, Path folder, TimeSource time, SplittableRandom random) {
         this.fault = fault;
@@ -74,10 +76,10 @@ final class RaftFaultTrial {
     }
 
     /**
-     * Does it once.
+     * Performs one run.
      *
-     * @param number of the run, given to no other of this group
-     * @throws ElectionException if nodes do not do their part, so that the run says nothing
+     * @param number the run's number, unique within this group
+     * @throws ElectionException if a node fails unexpectedly, which makes the run inconclusive
      */
     RaftFaultRun run(int number) throws ElectionException, IOException, InterruptedException {
         String prefix = fault.id() + "/" + number + "/";
@@ -121,9 +123,10 @@ final class RaftFaultTrial {
         Files.write(folder.resolve("history-" + fault.id() + "-" + number + ".jsonl"), HistoryLines.of(history));
     }
 
-    // ---- What is done
 
-    /** Does it, and says whether what must come of it came; what is whole at the end was mended here, the rest is by the caller. */
+    /**
+     * Injects the fault, and returns whether the expected outcome occurred. The caller heals whatever is still broken.
+     */
     private boolean happens(int number, String leader, ClientLoad load)
             throws ElectionException, IOException, InterruptedException {
         List<String> others = group.others(leader);
@@ -157,7 +160,7 @@ final class RaftFaultTrial {
         };
     }
 
-    /** Waits until another owns since an instant, and takes writes that are asked for from then on. */
+    /** Waits until another node has acquired the lease and new writes succeed. Returns false on a timeout. */
     private boolean takenOver(long since, String from, ClientLoad load) throws ElectionException, InterruptedException {
         if (!group.awaitGain(since, from, FaultGroup.PATIENCE)) {
             return false;

@@ -12,11 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file system of its own, in a file, that can be made to stand still ({@code fsfreeze}): whoever writes to it waits until it goes on, as
- * with a disk that does not answer; reads go on. Needs Linux, root, a loop device, {@code mkfs.ext4}, {@code mount} and {@code fsfreeze}.
+ * A loop-mounted file system that can be frozen with {@code fsfreeze} to simulate a stalled disk: writes block, while
+ * reads continue. It needs Linux, root, a loop device, {@code mkfs.ext4}, {@code mount} and {@code fsfreeze}.
+ * Thread-safe.
  *
- * <p>Folders are called {@code highlander-raft-disk-PID-NUMBER}, so that those of a process that was killed are found and removed by the
- * next. Thread-safe.
+ * <p>The directories are named {@code highlander-raft-disk-PID-NUMBER}, so that a later run can remove those left by a
+ * killed process.
  */
 final class StallingDisk implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StallingDisk.class);
@@ -29,7 +30,7 @@ final class StallingDisk implements AutoCloseable {
 
     private final Path folder;
     private final AtExit.Pending ending;
-    // Guarded by this: all.
+    // The following fields are guarded by this.
     private boolean mounted;
     private boolean still;
     private boolean closed;
@@ -40,9 +41,9 @@ final class StallingDisk implements AutoCloseable {
     }
 
     /**
-     * Makes one.
+     * Creates and mounts a disk.
      *
-     * @throws NotAvailableException if it can't be had here; says why
+     * @throws NotAvailableException if a prerequisite is missing
      */
     static StallingDisk make() throws NotAvailableException, IOException, InterruptedException {
         for (String tool : new String[]{"mkfs.ext4", "mount", "umount", "fsfreeze"}) {
@@ -55,7 +56,7 @@ final class StallingDisk implements AutoCloseable {
                 .resolve(PREFIX + ProcessHandle.current().pid() + "-" + NUMBER.incrementAndGet()).toAbsolutePath());
         try {
             disk.mount();
-            // That it can be stopped is part of what is needed.
+            // Verify that freezing works.
             disk.stall();
             disk.flow();
             return disk;
@@ -77,12 +78,12 @@ final class StallingDisk implements AutoCloseable {
         SystemTool.run("mount", "-o", "loop", image.toString(), path().toString());
     }
 
-    /** Its root folder. */
+    /** The mount point. */
     Path path() {
         return folder.resolve("mount");
     }
 
-    /** Lets who writes wait. */
+    /** Blocks all writes. */
     synchronized void stall() throws IOException, InterruptedException {
         if (!still && !closed) {
             still = true;
@@ -90,7 +91,7 @@ final class StallingDisk implements AutoCloseable {
         }
     }
 
-    /** Lets writes go on. */
+    /** Unblocks writes. */
     synchronized void flow() throws IOException, InterruptedException {
         if (still) {
             SystemTool.run("fsfreeze", "-u", path().toString());
@@ -104,7 +105,7 @@ final class StallingDisk implements AutoCloseable {
         ending.cancel();
     }
 
-    /** To be called before processes that write to it are ended: who waits for a disk can't be killed. */
+    /** Unblocks writes, logging any failure. Call it before killing a writer, which cannot exit while it is blocked. */
     synchronized void release() {
         try {
             flow();
@@ -127,7 +128,7 @@ final class StallingDisk implements AutoCloseable {
     private static void remove(Path folder, boolean mounted) {
         try {
             if (mounted) {
-                // Lazily: a process that is about to end may still be in it.
+                // Unmount lazily, since an exiting process may still use it.
                 SystemTool.run("umount", "-l", folder.resolve("mount").toString());
             }
         } catch (IOException e) {
@@ -145,7 +146,7 @@ final class StallingDisk implements AutoCloseable {
         }
     }
 
-    /** Removes what processes left that have ended without cleaning up. */
+    /** Removes the disks left by processes that have exited. */
     private static void removeLeftovers() throws IOException, InterruptedException {
         for (String line : Files.readAllLines(MOUNTS)) {
             Matcher matcher = MOUNT.matcher(line);
@@ -157,7 +158,7 @@ final class StallingDisk implements AutoCloseable {
             try {
                 SystemTool.run("fsfreeze", "-u", left.resolve("mount").toString());
             } catch (IOException e) {
-                // It did not stand still.
+                // The file system was not frozen.
                 LOG.debug("event=disk-flows folder={}", left, e);
             }
             remove(left, true);

@@ -9,23 +9,23 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs the system's own programs for networks and disks. */
+/** Runs system commands such as {@code ip} and {@code mount}. */
 final class SystemTool {
     private static final long LONGEST_SECONDS = 30;
 
     private SystemTool() {}
 
-    /** Whether there is a program of that name in the folders of the PATH. */
+    /** Whether a program is on the PATH. */
     static boolean isThere(String name) {
         return Optional.ofNullable(System.getenv("PATH")).stream().flatMap(path -> Stream.of(path.split(":", -1)))
                 .filter(folder -> !folder.isEmpty()).anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
     }
 
     /**
-     * Runs a program to its end.
+     * Runs a program and waits for it.
      *
-     * @return what it printed
-     * @throws IOException if it fails, with what it printed
+     * @return its output
+     * @throws IOException if it fails; the message includes its output
      */
     static String run(List<String> line) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
@@ -41,7 +41,6 @@ final class SystemTool {
         return printed;
     }
 
-    /** The same, with its words. */
     static String run(String... line) throws IOException, InterruptedException {
         return run(List.of(line));
     }

@@ -1,9 +1,8 @@
 /**
- * Raft's fault suite: what may happen to nodes, their network, their disks and their clocks is done to real processes while clients write and
- * read, and a checker holds what all of them saw against what is promised.
+ * The Raft fault suite. It injects process, network, disk and clock faults into real nodes while clients read and
+ * write, and checks the recorded history against Raft's guarantees.
  *
- * <p>In: faults, how often, which isolation. Out: a {@link dev.highlander.bench.raft.faults.RaftFaultReport}, and the history of each run that
- * broke a promise.
+ * <p>It produces a {@link dev.highlander.bench.raft.faults.RaftFaultReport}, and saves the history of each failed run.
  */
 @NullMarked
 package dev.highlander.bench.raft.faults;

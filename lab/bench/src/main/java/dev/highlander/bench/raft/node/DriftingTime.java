@@ -11,12 +11,12 @@ final class DriftingTime implements TimeSource {
     private static final double FASTEST = 2;
 
     private final TimeSource machine;
-    // Guarded by this: both readings were taken at the same instant.
+    // Simultaneous readings of both clocks at the last rate change. Guarded by this.
     private long machineThen;
     private long ownThen;
     private double rate = 1;
 
-    /** A clock that shows what the machine's shows, until it is told to drift. */
+    /** Creates a clock that follows the machine's until {@link #drift} is called. */
     DriftingTime(TimeSource machine) {
         this.machine = machine;
         this.machineThen = machine.nanos();
@@ -24,9 +24,9 @@ final class DriftingTime implements TimeSource {
     }
 
     /**
-     * Runs at this rate from now on.
+     * Changes the clock's rate.
      *
-     * @param rate its nanoseconds in one of the machine's: {@value #SLOWEST} to {@value #FASTEST}
+     * @param rate relative to the machine's clock, from {@value #SLOWEST} to {@value #FASTEST}
      */
     synchronized void drift(double rate) {
         if (!(rate >= SLOWEST && rate <= FASTEST)) {
@@ -48,7 +48,7 @@ final class DriftingTime implements TimeSource {
         return machine.after(Duration.ofNanos((long) Math.ceil(delay.toNanos() / rate)), action);
     }
 
-    /** What the machine's clock shows when this one shows so much, if it goes on at this rate. */
+    /** Converts a reading of this clock to the machine's time, assuming the current rate. */
     synchronized long onMachine(long own) {
         return machineThen + (long) ((own - ownThen) / rate);
     }

@@ -6,8 +6,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells until when the owner may act, each time it has been prolonged: whoever is killed or stands still can't say afterwards how far its
- * ownership reached.
+ * Reports the ownership's deadline after each renewal, because a killed or paused process cannot report afterwards how
+ * long it was the owner.
  */
 final class HoldWatch {
     private static final long LOOK_EVERY_NANOS = 5_000_000;
@@ -22,9 +22,9 @@ final class HoldWatch {
     }
 
     /**
-     * Begins.
+     * Starts the polling thread.
      *
-     * @param prolonged told the ownership and its new deadline
+     * @param prolonged receives the ownership and its new deadline
      */
     static HoldWatch start(BiConsumer<Ownership, Long> prolonged) {
         HoldWatch watch = new HoldWatch(prolonged);
@@ -32,7 +32,7 @@ final class HoldWatch {
         return watch;
     }
 
-    /** Looks at this ownership from now on, until it is over. */
+    /** Polls this ownership until it ends. */
     void watch(Ownership ownership) {
         held = ownership;
         LockSupport.unpark(thread);

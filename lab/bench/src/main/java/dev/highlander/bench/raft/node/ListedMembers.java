@@ -12,11 +12,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Who there is by a file, as by the name of a headless service: one member in a line. The first of all lines that there ever are begins the
- * group, as the first pod of a stateful set does.
+ * A discovery that reads one member per line from a file, standing in for a headless Service.
  *
- * @param file replaced as a whole when somebody comes or goes
- * @param first who begins the group
+ * @param file the member list, which is replaced atomically on each change
+ * @param first the member that bootstraps the group, like a StatefulSet's pod 0
  */
 public record ListedMembers(Path file, RaftMember first) implements Discovery {
     /** Replaces the file. */

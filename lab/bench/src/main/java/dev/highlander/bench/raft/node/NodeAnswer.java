@@ -5,35 +5,34 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What became of something that a node was told to do.
+ * A node process's response to a command.
  *
- * @param began when the node began it, by the machine's monotonic clock
- * @param ended when it had the answer
- * @param wallMillis when that was by the node's wall clock, in milliseconds since 1970
- * @param done whether it was done; of a write that was not, nobody knows whether it will be
- * @param words what was found, see {@link RaftProcess}; why, if it was not done
+ * @param began when the node started the command, by the machine's monotonic clock
+ * @param ended when the command completed
+ * @param wallMillis the completion time by the node's wall clock, in Unix milliseconds
+ * @param done whether it succeeded; a failed write may still take effect
+ * @param words the result fields (see {@link RaftProcess}), or the error message
  */
 public record NodeAnswer(long began, long ended, long wallMillis, boolean done, List<String> words) {
     private static final String FIRST = "answer";
     private static final String DONE = "done";
     private static final int HEAD = 6;
 
-    /** Copies the list. */
     public NodeAnswer {
         words = List.copyOf(words);
     }
 
-    /** Why it was not done; empty if it was. */
+    /** The error message; empty on success. */
     public String reason() {
         return done ? "" : String.join(" ", words);
     }
 
-    /** A number among the words. */
+    /** Parses a result field as a number. */
     public long number(int at) {
         return Long.parseLong(words.get(at));
     }
 
-    /** As a line of a node's standard output. */
+    /** Formats the response as a line of the node's standard output. */
     String line(long question) {
         List<String> all = new ArrayList<>(List.of(FIRST, Long.toString(question), Long.toString(began),
                 Long.toString(ended), Long.toString(wallMillis), done ? DONE : "failed"));
@@ -41,15 +40,10 @@ public record NodeAnswer(long began, long ended, long wallMillis, boolean done, 
         return Words.join(all);
     }
 
-    /**
-     * An answer and what it answers.
-     *
-     * @param question its number
-     * @param answer the answer
-     */
+    /** A response with the sequence number of its request. */
     record Numbered(long question, NodeAnswer answer) {}
 
-    /** Reads a line of a node's standard output; nothing if it is none of {@link #line}. */
+    /** Parses the format of {@link #line}; empty for any other line. */
     static Optional<Numbered> parse(String line) {
         List<String> all = Words.split(line);
         if (all.size() < HEAD || !all.getFirst().equals(FIRST)) {

@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.List;
 
-/** An authority made on the spot, for the nodes of one group. */
+/** A temporary CA that issues certificates for the nodes of one group. */
 public final class NodeCertificates {
     private final CertificateAuthority authority;
 
@@ -18,17 +18,17 @@ public final class NodeCertificates {
         this.authority = authority;
     }
 
-    /** Makes an authority. */
+    /** Creates a CA. */
     public static NodeCertificates make(InstantSource clock) throws IOException {
         return new NodeCertificates(CertificateAuthority.create("raft bench", clock));
     }
 
     /**
-     * Writes {@code ca.crt}, {@code tls.crt} and {@code tls.key} of a node.
+     * Writes a node's {@code ca.crt}, {@code tls.crt} and {@code tls.key}.
      *
-     * @param folder where to; is made
-     * @param id the node's name
-     * @param addresses by which the others reach it
+     * @param folder the directory to create
+     * @param id the node's id
+     * @param addresses the certificate's subject alternative names
      */
     public void write(Path folder, String id, List<String> addresses) throws IOException {
         Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(

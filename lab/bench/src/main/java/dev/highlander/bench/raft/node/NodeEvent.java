@@ -5,45 +5,44 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Something that a node tells of itself, unasked.
+ * An event that a node process reports on its standard output.
  *
- * @param nanos when, by the machine's monotonic clock
- * @param wallMillis when, by the node's wall clock, in milliseconds since 1970
- * @param kind what
- * @param words more of it: see {@link Kind}
+ * @param nanos the time, by the machine's monotonic clock
+ * @param wallMillis the time by the node's wall clock, in Unix milliseconds
+ * @param kind the type of event
+ * @param words its fields, as described at {@link Kind}
  */
 public record NodeEvent(long nanos, long wallMillis, Kind kind, List<String> words) {
     private static final String FIRST = "event";
     private static final int HEAD = 4;
 
-    /** Copies the list. */
     public NodeEvent {
         words = List.copyOf(words);
     }
 
-    /** What may happen to a node. */
+    /** The types of events. */
     public enum Kind {
-        /** It listens and takes part. */
+        /** The node has started and is listening. */
         READY,
-        /** It could not start; words: why. */
+        /** The node failed to start. Fields: the reason. */
         FAILED,
-        /** What it is, or whom it follows, has changed since it last looked; words: those of {@link Place}. */
+        /** The node's role, term or leader has changed. Fields: those of {@link Place}. */
         PLACE,
-        /** It owns the group's lease; words: the epoch. */
+        /** The node acquired the group's lease. Fields: the epoch. */
         GAINED,
-        /** It may act until then, unless it is prolonged or lost; words: the epoch, the instant by the machine's monotonic clock. */
+        /** The ownership has a new deadline. Fields: the epoch, and the deadline by the machine's monotonic clock. */
         HOLDS,
-        /** It owns the lease no more; words: the epoch, why. */
+        /** The node lost the lease. Fields: the epoch and the reason. */
         LOST
     }
 
     /**
-     * What a node is.
+     * A node's Raft state.
      *
-     * @param role its role in the group
-     * @param ready whether it leads and takes commands
-     * @param term its term
-     * @param leader whom it follows, or itself; empty if it knows of none
+     * @param role its role
+     * @param ready whether it is the leader and accepts commands
+     * @param term its current term
+     * @param leader the leader's id; empty if unknown
      */
     public record Place(String role, boolean ready, long term, String leader) {
         List<String> words() {
@@ -52,9 +51,9 @@ public record NodeEvent(long nanos, long wallMillis, Kind kind, List<String> wor
     }
 
     /**
-     * What the node is now.
+     * The reported Raft state.
      *
-     * @throws IllegalStateException unless this is a {@link Kind#PLACE}
+     * @throws IllegalStateException unless this is a {@link Kind#PLACE} event
      */
     public Place place() {
         if (kind != Kind.PLACE) {
@@ -63,12 +62,12 @@ public record NodeEvent(long nanos, long wallMillis, Kind kind, List<String> wor
         return new Place(words.get(0), Boolean.parseBoolean(words.get(1)), Long.parseLong(words.get(2)), words.get(3));
     }
 
-    /** A number among the words. */
+    /** Parses a field as a number. */
     public long number(int at) {
         return Long.parseLong(words.get(at));
     }
 
-    /** As a line of a node's standard output. */
+    /** Formats the event as a line of the node's standard output. */
     String line() {
         List<String> all = new ArrayList<>(
                 List.of(FIRST, Long.toString(nanos), Long.toString(wallMillis), kind.name()));
@@ -76,7 +75,7 @@ public record NodeEvent(long nanos, long wallMillis, Kind kind, List<String> wor
         return Words.join(all);
     }
 
-    /** Reads a line of a node's standard output; nothing if it is none of {@link #line()}. */
+    /** Parses the format of {@link #line()}; empty for any other line. */
     static Optional<NodeEvent> parse(String line) {
         List<String> all = Words.split(line);
         if (all.size() < HEAD || !all.getFirst().equals(FIRST)) {

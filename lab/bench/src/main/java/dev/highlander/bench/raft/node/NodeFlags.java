@@ -8,44 +8,47 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * How the JVM of a node that does nothing else is started: with as little memory as it does with. Half of what it takes is classes and what the JVM
- * itself needs, so the heap is small; C2's code and working memory would be another 10 MiB and more.
+ * JVM settings that minimize the memory of a standalone Raft node. Classes and the JVM itself account for half of it.
+ * The heap is small, and the C2 compiler is off, since it would add over 10 MiB.
  */
 public final class NodeFlags {
 
     private static final String NETTY = "-Dorg.apache.ratis.thirdparty.io.netty.";
 
-    /** Of an entry of the class path that a node needs: a library, or one of our modules as a jar or as Maven has compiled it. */
+    /**
+     * Matches the class path entries that a node needs: libraries, and Highlander's modules as jars or class
+     * directories.
+     */
     private static final Pattern NEEDED = Pattern.compile(
             "/(ratis|slf4j|logback|highlander-(bench|ownership-core|ownership-raft|tls))-[^/]*(?<!-tests)\\.jar$"
                     + "|/(bench|ownership-core|ownership-raft|tls)/target/classes$");
 
     private NodeFlags() {}
 
-    /** For the command line. */
+    /** The JVM flags. */
     public static List<String> jvm() {
         return List.of("-XX:+UseSerialGC", "-Xms24m", "-Xmx24m", "-Xmn4m", "-Xss256k",
-                // Right after a change of leaders a compiler takes the processor from those who wait for the new one.
+                // Compile less, since the JIT would compete for CPU right after a leader change.
                 "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=2",
-                // Else the whole heap is collected each time that a seventh of the room for code has been filled.
+                // By default, filling each seventh of the code cache triggers a full GC.
                 "-XX:ReservedCodeCacheSize=32m", "-XX:SweeperThreshold=80",
-                // What only the better compiler reads of a start-up cache is left out of it.
+                // Omit method profiles from the AOT cache, since only C2 uses them.
                 "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTRecordTraining",
-                // Buffers are cut from pieces of 128 KiB instead of 2 MiB, by one thread.
+                // Use Netty chunks of 128 KiB instead of 2 MiB, and one event loop thread.
                 NETTY + "allocator.maxOrder=4", NETTY + "eventLoopThreads=1", NETTY + "leakDetection.level=disabled",
                 "-XX:+UseCompactObjectHeaders", "-XX:MaxDirectMemorySize=24m", "-XX:TrimNativeHeapInterval=5000",
                 "-Xlog:disable", "-Xlog:all=error:stderr", "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow");
     }
 
-    /** Of the C library: its memory for all threads in one place. */
+    /** The environment, which limits glibc's malloc to one arena. */
     public static Map<String, String> environment() {
         return Map.of("MALLOC_ARENA_MAX", "1");
     }
 
     /**
-     * What a program that embeds a node has on its class path. The JVM keeps the directory of every jar in the heap, used or not: of all of
-     * Highlander's that is 6 MiB.
+     * The minimal class path of an application that embeds a node. The JVM keeps every jar's directory on the heap,
+     * which for all of Highlander's jars takes 6 MiB.
      */
     static String classPath() {
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))

@@ -5,20 +5,26 @@ import ch.qos.logback.classic.LoggerContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's log, on its standard error. Set up in code: to read a file of XML, Logback loads hundreds of classes, which stay for as long as it runs. */
+/**
+ * Configures a node's logging to standard error. It does so in code, because Logback permanently loads hundreds of
+ * classes to parse an XML configuration.
+ */
 final class NodeLog {
 
-    /** The system property with what is logged: ERROR, WARN, INFO or DEBUG. */
+    /** The system property for the log level: ERROR, WARN, INFO or DEBUG. */
     static final String LEVEL = "raft.node.log";
 
     private NodeLog() {}
 
-    /** Before anything is logged. Without a file Logback writes all to {@link System#out}, which the caller has taken for its answers by now. */
+    /**
+     * Call this before anything is logged, and after saving {@link System#out} for responses. It redirects that stream,
+     * which Logback uses by default.
+     */
     static void begin() {
         System.setOut(System.err);
         LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
         logs.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.toLevel(System.getProperty(LEVEL), Level.WARN));
-        // Each try that finds no leader, with its stack: their number is in the result.
+        // The client logs a stack trace for each attempt without a leader. The results already count those.
         logs.getLogger("org.apache.ratis.client").setLevel(Level.OFF);
     }
 }

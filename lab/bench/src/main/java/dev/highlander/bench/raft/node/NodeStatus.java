@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How a node stands.
+ * A node process's status.
  *
- * @param raft the group as it sees it
- * @param leads whether it leads and takes commands, as far as it knows
- * @param owns whether it owns the group's lease, if it takes part in that election
+ * @param raft its view of the group
+ * @param leads whether it believes that it is the leader, and accepts commands
+ * @param owns whether it owns the group's lease
  */
 public record NodeStatus(RaftStatus raft, boolean leads, boolean owns) {
     private static final int HEAD = 9;

@@ -5,39 +5,38 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How nodes' processes are started.
+ * The settings for launching node processes.
  *
- * @param folder where they log: {@code ID.log}, of all lives of a node
- * @param logLevel what they log: ERROR, WARN, INFO, DEBUG
- * @param flags of their JVMs
- * @param environment variables that they get besides those of this process
- * @param before words before the command, for example {@code ip netns exec NAME}; must become the command's process, not its parent
+ * @param folder the log directory; all incarnations of a node append to {@code ID.log}
+ * @param logLevel ERROR, WARN, INFO or DEBUG
+ * @param flags the JVM flags
+ * @param environment additional environment variables
+ * @param before a command prefix, such as {@code ip netns exec NAME}, which must exec the command rather than fork it
  */
 public record RaftLaunch(Path folder, String logLevel, List<String> flags, Map<String, String> environment,
         List<String> before) {
-    /** Copies the lists. */
     public RaftLaunch {
         flags = List.copyOf(flags);
         environment = Map.copyOf(environment);
         before = List.copyOf(before);
     }
 
-    /** As usual: {@link NodeFlags}, warnings are logged. */
+    /** The defaults: {@link NodeFlags}, and log level WARN. */
     public static RaftLaunch usual(Path folder) {
         return new RaftLaunch(folder, "WARN", NodeFlags.jvm(), NodeFlags.environment(), List.of());
     }
 
-    /** Logging more or less. */
+    /** Returns a copy with another log level. */
     public RaftLaunch withLogLevel(String level) {
         return new RaftLaunch(folder, level, flags, environment, before);
     }
 
-    /** With other flags. */
+    /** Returns a copy with other JVM flags. */
     public RaftLaunch withFlags(List<String> others) {
         return new RaftLaunch(folder, logLevel, others, environment, before);
     }
 
-    /** With words before the command. */
+    /** Returns a copy with a command prefix. */
     public RaftLaunch withBefore(List<String> words) {
         return new RaftLaunch(folder, logLevel, flags, environment, words);
     }

@@ -14,79 +14,78 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node's process runs.
+ * The settings of a node process.
  *
- * @param id which of the members it is
- * @param members those who begin the group, or who may ever take part in it
- * @param found the file that tells who of them takes part now ({@link ListedMembers}); null if all do, for ever
- * @param dataDir where its log is; null for the node's own way of keeping it in memory
- * @param tls the folder of its certificates; null for plain text
- * @param election shortest and longest election time-out; null for the usual ones
- * @param patience how long an answer is awaited; null for the usual time
- * @param lead whether it takes part in the election of the group's owner, too
- * @param lookEvery how often it looks at its role to tell of changes; zero for never
+ * @param id the node's id
+ * @param members the initial members or, with a discovery file, all potential members
+ * @param found the discovery file ({@link ListedMembers}); null for a static member list
+ * @param dataDir the log's directory; null for the default on tmpfs
+ * @param tls the certificate directory; null for plain text
+ * @param election the election timeout range; null for the default
+ * @param patience the request timeout; null for the default
+ * @param lead whether the node also competes for the group's lease
+ * @param lookEvery the interval for polling and reporting its role; zero disables that
  */
 public record RaftNodeOptions(String id, List<RaftMember> members, @Nullable Path found, @Nullable Path dataDir,
         @Nullable Path tls, @Nullable Election election, @Nullable Duration patience, boolean lead,
         Duration lookEvery) {
-    /** A minute, as usual, would be a minute of nothing in each run. */
+    /** Much shorter than the default minute, which each run would have to wait for. */
     private static final Duration REMOVAL_GRACE = Duration.ofSeconds(3);
 
-    /** Copies the list. */
     public RaftNodeOptions {
         members = List.copyOf(members);
     }
 
     /**
-     * When a follower that hears nothing stands for election.
+     * The range of the election timeout.
      *
-     * @param shortest at the earliest
-     * @param longest at the latest
+     * @param shortest the minimum
+     * @param longest the maximum
      */
     public record Election(Duration shortest, Duration longest) {}
 
-    /** With everything as usual: plain text, in memory, not taking part in the owner's election, looking at its role every 20 ms. */
+    /** The defaults: plain text, a log on tmpfs, no competition for the lease, and role polling every 20 ms. */
     public static RaftNodeOptions of(String id, List<RaftMember> members) {
         return new RaftNodeOptions(id, members, null, null, null, null, null, false, Duration.ofMillis(20));
     }
 
-    /** Told by a file who takes part. */
+    /** Returns a copy that discovers the members from a file. */
     public RaftNodeOptions withFound(Path file) {
         return new RaftNodeOptions(id, members, file, dataDir, tls, election, patience, lead, lookEvery);
     }
 
-    /** With its log in this folder. */
+    /** Returns a copy with a log directory. */
     public RaftNodeOptions withDataDir(Path folder) {
         return new RaftNodeOptions(id, members, found, folder, tls, election, patience, lead, lookEvery);
     }
 
-    /** With the certificates {@code ca.crt}, {@code tls.crt} and {@code tls.key} of this folder. */
+    /** Returns a copy that uses {@code ca.crt}, {@code tls.crt} and {@code tls.key} from a directory. */
     public RaftNodeOptions withTls(Path folder) {
         return new RaftNodeOptions(id, members, found, dataDir, folder, election, patience, lead, lookEvery);
     }
 
-    /** With other election time-outs. */
+    /** Returns a copy with other election timeouts. */
     public RaftNodeOptions withElection(Duration shortest, Duration longest) {
         return new RaftNodeOptions(id, members, found, dataDir, tls, new Election(shortest, longest), patience, lead,
                 lookEvery);
     }
 
-    /** Waiting this long for answers. */
+    /** Returns a copy with another request timeout. */
     public RaftNodeOptions withPatience(Duration longest) {
         return new RaftNodeOptions(id, members, found, dataDir, tls, election, longest, lead, lookEvery);
     }
 
-    /** Taking part in the election of the group's owner. */
+    /** Returns a copy that competes for the group's lease. */
     public RaftNodeOptions leading() {
         return new RaftNodeOptions(id, members, found, dataDir, tls, election, patience, true, lookEvery);
     }
 
-    /** Looking at its role this often. */
+    /** Returns a copy with another role polling interval. */
     public RaftNodeOptions withLookEvery(Duration interval) {
         return new RaftNodeOptions(id, members, found, dataDir, tls, election, patience, lead, interval);
     }
 
-    /** What {@link #parse} reads: no secrets, so they may be a process' arguments. */
+    /** The command-line arguments for {@link #parse}. They contain no secrets. */
     List<String> arguments() {
         List<String> arguments = new ArrayList<>();
         arguments.add("id=" + id);
@@ -132,9 +131,9 @@ public record RaftNodeOptions(String id, List<RaftMember> members, @Nullable Pat
     }
 
     /**
-     * The node's configuration; it listens on its own address only.
+     * The node's configuration, which binds only its own address.
      *
-     * @throws IllegalArgumentException if something does not fit; says what
+     * @throws IllegalArgumentException if a setting is invalid
      */
     RaftConfig config() {
         Optional<RaftMember> self = members.stream().filter(member -> member.id().equals(id)).findFirst();

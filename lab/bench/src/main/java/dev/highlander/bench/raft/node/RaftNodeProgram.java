@@ -26,11 +26,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process with one node of Raft and nothing else of Highlander.
+ * The main class of a process that runs only a Raft node.
  *
- * <p>Arguments: {@link RaftNodeOptions}. Standard input: questions, one in a line: a number, a command, its words; its end is the node's
- * ({@code kill -9} of who started it must not leave nodes behind). Standard output: {@link NodeEvent}s, and {@link NodeAnswer}s with the
- * questions' numbers, in the order in which they are found. On {@code SIGTERM} it hands over what it leads and ends.
+ * <p>Its arguments are {@link RaftNodeOptions}. Each line of standard input is a request: a sequence number, a command
+ * and its arguments. It prints {@link NodeEvent}s, and numbered {@link NodeAnswer}s in order of completion. It halts at
+ * the end of its input, so that killing the parent leaves no nodes behind. On {@code SIGTERM} it transfers its
+ * leadership and exits.
  */
 public final class RaftNodeProgram {
     private static final String GROUP = "default";
@@ -60,15 +61,15 @@ public final class RaftNodeProgram {
                 List.of(ownership.epoch().toString(), Long.toString(drifting.onMachine(deadline)))));
     }
 
-    /** Runs a node until it is told to stop, or the end of its standard input, or a signal. */
+    /** Runs a node until a stop command, the end of its input, or a signal. */
     public static void main(String[] arguments) throws IOException {
         PrintStream out = System.out;
-        // Logs and whatever else is printed must not come between the answers.
+        // Reserve standard output for responses and events.
         NodeLog.begin();
         RaftNodeOptions options = RaftNodeOptions.parse(arguments);
         SystemTime time = new SystemTime("node-timer");
         ShiftedWall wall = new ShiftedWall(InstantSource.system());
-        // What is told of instants is told by the machine's clock, however the node's own drifts.
+        // Reported timestamps always use the machine's clock, even if the node's clock drifts.
         DriftingTime drifting = new DriftingTime(time);
         RaftNode node;
         try {
@@ -93,7 +94,7 @@ public final class RaftNodeProgram {
         Runtime.getRuntime().halt(0);
     }
 
-    /** Tells of the lease that the group's leader owns. */
+    /** Reports gains and losses of the leader's lease. */
     private final class Owner implements OwnershipListener {
         @Override
         public void gained(Ownership ownership) {
@@ -120,7 +121,7 @@ public final class RaftNodeProgram {
         try {
             found = obey(words.get(1), words.subList(2, words.size()));
         } catch (RuntimeException e) {
-            // A mistake in the question: the next one may be better.
+            // Report the invalid request, and keep serving.
             found = CompletableFuture.failedFuture(e);
         }
         boolean stop = words.get(1).equals("stop");
@@ -165,7 +166,6 @@ public final class RaftNodeProgram {
         return CompletableFuture.completedFuture(words);
     }
 
-    // ---- The map
 
     private CompletionStage<List<String>> put(List<String> words) {
         return wrote(replica.map().put(words.get(0), words.get(1), condition(words.get(2))));
@@ -211,7 +211,6 @@ public final class RaftNodeProgram {
         return found;
     }
 
-    // ---- The probe
 
     private synchronized List<String> probe(String key) {
         if (probe != null) {
@@ -232,7 +231,6 @@ public final class RaftNodeProgram {
         return List.of(Long.toString(write.tried()), Long.toString(write.at()), Boolean.toString(write.led()));
     }
 
-    // ---- Itself
 
     private List<String> status() {
         return new NodeStatus(replica.status(), replica.leads(), node.isLeader(GROUP)).words();

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running {@link RaftNodeProgram}: what it is told to do, what it answers, what it tells by itself, and what is done to it. Questions do not
- * wait for each other. A node that ends leaves its questions with answers that are not {@linkplain NodeAnswer#done() done}.
+ * Controls a {@link RaftNodeProgram} child process: sends it commands, and collects its responses and events. Commands
+ * run concurrently. If the process exits, pending commands complete as not {@linkplain NodeAnswer#done() done}.
  */
 public final class RaftProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -48,7 +48,7 @@ public final class RaftProcess implements AutoCloseable {
     /**
      * Starts a node.
      *
-     * @param told each event at once, on a thread of the process'; must not block
+     * @param told receives each event on the output reader thread; must not block
      */
     public static RaftProcess start(RaftNodeOptions options, RaftLaunch launch, TimeSource time,
             Consumer<NodeEvent> told) throws IOException {
@@ -78,22 +78,22 @@ public final class RaftProcess implements AutoCloseable {
         return process;
     }
 
-    /** What it was started with. */
+    /** The node's settings. */
     public RaftNodeOptions options() {
         return options;
     }
 
-    /** Its name in the group. */
+    /** The node's id. */
     public String id() {
         return options.id();
     }
 
-    /** The process, to do things to: {@link Child#kill}, {@link Child#freeze}, {@link Child#thaw}. */
+    /** The child process, for {@link Child#kill}, {@link Child#freeze} and {@link Child#thaw}. */
     public Child child() {
         return child;
     }
 
-    /** What it has told so far. */
+    /** The events reported so far. */
     public List<NodeEvent> events() {
         synchronized (events) {
             return List.copyOf(events);
@@ -101,9 +101,9 @@ public final class RaftProcess implements AutoCloseable {
     }
 
     /**
-     * Waits until it takes part.
+     * Waits until the node has started.
      *
-     * @throws ElectionException if it could not start, ends, or takes more than two minutes
+     * @throws ElectionException if it fails, exits, or takes more than two minutes
      */
     public void awaitReady() throws ElectionException, InterruptedException {
         boolean ready = Waiting.until(time, PATIENCE, () -> {
@@ -125,9 +125,8 @@ public final class RaftProcess implements AutoCloseable {
         return events().stream().filter(event -> event.kind() == kind).findFirst();
     }
 
-    // ---- Questions
 
-    /** Asks anything; complete with the answer, never exceptionally. */
+    /** Sends a command. The future never completes exceptionally. */
     public CompletableFuture<NodeAnswer> ask(String command, String... words) {
         long number = questions.incrementAndGet();
         CompletableFuture<NodeAnswer> answer = new CompletableFuture<>();
@@ -145,76 +144,76 @@ public final class RaftProcess implements AutoCloseable {
         return answer;
     }
 
-    /** Writes an entry, whatever was there; words: {@code true}, its revision, its value. */
+    /** Writes an entry unconditionally. Result fields: {@code true}, the revision and the value. */
     public CompletableFuture<NodeAnswer> put(String key, String value) {
         return put(key, value, -1);
     }
 
     /**
-     * Writes an entry if it has this revision; words: whether it had and so was written, then revision and value of the entry as it is now, if
-     * there is one.
+     * Writes an entry if it has the expected revision. Result fields: whether it was written, then the current entry's
+     * revision and value, if any.
      *
-     * @param revision expected; 0 for "there must be none", negative for any
+     * @param revision the expected revision; 0 if the entry must not exist; negative for any
      */
     public CompletableFuture<NodeAnswer> put(String key, String value, long revision) {
         return ask("put", key, value, Long.toString(revision));
     }
 
-    /** Removes an entry if it has this revision; words as of {@link #put(String, String, long)}. */
+    /** Removes an entry if it has the expected revision. The result is as for {@link #put(String, String, long)}. */
     public CompletableFuture<NodeAnswer> remove(String key, long revision) {
         return ask("remove", key, Long.toString(revision));
     }
 
-    /** A linearizable read; words: revision and value, or none. */
+    /** Performs a linearizable read. Result fields: the revision and value, if the entry exists. */
     public CompletableFuture<NodeAnswer> get(String key) {
         return ask("get", key);
     }
 
-    /** A linearizable read of all entries whose keys begin so; words: key, revision and value of each. */
+    /** Performs a linearizable read of all keys with a prefix. Result fields: each entry's key, revision and value. */
     public CompletableFuture<NodeAnswer> list(String prefix) {
         return ask("list", prefix);
     }
 
     /**
-     * Sets the node's own clocks wrong.
+     * Skews the node's clocks.
      *
-     * @param shift how far its wall clock is ahead of the machine's, or behind if negative
-     * @param rate how fast its monotonic clock runs, 1 for as fast as the machine's
+     * @param shift the offset of its wall clock from the machine's
+     * @param rate the rate of its monotonic clock relative to the machine's
      */
     public CompletableFuture<NodeAnswer> clock(Duration shift, double rate) {
         return ask("clock", Long.toString(shift.toMillis()), Double.toString(rate));
     }
 
-    /** Lets another lead: this one, or whoever is first if it is null. */
+    /** Transfers the leadership to a node or, if {@code to} is null, to the best successor. */
     public CompletableFuture<NodeAnswer> transfer(@Nullable String to) {
         return ask("transfer", to == null ? "" : to);
     }
 
-    /** Takes a snapshot; words: the place in the log. */
+    /** Takes a snapshot. Result field: its log index. */
     public CompletableFuture<NodeAnswer> snapshot() {
         return ask("snapshot");
     }
 
-    /** The newest changes of owners; one for each word. */
+    /** Lists the recent ownership changes, one per result field. */
     public CompletableFuture<NodeAnswer> history() {
         return ask("history");
     }
 
-    /** Looks at its role this often from now on, and tells of changes; zero for never. */
+    /** Sets the interval for polling and reporting the node's role. Zero disables that. */
     public CompletableFuture<NodeAnswer> lookEvery(Duration interval) {
         return ask("look", Long.toString(interval.toNanos()));
     }
 
-    /** How it stands. */
+    /** Queries the node's status. */
     public NodeStatus status() throws ElectionException, InterruptedException {
         return NodeStatus.parse(await(ask("status")).words());
     }
 
     /**
-     * Writes from within the node until the time is over.
+     * Runs a write load inside the node's process.
      *
-     * @param clients how many writers, each with one write under way
-     * @param bytes of each value
+     * @param clients the number of writers, each with one write in flight
+     * @param bytes the size of each value
      */
     public WriteLoad.Figures load(int clients, Duration length, int bytes)
             throws ElectionException, InterruptedException {
@@ -223,30 +222,33 @@ public final class RaftProcess implements AutoCloseable {
                 length.plus(PATIENCE)).words());
     }
 
-    /** Begins to try writes to a key through this node, again and again; ends that if the key is empty. */
+    /** Starts a probe that continuously writes a key through this node. An empty key stops it. */
     public CompletableFuture<NodeAnswer> probe(String key) {
         return ask("probe", key);
     }
 
     /**
-     * The first write of the probe that was accepted, of those tried since an instant of the monotonic clock; answered once there is one. Words:
-     * when it was tried, when accepted, whether the node led when it was tried.
+     * Completes with the first acknowledged probe write that was sent after the given monotonic time. Result fields:
+     * when it was sent, when it was acknowledged, and whether the node was the leader at sending.
      *
-     * @param led whether only those count that were tried when the node led
+     * @param led whether to count only writes sent while the node was the leader
      */
     public CompletableFuture<NodeAnswer> firstAccepted(long since, boolean led) {
         return ask("first", Long.toString(since), Boolean.toString(led));
     }
 
-    /** The newest write of the probe that was accepted, of those tried when the node led; words as of {@link #firstAccepted}, or none. */
+    /**
+     * The latest acknowledged probe write that was sent while the node was the leader, if any. The result is as for
+     * {@link #firstAccepted}.
+     */
     public CompletableFuture<NodeAnswer> lastAccepted() {
         return ask("last");
     }
 
     /**
-     * Hands over what it leads, and ends the process.
+     * Stops the node gracefully, transferring its leadership.
      *
-     * @throws ElectionException if it does not end within two minutes
+     * @throws ElectionException if it does not exit within two minutes
      */
     public void stop() throws ElectionException, InterruptedException {
         CompletableFuture<NodeAnswer> _ = ask("stop");
@@ -256,9 +258,9 @@ public final class RaftProcess implements AutoCloseable {
     }
 
     /**
-     * Waits for an answer.
+     * Waits for a response.
      *
-     * @throws ElectionException if it was not done, or takes more than two minutes
+     * @throws ElectionException if the command failed or takes more than two minutes
      */
     public NodeAnswer await(CompletableFuture<NodeAnswer> asked) throws ElectionException, InterruptedException {
         return await(asked, PATIENCE);
@@ -297,7 +299,7 @@ public final class RaftProcess implements AutoCloseable {
         }
     }
 
-    /** Ends it without a word. */
+    /** Kills the process. */
     @Override
     public void close() {
         child.close();

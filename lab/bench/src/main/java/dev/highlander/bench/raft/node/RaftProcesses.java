@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** A group of nodes in processes of their own on this machine's loopback address: {@code n0}, {@code n1} and so on. */
+/** A Raft group of child processes on loopback, with the ids {@code n0}, {@code n1} and so on. */
 public final class RaftProcesses implements AutoCloseable {
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final String LOOPBACK = "127.0.0.1";
@@ -40,13 +40,13 @@ public final class RaftProcesses implements AutoCloseable {
     }
 
     /**
-     * A group of which no node runs yet.
+     * Prepares a group without starting its nodes.
      *
-     * @param size how many nodes
-     * @param storage where their logs are
-     * @param tls whether they talk by mutual TLS, with certificates made on the spot
-     * @param launch how processes are started
-     * @param setUp changes each node's options
+     * @param size the number of nodes
+     * @param storage where their logs are stored
+     * @param tls whether they use mTLS, with temporary certificates
+     * @param launch the settings for their processes
+     * @param setUp customizes each node's options
      */
     public static RaftProcesses prepare(int size, Storage storage, boolean tls, RaftLaunch launch, TimeSource time,
             UnaryOperator<RaftNodeOptions> setUp) throws IOException {
@@ -77,9 +77,9 @@ public final class RaftProcesses implements AutoCloseable {
 
     /** Where logs are kept. */
     public enum Storage {
-        /** In a file system that is memory, as without {@code raft.dataDir}. */
+        /** On tmpfs, as when {@code raft.dataDir} is not set. */
         MEMORY,
-        /** In the folder for temporary files. */
+        /** In the system's temporary directory. */
         DISK;
 
         private TemporaryFolder folder() throws IOException {
@@ -98,7 +98,7 @@ public final class RaftProcesses implements AutoCloseable {
         }
     }
 
-    /** The names of all, whether or not they run. */
+    /** The ids of all nodes, running or not. */
     public List<String> ids() {
         return List.copyOf(nodes.keySet());
     }
@@ -108,7 +108,7 @@ public final class RaftProcesses implements AutoCloseable {
         return data.path().resolve(id);
     }
 
-    /** Starts all that do not run, and waits until they take part. */
+    /** Starts all stopped nodes, and waits until they are ready. */
     public void startAll() throws ElectionException, IOException, InterruptedException {
         List<RaftProcess> started = new ArrayList<>();
         for (String id : nodes.keySet()) {
@@ -121,14 +121,14 @@ public final class RaftProcesses implements AutoCloseable {
         }
     }
 
-    /** Starts a node that does not run, and waits until it takes part. */
+    /** Starts a stopped node, and waits until it is ready. */
     public RaftProcess start(String id) throws ElectionException, IOException, InterruptedException {
         RaftProcess process = begin(id);
         process.awaitReady();
         return process;
     }
 
-    /** Starts a node that does not run, and does not wait. */
+    /** Starts a stopped node without waiting. */
     public RaftProcess begin(String id) throws IOException {
         return begin(id, launch);
     }
@@ -145,9 +145,9 @@ public final class RaftProcesses implements AutoCloseable {
     }
 
     /**
-     * Ends a node's process without a word, as {@code kill -9} does, and waits until it has gone.
+     * Kills a node with SIGKILL, and waits for it to exit.
      *
-     * @return when the signal was sent, by the monotonic clock
+     * @return the monotonic time at which the signal was sent
      */
     public long kill(String id) {
         RaftProcess process = node(id);
@@ -158,7 +158,7 @@ public final class RaftProcesses implements AutoCloseable {
         return at;
     }
 
-    /** A node that runs. */
+    /** Returns a running node. */
     public RaftProcess node(String id) {
         RaftProcess process = running.get(id);
         if (process == null) {
@@ -167,15 +167,15 @@ public final class RaftProcesses implements AutoCloseable {
         return process;
     }
 
-    /** All that run. */
+    /** All running nodes. */
     public List<RaftProcess> running() {
         return List.copyOf(running.values());
     }
 
     /**
-     * The one that leads and takes commands, waited for until all that run follow it and vote.
+     * Waits until all running nodes are voters and follow one ready leader, and returns it.
      *
-     * @throws ElectionException if there is none within a minute
+     * @throws ElectionException if that takes more than a minute
      */
     public RaftProcess awaitLeader() throws ElectionException, InterruptedException {
         List<RaftProcess> found = new ArrayList<>();
@@ -211,19 +211,22 @@ public final class RaftProcesses implements AutoCloseable {
         return settled && allVote(all) ? Optional.of(leader) : Optional.empty();
     }
 
-    /** Who comes without a log learns first: without its vote there may be no majority once another one is gone. */
+    /**
+     * Whether all running nodes are voters. A node without a log joins as a listener, and until its promotion another
+     * failure could cost the quorum.
+     */
     private boolean allVote(List<NodeStatus> all) {
         Set<String> voters = all.stream().filter(NodeStatus::leads).flatMap(status -> status.raft().members().stream())
                 .filter(RaftStatus.Peer::votes).map(RaftStatus.Peer::id).collect(Collectors.toSet());
         return voters.containsAll(running.keySet());
     }
 
-    /** All that run but this one. */
+    /** All other running nodes. */
     public List<RaftProcess> others(RaftProcess one) {
         return running.values().stream().filter(process -> process != one).toList();
     }
 
-    /** Ends all without a word, and removes what they have kept. */
+    /** Kills all nodes, and deletes their data. */
     @Override
     public void close() {
         running.values().forEach(RaftProcess::close);

@@ -7,14 +7,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Looks again and again at what a node is, and tells of changes: nobody else tells that an election has begun. */
+/** Polls a node's role and reports changes, because there is no callback for the start of an election. */
 final class RoleWatch implements AutoCloseable {
     private final RaftReplica replica;
     private final Consumer<NodeEvent.Place> changed;
     private final Thread thread;
     private volatile long every;
     private volatile boolean closed;
-    // Used by the thread only.
+    // Confined to the polling thread.
     private NodeEvent.@Nullable Place last;
 
     private RoleWatch(RaftReplica replica, Duration every, Consumer<NodeEvent.Place> changed) {
@@ -25,9 +25,9 @@ final class RoleWatch implements AutoCloseable {
     }
 
     /**
-     * Begins.
+     * Starts the polling thread.
      *
-     * @param every how often it looks; zero for not at all
+     * @param every the polling interval; zero disables polling
      */
     static RoleWatch start(RaftReplica replica, Duration every, Consumer<NodeEvent.Place> changed) {
         RoleWatch watch = new RoleWatch(replica, every, changed);
@@ -35,7 +35,7 @@ final class RoleWatch implements AutoCloseable {
         return watch;
     }
 
-    /** Looks this often from now on; zero for not at all. */
+    /** Changes the polling interval. Zero disables polling. */
     void every(Duration interval) {
         every = interval.toNanos();
         LockSupport.unpark(thread);
@@ -57,7 +57,10 @@ final class RoleWatch implements AutoCloseable {
         }
     }
 
-    /** All of one term: a node that gives up its role does so before it takes the next term. */
+    /**
+     * Reads a state that belongs to a single term. This works because a node leaves its role before it enters a new
+     * term.
+     */
     private static NodeEvent.Place look(RaftReplica replica) {
         while (true) {
             long term = replica.term();

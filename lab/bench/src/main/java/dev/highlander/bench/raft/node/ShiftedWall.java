@@ -4,17 +4,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** A wall clock that may be wrong, and jumps. Thread-safe. */
+/** A wall clock with an adjustable offset. Thread-safe. */
 final class ShiftedWall implements InstantSource {
     private final InstantSource machine;
     private volatile Duration shift = Duration.ZERO;
 
-    /** A clock that is right until it is shifted. */
     ShiftedWall(InstantSource machine) {
         this.machine = machine;
     }
 
-    /** Shows so much more than the machine's from now on, or less if negative. */
+    /** Sets the offset from the machine's clock. */
     void shift(Duration by) {
         shift = by;
     }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The classes and profiles of a node that has led, followed and taken over, kept for later starts (JEP 514), as the launcher does for its own: a node that
- * has just been started elects and replicates without loading hundreds of classes first.
+ * Records an AOT cache (JEP 514) from a node that has been a leader, a follower and a successor, as the launcher does
+ * for its own JVM. A restarted node can then vote and replicate without first loading hundreds of classes.
  */
 public final class StartUpCache {
     private static final Duration LOAD = Duration.ofSeconds(1);
@@ -23,10 +23,10 @@ public final class StartUpCache {
     private StartUpCache() {}
 
     /**
-     * Lets a group run for some seconds, each node leading once, kills the leader, and keeps what the next one has learnt.
+     * Runs a group in which each node leads once, kills the leader, and saves its successor's cache.
      *
-     * @param launch how nodes are started, then and later
-     * @return the file; nothing if this JVM can't make one
+     * @param launch the settings for the training run, which later starts must share
+     * @return the cache file; empty if this JVM cannot create one
      */
     public static Optional<Path> train(RaftLaunch launch, TimeSource time)
             throws ElectionException, IOException, InterruptedException {
@@ -43,7 +43,7 @@ public final class StartUpCache {
             }
             for (RaftProcess node : group.running()) {
                 RaftProcess leader = group.awaitLeader();
-                // Nodes that do everything for the first time may elect a third one; it is tried again, and does without at last.
+                // Cold nodes may elect a node other than the target. Retry a few times, and then continue anyway.
                 for (int tries = 0; leader != node && tries < TRANSFERS; tries++) {
                     leader.transfer(node.id()).join();
                     leader = group.awaitLeader();
@@ -53,7 +53,7 @@ public final class StartUpCache {
                     other.load(CLIENTS, LOAD, BYTES);
                 }
             }
-            // Whoever takes over now has also done what comes before: found out, stood, and turned to one that does not answer.
+            // The successor then also covers failure detection, campaigning, and replication to an unreachable peer.
             group.kill(group.awaitLeader().id());
             RaftProcess last = group.awaitLeader();
             last.load(CLIENTS, LOAD, BYTES);
@@ -65,7 +65,7 @@ public final class StartUpCache {
         }
     }
 
-    /** The same launch with a cache. */
+    /** Returns a copy of the settings that uses a cache. */
     public static RaftLaunch use(RaftLaunch launch, Path cache) {
         List<String> flags = new ArrayList<>(launch.flags());
         flags.add("-XX:AOTCache=" + cache);

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Words of any characters in one line: separated by spaces, written as in a URL's query. */
+/** Encodes a list of strings as one line of URL-encoded, space-separated fields. */
 final class Words {
     private Words() {}
 

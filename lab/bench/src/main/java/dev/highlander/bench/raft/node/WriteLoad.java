@@ -14,26 +14,26 @@ public final class WriteLoad {
 
     private WriteLoad() {}
 
-    /** Something that takes writes. */
+    /** The system under load. */
     @FunctionalInterface
     public interface Target {
-        /** Writes; complete once it is accepted. */
+        /** Writes a value, and completes when the write is acknowledged. */
         CompletionStage<?> write(String key, String value);
     }
 
     /**
-     * What came of it.
+     * The results of a write load. Times are in nanoseconds.
      *
-     * @param writes that were accepted within the time
-     * @param failed writes
-     * @param nanos how long it took, in nanoseconds
-     * @param p50 the median time of a write in nanoseconds
+     * @param writes the number of acknowledged writes
+     * @param failed the number of failed writes
+     * @param nanos the elapsed time
+     * @param p50 the median latency
      * @param p99 the 99th percentile
-     * @param max the longest
-     * @param failure one of the reasons why writes failed; empty if none did
+     * @param max the maximum latency
+     * @param failure a sample error message; empty if no write failed
      */
     public record Figures(long writes, long failed, long nanos, long p50, long p99, long max, String failure) {
-        /** As {@link #parse} reads it. */
+        /** The fields that {@link #parse} reads. */
         public List<String> words() {
             return List.of(Long.toString(writes), Long.toString(failed), Long.toString(nanos), Long.toString(p50),
                     Long.toString(p99), Long.toString(max), failure);
@@ -46,18 +46,18 @@ public final class WriteLoad {
                     Long.parseLong(words.get(5)), words.get(6));
         }
 
-        /** Accepted writes in a second. */
+        /** Acknowledged writes per second. */
         public double perSecond() {
             return nanos == 0 ? 0 : writes * 1e9 / nanos;
         }
     }
 
     /**
-     * Writes until the time is over, on a thread for each writer.
+     * Runs the load, with one thread per writer.
      *
-     * @param clients how many writers, 1 or more
-     * @param length how long
-     * @param bytes of each value, ASCII characters
+     * @param clients the number of writers; at least 1
+     * @param length the duration
+     * @param bytes the size of each value
      */
     public static Figures run(Target target, int clients, Duration length, int bytes, TimeSource time)
             throws InterruptedException {

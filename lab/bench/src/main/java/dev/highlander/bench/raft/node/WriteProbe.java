@@ -17,16 +17,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Tries to write through a node, again and again, and remembers what was accepted. The next try begins a moment after the end of the one
- * before, or without that end when it takes long: who waits for a dead leader must not keep others from finding the new one.
+ * Continuously writes through a node, and records the acknowledged writes. It does not wait long for each attempt, so
+ * that a write stuck at a dead leader does not delay the detection of the new one.
  */
 final class WriteProbe implements AutoCloseable {
-    /** What the tries themselves take is taken from who is to be measured: two processors elect and are asked two hundred times a second. */
+    /**
+     * The pause between attempts. It limits the probe to 200 writes a second, since it shares the CPUs with the
+     * election being measured.
+     */
     private static final Duration PAUSE = Duration.ofMillis(5);
     private static final Duration LONGEST_WAIT = Duration.ofMillis(10);
-    /** Tries without an answer at the same time. */
+    /** The maximum number of attempts in flight. */
     private static final int MOST_OPEN = 128;
-    /** Accepted writes that are remembered: some minutes of them. */
+    /** The number of acknowledged writes to keep, which covers several minutes. */
     private static final int REMEMBERED = 65_536;
 
     private final RaftReplica replica;
@@ -35,16 +38,16 @@ final class WriteProbe implements AutoCloseable {
     private final Thread thread;
     private final AtomicInteger open = new AtomicInteger();
     private volatile boolean closed;
-    // Guarded by this: both.
+    // Both collections are guarded by this.
     private final Deque<Accepted> accepted = new ArrayDeque<>();
     private final List<Awaited> awaited = new ArrayList<>();
 
     /**
-     * An accepted write.
+     * An acknowledged write.
      *
-     * @param tried when it was tried, by the machine's monotonic clock
-     * @param at when it was accepted
-     * @param led whether the node led the group when it was tried
+     * @param tried when it was sent, by the machine's monotonic clock
+     * @param at when it was acknowledged
+     * @param led whether the node was the leader when it was sent
      */
     record Accepted(long tried, long at, boolean led) {}
 
@@ -61,7 +64,6 @@ final class WriteProbe implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("probe").daemon().unstarted(this::run);
     }
 
-    /** Begins. */
     static WriteProbe start(RaftReplica replica, TimeSource time, String key) {
         WriteProbe probe = new WriteProbe(replica, time, key);
         probe.thread.start();
@@ -69,9 +71,9 @@ final class WriteProbe implements AutoCloseable {
     }
 
     /**
-     * The first accepted write that was tried since an instant, as soon as there is one.
+     * Completes with the first acknowledged write that was sent after the given time.
      *
-     * @param led whether only writes count that were tried when this node led
+     * @param led whether to count only writes sent while this node was the leader
      */
     synchronized CompletableFuture<Accepted> first(long since, boolean led) {
         Awaited wanted = new Awaited(since, led, new CompletableFuture<>());
@@ -85,7 +87,7 @@ final class WriteProbe implements AutoCloseable {
         return wanted.found();
     }
 
-    /** The newest accepted write, of those that were tried when this node led. */
+    /** The latest acknowledged write that was sent while this node was the leader. */
     synchronized Optional<Accepted> last() {
         Iterator<Accepted> newestFirst = accepted.descendingIterator();
         while (newestFirst.hasNext()) {
@@ -104,7 +106,7 @@ final class WriteProbe implements AutoCloseable {
                 try {
                     tried.get(LONGEST_WAIT.toNanos(), TimeUnit.NANOSECONDS);
                 } catch (ExecutionException | TimeoutException e) {
-                    // Refused, or not answered yet: the next one.
+                    // The write failed or is slow, so start the next.
                 } catch (InterruptedException e) {
                     return;
                 }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Changes objects all the time, on a thread of its own. */
+/** The load generator, which continuously updates objects on its own thread. */
 final class Changes implements AutoCloseable {
     private final KubernetesClient client;
     private final Receiver receiver;
@@ -24,7 +24,7 @@ final class Changes implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("changes").daemon().unstarted(this::run);
     }
 
-    /** Makes all objects, and begins to change them. */
+    /** Creates the objects, and starts updating them. */
     static Changes begin(KubernetesClient client, Receiver receiver, ShardFaultOptions options) {
         Changes changes = new Changes(client, receiver, options);
         for (int i = 0; i < options.objects(); i++) {
@@ -51,7 +51,7 @@ final class Changes implements AutoCloseable {
                 Thread.sleep(Duration.ofSeconds(1).dividedBy(options.changes()));
             }
         } catch (InterruptedException _) {
-            // That is how it ends.
+            // close() interrupts the thread.
         } catch (RuntimeException e) {
             if (!Thread.currentThread().isInterrupted()) {
                 failure.set(e);
@@ -59,7 +59,7 @@ final class Changes implements AutoCloseable {
         }
     }
 
-    /** Makes sure that it has not ceased. */
+    /** Throws if an update has failed. */
     void requireHealthy() throws ElectionException {
         RuntimeException found = failure.get();
         if (found != null) {

@@ -14,7 +14,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/** A shard manager without an election, so that one that was replaced need not know it. Its argument is a kubeconfig. */
+/**
+ * The main class of a shard manager without leader election, so that a replaced manager does not know that it was
+ * replaced. Its argument is a kubeconfig.
+ */
 public final class ManagerProgram {
     private ManagerProgram() {}
 

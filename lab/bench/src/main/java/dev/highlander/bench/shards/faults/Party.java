@@ -26,7 +26,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** An API server in this JVM, and workers and a manager in processes of their own. */
+/**
+ * The cluster of the shard fault suite: an in-process API server, with the workers and the manager as child processes.
+ */
 final class Party implements AutoCloseable {
     static final String CONFIG = "keys";
     private static final String MAIN = "dev.highlander.app.Main";
@@ -42,10 +44,10 @@ final class Party implements AutoCloseable {
     private Optional<Child> manager = Optional.empty();
 
     /**
-     * Begins with a config and nobody.
+     * Creates the ShardConfig, without starting workers or a manager.
      *
-     * @param folder where processes log
-     * @param url what workers act upon
+     * @param folder the log directory
+     * @param url the endpoint of the workers' HTTP processor
      */
     Party(Path folder, Duration lease, String url, TimeSource time) {
         this.folder = folder;
@@ -95,7 +97,7 @@ final class Party implements AutoCloseable {
         return List.copyOf(workers.keySet());
     }
 
-    /** Ends a worker without a word, and starts another process for its shard. */
+    /** Kills a worker, and starts a new process for its shard. */
     void restart(String shard) throws IOException, InterruptedException {
         ShardInstance before = client().resources(ShardInstance.class).inNamespace("default").withName(shard).require();
         killed.add(before.getSpec().holder());
@@ -103,12 +105,12 @@ final class Party implements AutoCloseable {
         join(shard);
     }
 
-    /** Begins to end a worker in good order. */
+    /** Sends SIGTERM to a worker, without waiting. */
     void leave(String shard) throws IOException, InterruptedException {
         worker(shard).signal(Child.Signal.TERM);
     }
 
-    /** Waits for workers that were told to end. */
+    /** Waits for a terminated worker to exit. */
     void awaitGone(String shard) throws ElectionException, InterruptedException {
         try (Child gone = worker(shard)) {
             if (!gone.awaitEnd(PATIENCE)) {
@@ -118,7 +120,7 @@ final class Party implements AutoCloseable {
         workers.remove(shard);
     }
 
-    /** Another manager takes over; the one before it is killed. */
+    /** Kills the current manager, if any, and starts a new one. */
     void nextManager() throws IOException {
         manager.ifPresent(Child::killAtOnce);
         manager.ifPresent(Child::close);
@@ -126,7 +128,7 @@ final class Party implements AutoCloseable {
                 List.of(cluster.kubeconfig().toString())), folder.resolve("manager.log")));
     }
 
-    /** Ends the manager without a word; nobody is there until {@link #nextManager}. */
+    /** Kills the manager. There is none until {@link #nextManager}. */
     void killManager() {
         manager.ifPresent(Child::killAtOnce);
     }
@@ -138,10 +140,10 @@ final class Party implements AutoCloseable {
     }
 
     /**
-     * Waits until the shards are in some state.
+     * Waits until the shards satisfy a condition.
      *
-     * @param what it is, for the message if it does not come
-     * @return how long it took
+     * @param what describes the condition in the timeout message
+     * @return the time waited
      */
     Duration await(String what, Predicate<List<ShardInstance>> state) throws ElectionException, InterruptedException {
         long begin = time.nanos();
@@ -164,7 +166,7 @@ final class Party implements AutoCloseable {
         }
     }
 
-    /** Waits until so many workers own everything, and nothing changes hands. */
+    /** Waits until this many workers own the whole ring, and no move is in progress. */
     Duration awaitSettled(int owners) throws ElectionException, InterruptedException {
         return await(owners + " workers own everything", new Settled(owners, Set.copyOf(killed)));
     }

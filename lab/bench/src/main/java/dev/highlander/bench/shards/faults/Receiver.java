@@ -22,10 +22,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * What all workers act upon, and the witness of what they do: it refuses a stale epoch, and notes if two workers have one object in work at once. Thread-safe.
+ * The fenced HTTP endpoint to which all workers send their objects. It rejects stale epochs, and detects two workers
+ * processing the same object concurrently. Thread-safe.
  */
 final class Receiver implements AutoCloseable {
-    /** How long an effect takes, so that two at once would be seen. */
+    /** The simulated processing time, which makes overlaps observable. */
     private static final int WORK_MILLIS = 2;
 
     private final ObjectMapper json = new ObjectMapper();
@@ -34,18 +35,18 @@ final class Receiver implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<String, String> working = new ConcurrentHashMap<>();
-    /** For each object the version that was worked on last. */
+    /** The highest processed resourceVersion of each object. */
     private final Map<String, Long> done = new ConcurrentHashMap<>();
-    /** When an object was changed to a version that nobody has worked on yet. */
+    /** The latest unprocessed update of each object. */
     private final Map<String, Change> changes = new ConcurrentHashMap<>();
-    /** Workers that stood still: what they had under way may meet what others do since. */
+    /** Workers that were paused. Their requests in flight may legitimately overlap with their successors'. */
     private final Set<String> paused = ConcurrentHashMap.newKeySet();
-    /** All below is guarded by this. */
+    /** Guarded by this. */
     private Tally tally = new Tally(0, 0, 0, 0, List.of());
 
     private record Change(long version, long at) {}
 
-    /** What has happened since the last one was taken; the longest time in nanoseconds. */
+    /** The counts since the last {@link #take}. The longest latency is in nanoseconds. */
     record Tally(long effects, long again, long refused, long longest, List<String> doubles) {}
 
     Receiver(TimeSource time) throws IOException {
@@ -60,7 +61,7 @@ final class Receiver implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
     }
 
-    /** An object has been changed; this is its version now. */
+    /** Records an object's new resourceVersion. */
     void changed(String object, long version) {
         changes.merge(object, new Change(version, time.nanos()), (a, b) -> a.version > b.version ? a : b);
         forgetIfDone(object);
@@ -80,12 +81,12 @@ final class Receiver implements AutoCloseable {
         });
     }
 
-    /** What has been changed and not been worked on since. */
+    /** The objects whose latest update has not been processed. */
     Set<String> open() {
         return Set.copyOf(changes.keySet());
     }
 
-    /** A worker stands still from now on. */
+    /** Records that a worker is about to be paused. */
     void paused(String worker) {
         paused.add(worker);
     }

@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Whether so many workers own everything, and nothing changes hands. A process that was killed owns nothing, also while its shard still names it: nobody knows of its death before
- * its lease is over.
+ * Tests whether the expected number of workers own the whole ring, with no move in progress. A killed process does not
+ * count as an owner, although its ShardInstance names it until its lease expires.
  *
- * @param owners how many there are to be
- * @param killed the tokens of processes that were killed
+ * @param owners the expected number of owners
+ * @param killed the tokens of killed processes
  */
 record Settled(int owners, Set<String> killed) implements Predicate<List<ShardInstance>> {
     private static final long RING = HashRange.LAST + 1;

@@ -4,16 +4,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A run of the suite.
+ * The settings of the shard fault suite.
  *
- * @param faults in their order
- * @param most how many workers there are when there are many
- * @param lease how long a silent worker keeps its keys, at least a second
- * @param objects how many there are
- * @param changes how many of them change in a second
+ * @param faults the faults to inject, in order
+ * @param most the number of workers when scaled up
+ * @param lease how long a worker keeps its keys without a heartbeat; at least 1 s
+ * @param objects the number of objects
+ * @param changes updates per second
  */
 public record ShardFaultOptions(List<ShardFault> faults, int most, Duration lease, int objects, int changes) {
-    /** Copies the list. */
     public ShardFaultOptions {
         faults = List.copyOf(faults);
     }

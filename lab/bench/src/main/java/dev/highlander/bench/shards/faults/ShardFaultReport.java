@@ -8,39 +8,37 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** What came of it. */
+/** The results of the shard fault suite. */
 public record ShardFaultReport(List<Row> rows) {
     private static final int SHOWN = 20;
 
-    /** Copies the list. */
     public ShardFaultReport {
         rows = List.copyOf(rows);
     }
 
     /**
-     * One fault.
+     * The result of one fault.
      *
-     * @param settled how long until every key had its owner and none was changing hands
-     * @param effects what the receiver let happen
-     * @param again how many of them had happened before, on the same version of the object
-     * @param refused what came too late and was refused for its epoch
-     * @param longest the longest time from a change to its effect
-     * @param violations of the promises, in words
+     * @param settled the time until every key had an owner and no move was in progress
+     * @param effects the requests that the receiver accepted
+     * @param again how many of them repeated an already processed version
+     * @param refused the requests rejected for a stale epoch
+     * @param longest the maximum time from an update to its processing
+     * @param violations descriptions of the violated guarantees
      */
     public record Row(ShardFault fault, Duration settled, long effects, long again, long refused, Duration longest,
             List<String> violations) {
-        /** Copies the list. */
         public Row {
             violations = List.copyOf(violations);
         }
     }
 
-    /** Whether nothing was worked on by two at once, and nothing was forgotten. */
+    /** Whether no object was processed by two workers at once, and no update was missed. */
     public boolean isClean() {
         return rows.stream().allMatch(row -> row.violations.isEmpty());
     }
 
-    /** For people. */
+    /** Formats the report as a text table. */
     public String table() {
         StringBuilder text = new StringBuilder("%-40s %10s %9s %7s %9s %12s %11s%n".formatted("fault", "settled ms",
                 "effects", "again", "refused", "longest ms", "violations"));
@@ -58,7 +56,7 @@ public record ShardFaultReport(List<Row> rows) {
         return text.append(System.lineSeparator()).toString();
     }
 
-    /** For programs. */
+    /** Formats the report as JSON. */
     public String json() {
         ObjectMapper json = new ObjectMapper();
         ObjectNode root = json.createObjectNode().put("clean", isClean());

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Does one fault after the other to the same workers, while objects change all the time. */
+/** Injects the selected faults sequentially into one set of shard workers, while objects are continuously updated. */
 public final class ShardFaultSuite {
     private static final Duration LONGEST_WAY = Duration.ofMinutes(2);
     private static final Duration LOOK = Duration.ofMillis(20);
@@ -27,10 +27,10 @@ public final class ShardFaultSuite {
     private int named;
 
     /**
-     * A run.
+     * Creates the suite.
      *
-     * @param folder where processes log
-     * @param progress told in a line what happens
+     * @param folder the log directory
+     * @param progress receives progress messages
      */
     public ShardFaultSuite(ShardFaultOptions options, Path folder, TimeSource time, Consumer<String> progress) {
         this.options = options;
@@ -40,9 +40,9 @@ public final class ShardFaultSuite {
     }
 
     /**
-     * Runs it.
+     * Runs the suite.
      *
-     * @throws ElectionException a process did not do its part
+     * @throws ElectionException if a process exits unexpectedly or a wait times out
      */
     public ShardFaultReport run() throws ElectionException, IOException, InterruptedException {
         List<ShardFaultReport.Row> rows = new ArrayList<>();
@@ -92,7 +92,7 @@ public final class ShardFaultSuite {
                 Duration.ofNanos(tally.longest()), violations);
     }
 
-    /** Waits until all that had been changed by now is done; returns what was forgotten. */
+    /** Waits until all updates so far are processed. Returns a violation for each that is not. */
     private List<String> awaitDone(Receiver receiver) throws InterruptedException {
         List<String> open = List.copyOf(receiver.open());
         long begin = time.nanos();
@@ -106,7 +106,7 @@ public final class ShardFaultSuite {
         return open.stream().map(object -> object + " was changed and is not worked on").toList();
     }
 
-    /** Returns how many workers there are afterwards. */
+    /** Injects a fault, and returns the number of workers afterwards. */
     private int happen(ShardFault fault, Party party, Receiver receiver)
             throws ElectionException, IOException, InterruptedException {
         String first = party.workers().getFirst();
@@ -156,7 +156,10 @@ public final class ShardFaultSuite {
         };
     }
 
-    /** A worker joins, and its manager dies on the way; another comes, and then the worker leaves again. */
+    /**
+     * Adds a worker, and kills the manager at the given step of the move. A new manager finishes it, and the worker
+     * then leaves.
+     */
     private int killManager(Party party, Predicate<List<ShardInstance>> step)
             throws ElectionException, IOException, InterruptedException {
         String joined = join(party);

@@ -1,8 +1,7 @@
 /**
- * The shards' fault suite: real worker and manager processes are killed, stopped, drained and multiplied while objects change, and a receiver that all workers send to
- * sees whether anything is worked on by two at once, or not at all.
- *
- * <p>In: faults. Out: a {@link dev.highlander.bench.shards.faults.ShardFaultReport}.
+ * The shard fault suite. Real worker and manager processes are killed, paused, drained and scaled while objects change.
+ * A receiver detects objects that two workers process at once, or that none processes. The result is a {@link
+ * dev.highlander.bench.shards.faults.ShardFaultReport}.
  */
 @NullMarked
 package dev.highlander.bench.shards.faults;
