@@ -31,7 +31,7 @@ record ModuleGraph(List<String> all, List<String> shipped) {
         poms.forEach((folder, pom) -> {
             for (Element dependency : descendants(pom, "dependency")) {
                 String target = folders.get(child(dependency, "artifactId"));
-                // Not those that are only managed, or belong to a plugin.
+                // Skip managed dependencies and those of plugins.
                 if (target != null && dependency.getParentNode().getParentNode().equals(pom)) {
                     all.add(folder + " -> " + target);
                     if (!child(dependency, "scope").equals("test")) {

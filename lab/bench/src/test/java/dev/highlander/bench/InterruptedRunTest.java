@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** A run in a process of its own that is told to end. */
+/** Tests a benchmark process that is terminated during a run. */
 @Tag("long")
 class InterruptedRunTest {
     @TempDir
@@ -45,14 +45,14 @@ class InterruptedRunTest {
         }
     }
 
-    /** Starts something again and again, as a run does, and hears at some time that nothing may be started any more. */
+    /** Keeps registering cleanup actions, as a benchmark does, until shutdown rejects them. */
     @Command
     static final class Endless implements Runnable {
         @CommandLine.Spec
         @SuppressWarnings("NullAway.Init") // picocli sets it before it runs
         CommandLine.Model.CommandSpec spec;
 
-        /** The process. */
+        /** The child process's entry point. */
         public static void main(String[] arguments) {
             System.exit(new CommandLine(new Endless()).execute());
         }

@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program in another language that uses its client library, and what it needs to run.
+ * A test program for another language's Kubernetes client library.
  *
- * @param language what it is written in
- * @param file its name among the resources
- * @param interpreters what may run it, the first that has the library does
- * @param probe arguments with which an interpreter succeeds only if the library is there
- * @param need what to install to have it
+ * @param language the language
+ * @param file its resource name
+ * @param interpreters the candidate interpreters; the first that has the library is used
+ * @param probe arguments with which an interpreter succeeds only if the library is installed
+ * @param need what to install if it is missing
  */
 record ClientScript(String language, String file, List<String> interpreters, List<String> probe, String need) {
     private static final int SECONDS = 120;
@@ -34,9 +34,9 @@ record ClientScript(String language, String file, List<String> interpreters, Lis
             "node 20, npm and its registry, for @kubernetes/client-node");
 
     /**
-     * Installs what npm can install, and copies the program.
+     * Installs any npm dependencies, and copies the program.
      *
-     * @param folder takes both
+     * @param folder the destination of both
      */
     void prepare(Path folder) throws IOException, InterruptedException {
         copy(file, folder);
@@ -52,7 +52,7 @@ record ClientScript(String language, String file, List<String> interpreters, Lis
         }
     }
 
-    /** What can run it here; empty if nothing has the library. */
+    /** The first interpreter that has the library, if any. */
     Optional<String> interpreter(Path folder) {
         return interpreters.stream().filter(interpreter -> {
             List<String> command = new ArrayList<>(List.of(interpreter));
@@ -79,10 +79,10 @@ record ClientScript(String language, String file, List<String> interpreters, Lis
     }
 
     /**
-     * Runs it to its end.
+     * Runs the program and waits for it.
      *
-     * @param namespace a name that is free, for its namespace and the group of its own kinds
-     * @return what it said, its errors behind everything else
+     * @param namespace an unused name for its namespace and its CRDs' API group
+     * @return its standard output, followed by its standard error
      */
     String run(String interpreter, Path folder, Path kubeconfig, String namespace) {
         try {

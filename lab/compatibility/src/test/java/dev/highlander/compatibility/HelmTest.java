@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The real Helm, as a library, with a chart that has a kind of its own, hooks and a test. */
+/** Runs Helm, as a library, with a chart that has a CRD, hooks and a test. */
 @Timeout(120)
 @ExtendWith(SharedCluster.class)
 @Tag("long")

@@ -58,7 +58,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** {@code io.kubernetes:client-java}, with its informers, elections, generic and dynamic clients. */
 @Timeout(120)
 @ExtendWith(SharedCluster.class)
-@SuppressWarnings("NullAway") // that client declares that whatever it reads may be missing
+@SuppressWarnings("NullAway") // this client declares every field as nullable
 @Tag("long")
 class OfficialJavaClientTest {
     private final RunningCluster cluster;

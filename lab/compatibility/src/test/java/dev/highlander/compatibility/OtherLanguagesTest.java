@@ -22,15 +22,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * Client libraries of other languages do what their users do with them.
- *
- * <p>Where a library is missing, its tests are skipped.
- */
+/** Runs typical operations with other languages' client libraries. A missing library's tests are skipped. */
 @ExtendWith(SharedCluster.class)
 @Tag("long")
 class OtherLanguagesTest {
-    /** Survives the tests: npm's packages are fetched once. */
+    /** Kept between runs, so that npm packages are downloaded only once. */
     private static final Path FOLDER = Path.of("target/clients");
 
     private final RunningCluster cluster;

@@ -7,20 +7,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a program reports in the Test Anything Protocol.
+ * A program's parsed output in the Test Anything Protocol (TAP).
  *
- * @param results what it tried, in order
- * @param whole whether it came to its end: the plan, which it says last, has all results
- * @param rest what it said after the last result
+ * @param results the test results, in order
+ * @param whole whether the final plan line matches the number of results
+ * @param rest the output after the last result
  */
 record Report(List<Result> results, boolean whole, String rest) {
     private static final Pattern RESULT = Pattern.compile("(not )?ok \\d+ - (.*?)(?: # SKIP (.*))?");
 
     /**
-     * One thing that was tried.
+     * One test's result.
      *
-     * @param missing what this machine lacks for it, or null if it could be tried
-     * @param details why it failed
+     * @param missing the missing prerequisite if it was skipped; otherwise null
+     * @param details the failure's details
      */
     record Result(String name, boolean good, @Nullable String missing, String details) {}
 

@@ -20,7 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** {@code highlander up} in a JVM of its own, as users start it; all that is known of it is its kubeconfig. */
+/** {@code highlander up} in a separate JVM, accessed only through its kubeconfig. */
 public final class RunningCluster implements AutoCloseable {
     private static final Duration BOUND = Duration.ofMinutes(1);
     private static final Pattern KUBECONFIG = Pattern.compile("kubeconfig +(\\S+)");
@@ -43,9 +43,9 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     /**
-     * Starts it on free ports.
+     * Starts the cluster on free ports.
      *
-     * @param folder where its configuration and its words are kept
+     * @param folder the directory for its configuration and log
      */
     static RunningCluster start(Path folder) throws IOException {
         Path configuration = Files.writeString(folder.resolve("highlander.yaml"), NO_WORKLOADS);
@@ -67,7 +67,7 @@ public final class RunningCluster implements AutoCloseable {
         }
     }
 
-    /** An administrator's. */
+    /** The administrator's kubeconfig. */
     public Path kubeconfig() {
         return kubeconfig;
     }
@@ -78,9 +78,9 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     /**
-     * Another one, which the caller closes.
+     * Creates another client, which the caller closes.
      *
-     * @param namespace where it works unless told otherwise; null: in {@code default}
+     * @param namespace its default namespace; null for {@code default}
      */
     public KubernetesClient client(@Nullable String namespace) {
         Config config = Config.fromKubeconfig(kubeconfig.toFile());

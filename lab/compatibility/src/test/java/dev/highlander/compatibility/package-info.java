@@ -1,7 +1,6 @@
 /**
- * Software written for Kubernetes, unchanged, on the cluster that {@code highlander up} starts.
- *
- * <p>In come client libraries and operators as their users have them; out comes whether each does what its authors promise.
+ * Compatibility tests that run unmodified Kubernetes client libraries, operators and tools against
+ * {@code highlander up}.
  */
 @NullMarked
 package dev.highlander.compatibility;

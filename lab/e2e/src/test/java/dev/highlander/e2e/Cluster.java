@@ -40,12 +40,12 @@ final class Cluster {
         this.existing = existing;
     }
 
-    /** Whether it was given by {@code scripts/e2e --cluster}, so that it may hold objects of others. */
+    /** Whether this is an existing cluster from {@code scripts/e2e --cluster}, which may contain unrelated objects. */
     boolean isExisting() {
         return existing;
     }
 
-    /** Kubernetes has them from 1.30. */
+    /** Whether ValidatingAdmissionPolicies are available, as they are from Kubernetes 1.30. */
     boolean hasAdmissionPolicies() {
         return client.getApiResources("admissionregistration.k8s.io/v1").getResources().stream()
                 .anyMatch(resource -> resource.getKind().equals("ValidatingAdmissionPolicy"));

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program that has run to its end.
+ * The result of a finished program.
  *
  * @param output its standard output
  * @param errors its standard error

@@ -73,7 +73,7 @@ final class EndToEnd implements ParameterResolver, BeforeEachCallback, AfterTest
             }
             Cluster cluster = new Cluster(Path.of(folder), Boolean.getBoolean("e2e.existing"));
             if (!cluster.isExisting()) {
-                cluster.reset(); // one that was kept has the last run's objects
+                cluster.reset(); // a reused cluster still has the last run's objects
             }
             return cluster;
         }, Cluster.class);

@@ -162,7 +162,7 @@ class GuardPolicyTest {
         return cluster.kubectl("create token " + account + " -n " + namespace.name(), options).strip();
     }
 
-    /** As the kubelet gives it to the pod. */
+    /** A bound token, as the kubelet would request for the pod. */
     private String podToken(String app) {
         return token("default", "--bound-object-kind=Pod", "--bound-object-name=" + pod(app));
     }

@@ -19,7 +19,7 @@ class ReleasedInjectTest {
     private static final Path MANIFEST = Path.of("lab/e2e/src/test/resources/injected-by-0.2.0.yaml");
     private static final String IMAGE_0_3_0 = "k8-highlander:released-5f4ff3f0";
 
-    /** Of 0.2.0, with probes and a hook, in which only the image is new. */
+    /** Uses a 0.2.0 manifest with probes and a hook, changing only its image. */
     @Test
     @Tag(EndToEnd.CORE)
     void itsHolderServesAndHandsOverToItsStandby(Cluster cluster) throws IOException {

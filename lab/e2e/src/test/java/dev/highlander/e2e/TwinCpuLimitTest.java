@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The gate shares the program's CPU limit, and must not lose a healthy program's lease when it gets no turn. */
+/** The gate shares the program's CPU limit, and must not lose a healthy program's lease while it is throttled. */
 @ExtendWith(EndToEnd.class)
 class TwinCpuLimitTest {
     private static final Duration THREE_LEASES = Duration.ofSeconds(45);

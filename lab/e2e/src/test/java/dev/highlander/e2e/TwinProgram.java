@@ -29,14 +29,14 @@ enum TwinProgram {
     static final Path JDK = Path.of(System.getProperty("java.home"));
     /** SIGKILL and SIGSTOP; SIGCHLD, which a shell does not report; and the two that the C library reserves. */
     private static final Set<Integer> NOT_TRAPPED = Set.of(9, 17, 19, 32, 33);
-    /** Those of faults, and SIGTTIN and SIGTTOU. */
+    /** The synchronous fault signals, and SIGTTIN and SIGTTOU. */
     private static final Set<Integer> NOT_FORWARDED_BY_TINI = Set.of(4, 5, 6, 7, 8, 11, 21, 22, 31);
     private static final Set<TwinProgram> LOADED = ConcurrentHashMap.newKeySet();
 
     final String stopSignal;
-    /** After its stop signal. */
+    /** The expected exit code after its stop signal. */
     final int exitCode;
-    /** In its log, once it serves. */
+    /** The text that it logs once it is serving. */
     final String readyText;
     /** What its log says of signals and of its stop. */
     final Pattern reactions;

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** The label's webhooks of one release. */
 record Webhooks(Release release) {
-    /** Of both configurations. */
+    /** The name of both webhook configurations. */
     String name() {
         return release.name() + "-webhook." + release.controllers().namespace() + ".highlander.plexobject.io";
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What is promised of workloads, judged by a real kubelet and Kubernetes' own controllers. */
+/** Tests the workloads' guarantees with a real kubelet and Kubernetes' own controllers. */
 @ExtendWith(EndToEnd.class)
 @Execution(ExecutionMode.SAME_THREAD)
 class WorkloadBehaviourTest {

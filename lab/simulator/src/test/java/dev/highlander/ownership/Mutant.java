@@ -10,11 +10,13 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The real elector and store with one rule broken: mistakes that others have made. Each names the promises it can break. */
+/**
+ * Mutants of the production elector and store, each with one known kind of bug, and the invariants that it can violate.
+ */
 // The fields are stateless functions and an immutable set, which the checker cannot see.
 @SuppressWarnings("ImmutableEnumChecker")
 public enum Mutant implements Candidates {
-    /** The deadline is counted from when the answer was heard: late answers make it too late. */
+    /** The deadline is counted from the response instead of the request, so a slow response extends it too far. */
     DEADLINE_FROM_THE_REPLY(Rules.of((config, random) -> new ElectorRules(config, random) {
         @Override
         long deadline(long sent, long heard) {
@@ -22,7 +24,7 @@ public enum Mutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** The two clocks are taken to run at the same rate. */
+    /** Clock drift is ignored. */
     NO_DRIFT_BOUND(Rules.of((config, random) -> new ElectorRules(config, random) {
         @Override
         long deadline(long sent, long heard) {
@@ -30,7 +32,7 @@ public enum Mutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** Owner until somebody says otherwise: {@code isLeader()} is a flag. */
+    /** Ownership has no deadline: {@code isLeader()} is a plain flag. */
     NO_DEADLINE(Rules.of((config, random) -> new ElectorRules(config, random) {
         @Override
         long deadline(long sent, long heard) {
@@ -38,7 +40,7 @@ public enum Mutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.STOPS, Rule.NO_FALSE_ALARM),
 
-    /** The new owner acts before it has shown its epoch to the target. */
+    /** The new owner acts before it has raised the target's fence. */
     FENCE_NOT_RAISED(Rules.of((config, random) -> new ElectorRules(config, random) {
         @Override
         boolean raisesFence() {
@@ -47,8 +49,8 @@ public enum Mutant implements Candidates {
     }), Rule.STALE_IS_REFUSED, Rule.EPOCHS_GROW),
 
     /**
-     * An owner that its target refuses goes on as if nothing had happened. Matters where a server can take over that has forgotten a
-     * successor, but not the owner.
+     * An owner ignores the target's rejection. This matters after a failover to a server that has the owner's grant but
+     * not its successor's.
      */
     REFUSAL_IGNORED(Rules.of((config, random) -> new ElectorRules(config, random) {
         @Override
@@ -65,7 +67,7 @@ public enum Mutant implements Candidates {
         }
     }), Rule.FORGOTTEN_OWNER_IS_WAITED_OUT),
 
-    /** It waits for an operator instead. */
+    /** An elector that detects data loss waits for an operator forever. */
     LOST_DATA_NEVER_RECOVERED(Rules.of((config, random) -> new ElectorRules(config, random) {
         @Override
         long forgottenLeaseTime() {
@@ -73,12 +75,16 @@ public enum Mutant implements Candidates {
         }
     }), Rule.SOMEBODY_OWNS),
 
-    /** The target remembers an epoch but not whose it was, so two whom a store that lost data gave the same one both pass. */
+    /**
+     * The fence stores the epoch without its holder, so it accepts two holders that got the same epoch after data loss.
+     */
     FENCE_KNOWS_NO_HOLDER((config, around, listener) -> Elector.start(config,
             around.withFence((lease, _, epoch) -> around.fence().raise(lease, HolderId.of("anybody", "0"), epoch)),
             listener), Rule.EPOCHS_GROW),
 
-    /** A holder is known by its configured name alone, also to another process or an earlier life of the same. */
+    /**
+     * A holder is identified only by its configured name, which another process or an earlier incarnation may share.
+     */
     NAME_IS_TOKEN(Rules.of((config, random) -> new ElectorRules(config, random) {
         @Override
         HolderId claim(int number) {
@@ -86,7 +92,7 @@ public enum Mutant implements Candidates {
         }
     }), Rule.EPOCHS_GROW, Rule.SOMEBODY_OWNS, Rule.NO_FALSE_ALARM),
 
-    /** All claims of one elector carry the same token, so an old one is taken for a new one. */
+    /** All claims of one elector share a token, so an old claim is mistaken for a new one. */
     ONE_TOKEN_FOR_EVER(Rules.of((config, random) -> new ElectorRules(config, random) {
         @Override
         HolderId claim(int number) {
@@ -94,7 +100,7 @@ public enum Mutant implements Candidates {
         }
     }), Rule.EPOCHS_GROW, Rule.SOMEBODY_OWNS, Rule.NO_FALSE_ALARM),
 
-    /** Renewed only when it is nearly over, so that any delay is a change of owner. */
+    /** The lease is renewed just before it expires, so any delay loses it. */
     RENEWED_AT_THE_LAST_MOMENT(Rules.of((config, random) -> new ElectorRules(config, random) {
         @Override
         long renewAt(long sent) {
@@ -102,7 +108,7 @@ public enum Mutant implements Candidates {
         }
     }), Rule.OWNER_STAYS, Rule.SOMEBODY_OWNS),
 
-    /** Waits to be woken; wake-ups may be lost. */
+    /** A candidate relies on notifications, which may be lost, and never polls. */
     NO_POLL(Rules.of((config, random) -> new ElectorRules(config, random) {
         @Override
         long pollDelay(long remaining) {
@@ -125,7 +131,7 @@ public enum Mutant implements Candidates {
         }
     }), Rule.TOLD_IN_PAIRS),
 
-    /** Release frees the lease, whoever has it by now. */
+    /** A release frees the lease without checking its current holder. */
     RELEASE_OF_A_SUCCESSORS_LEASE(() -> new LeaseTable() {
         @Override
         LeaseAnswer release(Row row, LeaseRequest.Release request, long now) {
@@ -135,7 +141,7 @@ public enum Mutant implements Candidates {
         }
     }, Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** A second try of the same claim is granted, but the lease ends when the first would have. */
+    /** A retried acquisition is granted without extending the lease. */
     SECOND_TRY_DOES_NOT_PROLONG(() -> new LeaseTable() {
         @Override
         LeaseAnswer acquire(Row row, LeaseRequest.Acquire request, long now) {
@@ -159,7 +165,7 @@ public enum Mutant implements Candidates {
         }
     }, Rule.EPOCHS_GROW),
 
-    /** Expiry is judged by somebody whose clock is ahead by a tenth of the time to live. */
+    /** Expiry uses a clock that is ahead by a tenth of the TTL. */
     EXPIRY_BY_ANOTHER_CLOCK(() -> new LeaseTable() {
         @Override
         LeaseAnswer acquire(Row row, LeaseRequest.Acquire request, long now) {
@@ -185,12 +191,12 @@ public enum Mutant implements Candidates {
         this.breaks = Set.of(breaks);
     }
 
-    /** The promises that this mistake can break. */
+    /** The invariants that this bug can violate. */
     public Set<Rule> breaks() {
         return breaks;
     }
 
-    /** Whether it can do harm over a store: of those that belong to one, and of those of the elector. */
+    /** Whether this bug is detectable on the given store. */
     public boolean matters(StoreKind store) {
         if (this == REFUSAL_IGNORED) {
             return store == StoreKind.REDIS || store == StoreKind.POSTGRES;
@@ -199,7 +205,7 @@ public enum Mutant implements Candidates {
             return store == StoreKind.MEMORY || store == StoreKind.REDIS || store == StoreKind.KUBERNETES;
         }
         if (this == DEADLINE_FROM_THE_REPLY && store == StoreKind.RAFT) {
-            // Where the owner is who leads, answers hardly travel: it takes more seeds than a test has.
+            // On the Raft leader, responses are local and fast, so finding this would take too many seeds.
             return false;
         }
         return store == StoreKind.MEMORY || !electors.equals(Candidates.REAL);
@@ -215,7 +221,7 @@ public enum Mutant implements Candidates {
         return tables.get();
     }
 
-    /** Electors with other rules. */
+    /** Creates electors with modified rules. */
     private interface Rules {
         static Candidates of(BiFunction<ElectorConfig, RandomGenerator, ElectorRules> rules) {
             return (config, around, listener) -> Elector.start(

@@ -1,4 +1,4 @@
-/** Electors and stores with one rule broken each; in the core's package, because that is where the rules can be reached. */
+/** Mutants of the elector and store. They share the core's package to access its package-private rules. */
 @NullMarked
 package dev.highlander.ownership;
 

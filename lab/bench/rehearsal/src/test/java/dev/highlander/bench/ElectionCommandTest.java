@@ -49,7 +49,7 @@ class ElectionCommandTest {
         assertThat(err.toString()).contains(told).doesNotContain("secret");
     }
 
-    /** A real run, with a process that holds leases in its own memory. */
+    /** Runs the command with a holder process on an in-process store. */
     @Test
     void memoryIsMeasured(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("result.json");

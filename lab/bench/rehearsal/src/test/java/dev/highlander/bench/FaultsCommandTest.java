@@ -16,7 +16,7 @@ class FaultsCommandTest {
     private int run(String... arguments) {
         return new CommandLine(new FaultsCommand()).setOut(new PrintWriter(out)).setErr(new PrintWriter(err))
                 .setParameterExceptionHandler((mistake, _) -> {
-                    // As the app does: without the usage, whose examples have a password.
+                    // Omit the usage text, as the CLI does, since its examples contain a password.
                     err.write(String.valueOf(mistake.getMessage()));
                     return CommandLine.ExitCode.USAGE;
                 }).execute(arguments);

@@ -43,7 +43,7 @@ class RaftCommandTest {
         assertThat(err.toString()).contains(told);
     }
 
-    /** A real run: three processes, one planned transfer. */
+    /** Runs the command with three node processes and one leadership transfer. */
     @Test
     void aTransferIsMeasured(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("result.json");

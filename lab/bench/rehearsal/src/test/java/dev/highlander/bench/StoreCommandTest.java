@@ -34,7 +34,7 @@ class StoreCommandTest {
         assertThat(err.toString()).contains(told);
     }
 
-    /** A real run: the journal in any case, the others where their servers are installed. */
+    /** Runs the command on the journal, and on the other stores if their servers are installed. */
     @Test
     void whatCanBeHadIsMeasuredAndTheRestIsNamed(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("result.json");

@@ -31,7 +31,8 @@ class ExerciseTest {
             Exercise.run(server.kubeconfig(), time, Duration.ofMillis(10));
 
             byte[] after = list(target);
-            // 200 objects to get, as many to list and to update, each made and deleted: the server's count has gone on.
+            // The get, list and update phases each create and delete their objects, which advances the server's
+            // revision.
             assertThat(Long.parseLong(Scripts.revision(after, after.length)))
                     .isGreaterThan(Long.parseLong(before) + 1_000);
             assertThat(new String(after, StandardCharsets.UTF_8)).contains("\"items\":[]");

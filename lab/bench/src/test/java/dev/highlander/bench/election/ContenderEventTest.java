@@ -7,7 +7,7 @@ import dev.highlander.ownership.LeaseName;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** How contenders are told what to do, and how they tell what they did. */
+/** Tests the encoding of a contender's options and events. */
 class ContenderEventTest {
     @Test
     void anEventIsALine() {

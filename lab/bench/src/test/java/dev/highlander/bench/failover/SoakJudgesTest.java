@@ -24,7 +24,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each judge of the soak passes a correct history, and finds a planted violation. */
+/** Each soak check must pass a correct history, and find a planted violation. */
 class SoakJudgesTest {
     private static final Reported IN_A = new Reported("a", true, true);
     private static final Actual RUNS_IN_A = new Actual("a", false, true);

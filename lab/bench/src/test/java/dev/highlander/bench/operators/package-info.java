@@ -1,4 +1,4 @@
-/** Tests of the witness that judges replicas. */
+/** Tests the operators benchmark's detection of overlaps and waits. */
 @NullMarked
 package dev.highlander.bench.operators;
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What is published of each algorithm holds for how it is written here, or the comparison would be worth nothing. */
+/** Verifies that each implementation has its algorithm's published properties, so that the comparison is fair. */
 class AlgorithmTest {
     private static final int WORKERS = 20;
     private static final long[] KEYS = new SplittableRandom(7).longs(100_000).toArray();

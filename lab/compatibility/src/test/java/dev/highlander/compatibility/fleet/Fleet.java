@@ -6,11 +6,11 @@ import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
 import java.util.List;
 
-/** Some ships, and perhaps a harbour. */
+/** A test custom resource with a variable number of ships and an optional harbour. */
 @Group("sea.example.com")
 @Version("v1")
 public class Fleet extends CustomResource<Fleet.Spec, Fleet.Status> implements Namespaced {
-    /** What is wanted. */
+    /** The desired state. */
     public static class Spec {
         /** The ships' names. */
         public List<String> ships = List.of();
@@ -18,11 +18,11 @@ public class Fleet extends CustomResource<Fleet.Spec, Fleet.Status> implements N
         public boolean harbour;
     }
 
-    /** What is there. */
+    /** The observed state. */
     public static class Status {
         /** How many ships there are. */
         public int ships;
-        /** Which operator looks after them. */
+        /** The operator replica that reconciled the fleet. */
         public String admiral = "";
     }
 }

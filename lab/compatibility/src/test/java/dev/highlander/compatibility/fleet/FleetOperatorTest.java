@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Two operators of Java Operator SDK, of which one acts. */
+/** Runs two Java Operator SDK replicas with leader election. */
 @Timeout(120)
 @ExtendWith(SharedCluster.class)
 @Tag("long")

@@ -15,7 +15,7 @@ import io.javaoperatorsdk.operator.processing.dependent.workflow.WorkflowBuilder
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import java.util.List;
 
-/** Keeps fleets, by a workflow that it runs itself. */
+/** Reconciles fleets with an explicitly invoked workflow. */
 @ControllerConfiguration(name = "fleet")
 public class FleetReconciler implements Reconciler<Fleet>, Cleaner<Fleet> {
     private final String admiral;
@@ -25,7 +25,7 @@ public class FleetReconciler implements Reconciler<Fleet>, Cleaner<Fleet> {
             .addDependentResourceAndConfigure(harbour).dependsOn(ships)
             .withReconcilePrecondition(new Harbour.Wanted()).build();
 
-    /** With the name of the operator that it is part of. */
+    /** Creates the reconciler of a named operator replica. */
     FleetReconciler(String admiral) {
         this.admiral = admiral;
     }

@@ -7,7 +7,7 @@ import io.javaoperatorsdk.operator.api.reconciler.dependent.DependentResource;
 import io.javaoperatorsdk.operator.processing.dependent.kubernetes.CRUDKubernetesDependentResource;
 import io.javaoperatorsdk.operator.processing.dependent.workflow.Condition;
 
-/** The account of a fleet that has a harbour. */
+/** The dependent ServiceAccount of a fleet that has a harbour. */
 public class Harbour extends CRUDKubernetesDependentResource<ServiceAccount, Fleet> {
     @Override
     protected ServiceAccount desired(Fleet fleet, Context<Fleet> context) {
@@ -15,7 +15,7 @@ public class Harbour extends CRUDKubernetesDependentResource<ServiceAccount, Fle
                 .withNamespace(fleet.getMetadata().getNamespace()).endMetadata().build();
     }
 
-    /** Whether the fleet is to have one. */
+    /** The condition for creating the harbour. */
     static class Wanted implements Condition<ServiceAccount, Fleet> {
         @Override
         public boolean isMet(DependentResource<ServiceAccount, Fleet> harbour, Fleet fleet, Context<Fleet> context) {

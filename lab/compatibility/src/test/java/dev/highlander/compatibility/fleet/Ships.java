@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** One config map a ship. */
+/** A bulk dependent resource with one ConfigMap per ship. */
 public class Ships extends KubernetesDependentResource<ConfigMap, Fleet>
         implements
             CRUDKubernetesBulkDependentResource<ConfigMap, Fleet>,

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
-/** One replica as a process. Arguments: kubeconfig, namespace, its name. */
+/** The main class of one replica. Its arguments are the kubeconfig, the namespace and its name. */
 public final class RoundsOperator {
     private RoundsOperator() {}
 

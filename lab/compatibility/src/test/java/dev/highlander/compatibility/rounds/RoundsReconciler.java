@@ -10,14 +10,14 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import java.time.Duration;
 import java.time.InstantSource;
 
-/** Answers objects, and knows nothing of other replicas. */
+/** A plain reconciler that is unaware of sharding. */
 @ControllerConfiguration(informer = @Informer(labelSelector = Rounds.LABEL + "=" + Rounds.VALUE))
 public class RoundsReconciler implements Reconciler<ConfigMap> {
     private static final Duration LASTING = Duration.ofMillis(50);
 
     private final String replica;
 
-    /** With the name that it leaves behind. */
+    /** Creates a reconciler that records the given replica name on each object. */
     RoundsReconciler(String replica) {
         this.replica = replica;
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas that are processes, so that they can be killed and stood still in the middle of what they do. */
+/** Runs sharded replicas as processes, so that they can be killed and paused during a reconciliation. */
 @Timeout(300)
 @ExtendWith(SharedCluster.class)
 @Tag("long")
@@ -45,7 +45,7 @@ class ShardedOperatorTest {
     private final String here;
     private final Witness witness = new Witness();
     private final Map<String, Child> replicas = new ConcurrentHashMap<>();
-    /** Who has done something since this was last cleared. */
+    /** The replicas that have reconciled an object since this set was cleared. */
     private final Set<String> active = ConcurrentHashMap.newKeySet();
 
     ShardedOperatorTest(RunningCluster cluster) {
@@ -82,7 +82,7 @@ class ShardedOperatorTest {
         return Objects.requireNonNull(replicas.get(name), name);
     }
 
-    /** All objects are changed, and these replicas, and no others, answer them all. */
+    /** Updates all objects, and checks that exactly these replicas reconcile them. */
     private void allAnsweredBy(Changes changes, String... names) {
         eventuallyIgnoringExceptions(() -> {
             assertThat(owners()).containsExactlyInAnyOrder(names);
@@ -91,7 +91,7 @@ class ShardedOperatorTest {
             assertThat(active).as("%s", replicas.values().stream().map(Child::lastWords).toList())
                     .containsExactlyInAnyOrder(names);
         });
-        // Later ones are always under way.
+        // Later updates are always in flight.
         long until = InstantSource.system().millis();
         eventuallyIgnoringExceptions(() -> assertThat(witness.waits(0, until, 0).unanswered()).isZero());
     }
@@ -121,7 +121,7 @@ class ShardedOperatorTest {
             replica("b").kill();
             allAnsweredBy(changes, "a", "c");
 
-            // Told to stop, it lets others take over first.
+            // On a graceful stop, a replica hands over its keys first.
             replica("c").signal(Child.Signal.TERM);
             assertThat(replica("c").awaitEnd(Duration.ofSeconds(60))).isTrue();
             assertThat(owners()).containsExactly("a");

@@ -1,4 +1,4 @@
-/** An operator of Java Operator SDK of which all replicas act, while they are added, stopped and killed. */
+/** Tests a sharded Java Operator SDK operator while replicas are added, paused and killed. */
 @NullMarked
 package dev.highlander.compatibility.rounds;
 

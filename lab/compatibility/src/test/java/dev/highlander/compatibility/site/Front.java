@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.processing.dependent.kubernetes.CRUDKubernetesDependentResource;
 
-/** One address for all servers. */
+/** The site's dependent Service. */
 public class Front extends CRUDKubernetesDependentResource<Service, Site> {
     @Override
     protected Service desired(Site site, Context<Site> context) {

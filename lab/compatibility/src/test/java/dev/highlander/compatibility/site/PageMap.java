@@ -7,7 +7,7 @@ import io.javaoperatorsdk.operator.processing.dependent.kubernetes.BooleanWithUn
 import io.javaoperatorsdk.operator.processing.dependent.kubernetes.CRUDKubernetesDependentResource;
 import io.javaoperatorsdk.operator.processing.dependent.kubernetes.KubernetesDependent;
 
-/** The page's text. */
+/** The dependent ConfigMap with the page's text. */
 @KubernetesDependent(useSSA = BooleanWithUndefined.TRUE)
 public class PageMap extends CRUDKubernetesDependentResource<ConfigMap, Site> {
     @Override

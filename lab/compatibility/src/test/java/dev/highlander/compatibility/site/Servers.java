@@ -9,7 +9,7 @@ import io.javaoperatorsdk.operator.processing.dependent.kubernetes.CRUDKubernete
 import io.javaoperatorsdk.operator.processing.dependent.workflow.Condition;
 import java.util.Map;
 
-/** The servers; they begin anew when the site's secret changes. */
+/** The site's dependent Deployment, which rolls when the site's Secret changes. */
 public class Servers extends CRUDKubernetesDependentResource<Deployment, Site> {
     static final String SECRET = "web.example.com/secret-version";
 
@@ -29,7 +29,7 @@ public class Servers extends CRUDKubernetesDependentResource<Deployment, Site> {
                 .endResources().endContainer().endSpec().endTemplate().endSpec().build();
     }
 
-    /** Whether all servers that are wanted are ready. */
+    /** Whether all desired replicas are ready. */
     public static class Ready implements Condition<Deployment, Site> {
         @Override
         public boolean isMet(DependentResource<Deployment, Site> servers, Site site, Context<Site> context) {

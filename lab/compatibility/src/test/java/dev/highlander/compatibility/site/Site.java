@@ -6,11 +6,11 @@ import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
 import org.jspecify.annotations.Nullable;
 
-/** A page that some servers show. */
+/** A test custom resource for a web page and its servers. */
 @Group("web.example.com")
 @Version("v1")
 public class Site extends CustomResource<Site.Spec, Site.Status> implements Namespaced {
-    /** What is wanted. */
+    /** The desired state. */
     public static class Spec {
         /** What the page says. */
         public String text = "";
@@ -20,7 +20,7 @@ public class Site extends CustomResource<Site.Spec, Site.Status> implements Name
         public @Nullable String secret;
     }
 
-    /** What is there. */
+    /** The observed state. */
     public static class Status {
         /** How many servers are ready. */
         public int ready;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** An operator of Java Operator SDK does on our control plane what it does on Kubernetes. */
+/** Verifies that a Java Operator SDK operator behaves the same on Highlander's control plane as on Kubernetes. */
 @Timeout(120)
 @ExtendWith(SharedCluster.class)
 @Tag("long")

@@ -22,14 +22,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 
-/** Keeps sites as they are wanted. */
+/** Reconciles sites with a managed workflow. */
 @Workflow(dependents = {
     @Dependent(name = "page", type = PageMap.class),
     @Dependent(name = "servers", type = Servers.class, dependsOn = "page", readyPostcondition = Servers.Ready.class),
     @Dependent(type = Front.class, dependsOn = "servers")})
 @ControllerConfiguration(name = "site", finalizerName = "web.example.com/announced")
 public class SiteReconciler implements Reconciler<Site>, Cleaner<Site> {
-    /** Sites that were taken down, told to the world outside. */
+    /** The sites whose cleanup has run, standing in for an external side effect. */
     final ConcurrentLinkedQueue<String> farewells = new ConcurrentLinkedQueue<>();
 
     @Override

@@ -1,4 +1,7 @@
-/** An operator as users of Java Operator SDK write it: managed dependent resources by server-side apply, a finalizer, a status, an informer of its own. */
+/**
+ * A typical Java Operator SDK operator, with managed dependent resources, server-side apply, a finalizer, a status and
+ * an extra informer.
+ */
 @NullMarked
 package dev.highlander.compatibility.site;
 

@@ -127,7 +127,7 @@ public final class Disk {
         return true;
     }
 
-    /** Like real drivers, it takes a mount that is there for a good one. */
+    /** Like real drivers, it assumes that an existing mount is valid. */
     synchronized void stage(String node, String path) {
         if (mountsOn(node).contains(path)) {
             return;

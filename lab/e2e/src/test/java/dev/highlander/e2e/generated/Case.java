@@ -3,10 +3,10 @@ package dev.highlander.e2e.generated;
 import java.util.List;
 
 /**
- * All that a seed decides.
+ * A test case, fully determined by its seed.
  *
  * @param hasController whether Highlander's chart is installed
- * @param steps the first one installs
+ * @param steps the operations, starting with the installation
  */
 record Case(long seed, Shape shape, Tool tool, boolean hasController, List<Step> steps) {
     /** An operation, and the revision that must serve after it. */

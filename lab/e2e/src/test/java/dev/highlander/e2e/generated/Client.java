@@ -36,7 +36,7 @@ final class Client implements AutoCloseable {
         var _ = thread.scheduleWithFixedDelay(this::sendNext, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** How many requests have ended, which marks the present. */
+    /** The number of completed requests, which serves as a logical timestamp. */
     synchronized int requests() {
         return requests.size();
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param placement where the guarded workload's pods were before the step
  */
 record Outcome(Step step, int firstLine, Placement placement, Side guarded, Side twin) {
-    /** Relative to the node that a cut hits. */
+    /** A pod's location relative to the partitioned node. */
     enum Placement {
         SERVER_ELSEWHERE, STANDBY_ELSEWHERE, ALL_ON_CUT_NODE
     }

@@ -1,6 +1,6 @@
 package dev.highlander.e2e.generated;
 
-/** What writes a case's manifests to the cluster. */
+/** The tool that applies a case's manifests. */
 enum Tool {
     HELM_3, HELM_4, CLIENT_SIDE_APPLY, SERVER_SIDE_APPLY;
 

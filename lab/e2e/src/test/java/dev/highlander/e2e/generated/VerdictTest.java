@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The verdict on records that are made up: it must see each fault, or the cases would pass whatever happened. */
+/** Tests the verdict on synthetic records. It must detect each fault, or the generated cases could never fail. */
 @Tag(CoreSeeds.TAG)
 class VerdictTest {
     private static final Shape SHAPE = new Shape(Kind.DEPLOYMENT, true, List.of(), List.of(), Volume.NONE, false, 0, 0);

@@ -138,7 +138,7 @@ final class Workload implements AutoCloseable {
         installer.uninstall();
     }
 
-    /** Of both kinds, because the standbys of a StatefulSet are in a Deployment. */
+    /** The Deployments and StatefulSets, since a StatefulSet's standbys are in a Deployment. */
     private List<GenericKubernetesResource> objects() {
         return Stream.of("Deployment", "StatefulSet")
                 .map(kind -> new ResourceDefinitionContext.Builder().withGroup("apps").withVersion("v1").withKind(kind)

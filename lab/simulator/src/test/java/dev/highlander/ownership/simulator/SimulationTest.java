@@ -16,7 +16,7 @@ class SimulationTest {
     @EnumSource
     void thousandsOfSchedulesBreakNoPromise(StoreKind store) {
         try (SystemTime time = new SystemTime("campaign-clock")) {
-            // A schedule of a group has ten times as much happening in it: all nodes hear from their leader all the time.
+            // A Raft schedule has ten times as many events, because of heartbeats.
             int schedules = (store == StoreKind.RAFT ? 100 : 500) * (Boolean.getBoolean("highlander.long") ? 4 : 1);
             CampaignResult result = Campaign.of(schedules, store).run(time,
                     Campaign.Progress.silent());
@@ -67,7 +67,7 @@ class SimulationTest {
         }
     }
 
-    /** Found among a million of each store; what they found is told in the elector's and the stores' tests. */
+    /** Regression seeds, found among a million per store. The elector's and stores' tests describe the bugs. */
     @ParameterizedTest
     @CsvSource({"MEMORY, 655925", "MEMORY, 827274", "POSTGRES, 928283", "POSTGRES, 15864", "REDIS, 267",
         "SESSIONS, 78362",

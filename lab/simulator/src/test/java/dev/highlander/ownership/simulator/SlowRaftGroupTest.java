@@ -12,7 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three nodes whose timers, messages and disk writes are all late, each time by half of a delay to all of it. */
+/**
+ * Simulates three overloaded nodes, whose timers, messages and disk writes are each late by between half and all of a
+ * given delay.
+ */
 class SlowRaftGroupTest {
     private static final LeaseName LEASE = LeaseName.of("leader");
     private static final int SEEDS = Boolean.getBoolean("highlander.long") ? 20 : 2;

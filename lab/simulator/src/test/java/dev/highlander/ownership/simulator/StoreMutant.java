@@ -31,11 +31,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The real elector over a store whose protocol has one rule broken: mistakes that others have made. */
+/** Mutants of each store's protocol, each with one known kind of bug, run under the production elector. */
 // The fields are stateless functions and an immutable set, which the checker cannot see.
 @SuppressWarnings("ImmutableEnumChecker")
 enum StoreMutant implements Candidates {
-    /** {@code DEL} of whatever is there: also a successor's lease. */
+    /** An unconditional {@code DEL}, which can delete a successor's lease. */
     DELETE_WITHOUT_COMPARE(redis(() -> new RedisScripts() {
         @Override
         LeaseAnswer release(Hash hash, LeaseRequest.Release request, long now, Session session) {
@@ -44,7 +44,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** {@code SET} without {@code NX}: who asks has it. */
+    /** {@code SET} without {@code NX}, so every acquisition succeeds. */
     SET_WITHOUT_NX(redis(() -> new RedisScripts() {
         @Override
         LeaseAnswer acquire(Hash hash, LeaseRequest.Acquire request, long now, Session session) {
@@ -54,7 +54,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM, Rule.OWNER_STAYS),
 
-    /** {@code PEXPIRE} of whatever is there: a lease that is another's is prolonged, and its old holder told that it still has it. */
+    /** An unconditional {@code PEXPIRE}, which extends a successor's lease and reports success to the old holder. */
     RENEWAL_WITHOUT_COMPARE(redis(() -> new RedisScripts() {
         @Override
         LeaseAnswer renew(Hash hash, LeaseRequest.Renew request, long now, Session session) {
@@ -63,7 +63,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** The counter is kept in what expires, so epochs begin anew after each expiry. */
+    /** The epoch is stored in the expiring key, so it restarts after each expiry. */
     EPOCH_EXPIRES(redis(() -> new RedisScripts() {
         @Override
         LeaseAnswer acquire(Hash hash, LeaseRequest.Acquire request, long now, Session session) {
@@ -74,7 +74,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.EPOCHS_GROW, Rule.NO_FALSE_ALARM),
 
-    /** The client says when the lease expires, and whether it has, by its own wall clock. */
+    /** Expiry is set and checked with the client's wall clock. */
     EXPIRY_BY_THE_CLIENTS_CLOCK(redis(() -> new RedisScripts() {
         @Override
         LeaseAnswer acquire(Hash hash, LeaseRequest.Acquire request, long now, Session session) {
@@ -87,7 +87,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM, Rule.SOMEBODY_OWNS),
 
-    /** The same in SQL: {@code where expires_at < ?}. */
+    /** The client's wall clock is used in SQL: {@code where expires_at < ?}. */
     CLIENT_CLOCK_IN_SQL(postgres(() -> new PostgresStatements() {
         @Override
         long micros(long now, Session session) {
@@ -95,7 +95,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM, Rule.SOMEBODY_OWNS),
 
-    /** {@code now()} is the time at which the transaction began, and the connection was left in one since the request before. */
+    /** {@code now()} returns the start of a transaction that has been open since the previous request. */
     TIME_OF_AN_OPEN_TRANSACTION(postgres(() -> new PostgresStatements() {
         private final Map<Session, Long> begun = new WeakHashMap<>();
 
@@ -106,7 +106,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** A session that is gone is a process that is gone, also after a restart of the server. */
+    /** An ended session counts as a dead holder, even after a server restart. */
     RESTART_COUNTED_AS_DEATH(postgres(() -> new PostgresStatements() {
         @Override
         boolean provesDeath(LeaseRow row, DatabaseServer<?> server) {
@@ -114,7 +114,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** Only the time of the server's start is compared, which the sweep after a broken session doesn't change. */
+    /** Only the server's start time is compared, which a reset after a backend crash does not change. */
     SWEEP_COUNTED_AS_DEATH(postgres(() -> new PostgresStatements() {
         @Override
         boolean provesDeath(LeaseRow row, DatabaseServer<?> server) {
@@ -122,7 +122,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** A session that an administrator ended is a process that is gone. */
+    /** A session killed by an administrator counts as a dead holder. */
     KILL_COUNTED_AS_DEATH(postgres(() -> new PostgresStatements() {
         @Override
         boolean provesDeath(LeaseRow row, DatabaseServer<?> server) {
@@ -130,7 +130,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** A lease is taken as soon as the lock of its session is free, before it has been counted who ended it. */
+    /** A lease is taken as soon as its advisory lock is free, before the statistics show how the session ended. */
     COUNTS_READ_TOO_EARLY(postgres(() -> new PostgresStatements() {
         @Override
         boolean isGone(LeaseRow row) {
@@ -148,7 +148,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** Asked is only whether somebody was abandoned, not whether nobody was killed. */
+    /** Only the count of abandoned sessions is checked, not the count of killed ones. */
     DEATH_OF_ANOTHER_COUNTED(postgres(() -> new PostgresStatements() {
         @Override
         boolean provesDeath(LeaseRow row, DatabaseServer<?> server) {
@@ -156,7 +156,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** {@code renewTime} is compared with the own wall clock. */
+    /** {@code renewTime} is compared with the client's wall clock. */
     RENEW_TIME_BY_THE_OWN_CLOCK(kubernetes(() -> new KubernetesProtocol() {
         @Override
         boolean isExpired(LeaseRequest.Acquire request, Observation seen, long now, long wall) {
@@ -164,7 +164,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM, Rule.SOMEBODY_OWNS),
 
-    /** The time is counted from when its holder was first seen, not from when it was last seen to renew. */
+    /** Expiry is counted from when the holder was first observed, not from its last observed renewal. */
     OBSERVED_TIME_NOT_RESET(kubernetes(() -> new KubernetesProtocol() {
         private final Map<LeaseObject, Observation> firsts = new HashMap<>();
 
@@ -178,7 +178,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM, Rule.OWNER_STAYS),
 
-    /** A write that was refused is taken for one that succeeded. */
+    /** A conflict is treated as a successful write. */
     CONFLICT_IGNORED(kubernetes(() -> new KubernetesProtocol() {
         @Override
         boolean mindsConflicts() {
@@ -186,7 +186,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.EPOCHS_GROW, Rule.NO_FALSE_ALARM, Rule.NO_ERROR),
 
-    /** A write without the version that it rests on: the last one wins. */
+    /** Writes have no resourceVersion precondition, so the last one wins. */
     WRITE_WITHOUT_VERSION(kubernetes(() -> new KubernetesProtocol() {
         @Override
         long precondition(LeaseObject object) {
@@ -194,7 +194,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.EPOCHS_GROW, Rule.NO_FALSE_ALARM),
 
-    /** Whoever finds itself to be the holder is content, and writes nothing that others could count from. */
+    /** A retried acquisition succeeds without a write, so other clients' expiry timers are not reset. */
     SECOND_TRY_NOT_WRITTEN(kubernetes(() -> new KubernetesProtocol() {
         @Override
         Step acquire(LeaseRequest.Acquire request, Observation seen, long now, long wall) {
@@ -204,7 +204,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** How long another's lease lasts is taken from the own configuration. */
+    /** A client uses its own configured TTL for another holder's lease. */
     ANOTHERS_DURATION_IGNORED(kubernetes(() -> new KubernetesProtocol() {
         @Override
         boolean isExpired(LeaseRequest.Acquire request, Observation seen, long now, long wall) {
@@ -222,7 +222,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.EPOCHS_GROW, Rule.NO_FALSE_ALARM),
 
-    /** That a session is another's by now is not noticed. */
+    /** A process does not notice that it has lost its session. */
     LOST_SESSION_RENEWED(sessions(store -> new BrokenConnection(store) {
         @Override
         public CompletionStage<LeaseAnswer> submit(LeaseRequest request) {
@@ -232,7 +232,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** Leases are taken as soon as their session has expired: its holder may renew it still. */
+    /** Leases are taken from an expired session without ending it, so its holder can still renew it. */
     EXPIRED_SESSION_NOT_ENDED(sessions(store -> new BrokenConnection(store) {
         private final Map<LeaseName, Epoch> expired = new HashMap<>();
 
@@ -251,7 +251,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),
 
-    /** A session that was renewed just now is not renewed again for who asks next. */
+    /** A request relies on a session renewal that was sent before the request. */
     RENEWAL_FROM_BEFORE_THE_QUESTION(sessions(store -> new BrokenConnection(store) {
         private int renewals;
 
@@ -263,7 +263,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM, Rule.OWNER_STAYS),
 
-    /** Who comes back knows its term, but not whom it has voted for. */
+    /** A restarted node remembers its term but not its vote. */
     VOTES_NOT_KEPT(raft(() -> new RaftRules() {
         @Override
         boolean keepsVotes() {
@@ -271,7 +271,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_LEADER),
 
-    /** Whoever asks first gets the vote. */
+    /** A node votes for the first candidate, without comparing logs. */
     LOGS_NOT_COMPARED(raft(() -> new RaftRules() {
         @Override
         boolean comparesLogs() {
@@ -279,7 +279,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.COMMITTED_STAYS),
 
-    /** An entry is acknowledged when it has arrived, and written later. */
+    /** An entry is acknowledged before it is durable. */
     ACKNOWLEDGED_BEFORE_WRITTEN(raft(() -> new RaftRules() {
         @Override
         boolean acknowledgesWhatIsWritten() {
@@ -287,7 +287,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.COMMITTED_STAYS, Rule.SOMEBODY_LEADS, Rule.SOMEBODY_OWNS),
 
-    /** A leader reads its own state and answers. */
+    /** A leader serves reads without confirming its leadership. */
     READS_NOT_CONFIRMED(raft(() -> new RaftRules() {
         @Override
         boolean confirmsReads() {
@@ -295,7 +295,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.READS_ARE_NEW),
 
-    /** Who has lost its log votes at once, as if it had never had any. */
+    /** A node that has lost its log votes immediately. */
     FORGETFUL_VOTES_AT_ONCE(raft(() -> new RaftRules() {
         @Override
         Admission.Step admit(String self, Founding founding, Map<String, GroupReport> reports, Set<String> without) {
@@ -305,7 +305,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_LEADER, Rule.COMMITTED_STAYS),
 
-    /** Who does not answer is taken for one without a log. */
+    /** An unreachable peer is assumed to have no log. */
     SILENCE_TAKEN_FOR_NONE(raft(() -> new RaftRules() {
         @Override
         Admission.Step admit(String self, Founding founding, Map<String, GroupReport> reports, Set<String> without) {
@@ -315,7 +315,7 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_LEADER, Rule.COMMITTED_STAYS),
 
-    /** Commands are stamped with the leader's time of day. */
+    /** Commands are timestamped with the leader's wall clock. */
     TIME_OF_DAY(raft(() -> new RaftRules() {
         @Override
         long stamp(GroupClock clock, long term, Machine machine) {
@@ -323,15 +323,18 @@ enum StoreMutant implements Candidates {
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM, Rule.SOMEBODY_OWNS),
 
-    /** A leader's clock goes on from when it was started, whatever others have stamped. */
+    /** A node's group clock ignores other leaders' timestamps. */
     CLOCK_NOT_SET(raft(() -> new RaftRules() {
         @Override
         void carriedOut(GroupClock clock, Stamp stamp, boolean own, long received) {
-            // Nothing is learnt from it.
+            // Ignore the timestamp.
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM, Rule.SOMEBODY_OWNS),
 
-    /** All stamps of the term in which this node has stamped last are taken for its own: a mistake of ours that the simulation has found. */
+    /**
+     * A node treats all timestamps of the term in which it last issued one as its own. The simulator found this bug in
+     * Highlander.
+     */
     OWN_STAMPS_BY_TERM(raft(() -> new RaftRules() {
         private final Map<GroupClock, Long> terms = new WeakHashMap<>();
 
@@ -355,11 +358,11 @@ enum StoreMutant implements Candidates {
         this.breaks = Set.of(breaks);
     }
 
-    /** One store's rules, broken, and whole ones for the others. */
+    /** Broken rules for one store, and correct ones for the others. */
     private record Broken(StoreKind store, Supplier<RedisScripts> scripts, Supplier<PostgresStatements> statements,
             Supplier<KubernetesProtocol> protocol, UnaryOperator<LeaseStore> sessions, Supplier<RaftRules> raft) {}
 
-    /** What a process's sessions take for the store. */
+    /** The store beneath a process's session layer. */
     private static class BrokenConnection implements LeaseStore {
         private final LeaseStore store;
 
@@ -396,7 +399,7 @@ enum StoreMutant implements Candidates {
         return broken.store;
     }
 
-    /** The promises that this mistake can break. */
+    /** The invariants that this bug can violate. */
     Set<Rule> breaks() {
         return breaks;
     }

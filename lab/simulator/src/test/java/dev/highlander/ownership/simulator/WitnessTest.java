@@ -14,11 +14,14 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A checker that never fails proves nothing: every planted mistake must be found. */
+/** Mutation tests for the invariant checker, which must detect every planted bug. */
 class WitnessTest {
     private static final int PATIENCE = 20_000;
 
-    /** Where the search begins for mistakes that few seeds show. After a change of the simulator others do, and it takes longer until these are mended. */
+    /**
+     * The starting seeds for bugs that few seeds expose. A change to the simulator makes the search slower until these
+     * are updated.
+     */
     private static final Map<Candidates, Long> LAST_FOUND_BY = Map.of(StoreMutant.DEATH_OF_ANOTHER_COUNTED, 4_141L,
             StoreMutant.EXPIRED_SESSION_NOT_ENDED, 15_447L, StoreMutant.VOTES_NOT_KEPT, 718L,
             StoreMutant.ACKNOWLEDGED_BEFORE_WRITTEN, 2_060L, StoreMutant.READS_NOT_CONFIRMED, 582L,

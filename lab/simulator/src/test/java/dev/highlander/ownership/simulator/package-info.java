@@ -1,4 +1,4 @@
-/** The real elector under simulation, and the witness put to the test with broken ones. */
+/** Simulations of the production elector, and mutation tests of the invariant checker. */
 @NullMarked
 package dev.highlander.ownership.simulator;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
-/** What real nodes tell of their elections. */
+/** Tests how real nodes log their elections. */
 @Tag("integration")
 @Isolated("reads the log of all nodes in this JVM")
 class ElectionLogTest {
@@ -72,7 +72,7 @@ class ElectionLogTest {
             leader.map().put("key", "value").toCompletableFuture().get(60, TimeUnit.SECONDS);
             follower.map().put("key", "other").toCompletableFuture().get(60, TimeUnit.SECONDS);
 
-            // What the nodes tell each other about themselves is agreed upon, too.
+            // The nodes' version announcements are committed too.
             assertThat(leaders).hasSizeGreaterThanOrEqualTo(2).allSatisfy(took -> assertThat(took).isPositive());
             assertThat(followers).isEmpty();
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A pod's environment as a node's configuration. */
+/** Tests reading a node's configuration from environment variables. */
 class EnvironmentSettingsTest {
     private static final String MEMBERS = "a=10.0.0.1:7070, b=10.0.0.2:7070,c=10.0.0.3:7070";
 

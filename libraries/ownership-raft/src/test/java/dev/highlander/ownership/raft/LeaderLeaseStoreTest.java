@@ -75,7 +75,7 @@ class LeaderLeaseStoreTest {
         return store.submit(request).toCompletableFuture().join();
     }
 
-    /** A group that answers what it is told to. */
+    /** A store with scripted responses. */
     private static final class GroupOfOthers implements LeaseStore {
         private final List<LeaseRequest> asked = new ArrayList<>();
         private CompletableFuture<List<LeaseAnswer>> answer = new CompletableFuture<>();

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of a leader's task that ends, by a clock that the test moves. */
+/** Tests how a leader's task is retried after it ends, with a manual clock. */
 @Tag("integration")
 class LeaderTaskTest {
     private static final Duration BOUND = Duration.ofSeconds(30);
-    /** Long enough that no test ends it by letting the time pass in small steps: it is renewed on the way. */
+    /** Long enough that the lease is renewed while a test advances the clock in small steps. */
     private static final Duration TTL = Duration.ofMinutes(10);
 
     private final ManualTime time = new ManualTime();
@@ -172,7 +172,7 @@ class LeaderTaskTest {
         await("run " + count).atMost(BOUND).until(() -> runs.get() == count);
     }
 
-    /** The task's thread waits for the clock: what is let pass from now on is its pause. */
+    /** Waits until the task's thread has started its backoff timer. */
     private void awaitPause() {
         int expected = runs.get();
         await("pause " + expected).atMost(BOUND).until(() -> pauses.get() == expected);

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 @Tag("integration")
 @Isolated("reads the log of all nodes in this JVM")
 class PromptElectionsTest {
-    /** Ends of logs are written as term:index; {@code others} as name=term:index. */
+    /** Last log entries are written as term:index, and {@code others} as name=term:index. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
         "b | 2:7 | c=2:7 | 3 | STAND", "b | 2:7 | a=2:7 | 3 | STAND_LATER", "b | 2:7 | a=2:6 | 3 | STAND",
@@ -65,7 +65,7 @@ class PromptElectionsTest {
             String gone = first.status().node();
             long term = first.term();
             group.awaitConnected();
-            // What nodes tell of themselves at first would make one log longer than another's just now.
+            // Wait for the initial version announcements, which could make one log longer than another.
             TestGroup.await("all have all", () -> isSettled(group) ? true : null);
 
             group.kill(gone);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program in {@code examples/raft-counter}, three times, each in a process of its own. */
+/** Runs {@code examples/raft-counter} as three processes. */
 @Tag("long")
 class RaftCounterTest {
     private static final Duration BOUND = Duration.ofSeconds(90);
@@ -73,7 +73,7 @@ class RaftCounterTest {
         MatchResult next = acts().stream()
                 .filter(act -> !act.group("id").equals(before.group("id"))).findFirst().orElseThrow();
         assertThat(number(next, "epoch")).isGreaterThan(number(before, "epoch"));
-        // What the one before wrote last may have been answered or not; nothing that was is lost.
+        // The previous leader's last write may be unacknowledged, but no acknowledged write is lost.
         assertThat(number(next, "round")).isGreaterThanOrEqualTo(number(before, "round"));
 
         Process second = Objects.requireNonNull(processes.get(next.group("id")));

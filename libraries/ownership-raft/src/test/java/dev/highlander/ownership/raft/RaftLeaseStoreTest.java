@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract on three nodes, and what is Raft's own. Leases expire by the test's clock; the nodes themselves live in real time. */
+/**
+ * Runs the lease store contract and Raft-specific tests on three nodes. Leases expire by the test's clock, while Raft
+ * uses real time.
+ */
 @Tag("integration")
 class RaftLeaseStoreTest extends LeaseStoreContract {
     @TempDir

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Who comes, goes, forgets and comes back. */
+/** Tests members that join, leave, lose their logs and rejoin. */
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class RaftMembershipTest {
@@ -44,7 +44,7 @@ class RaftMembershipTest {
             group.limit(1);
             group.start("n0");
             get(group.leader().map().put("key", "value"));
-            // What a learner has that ended while it caught up: the beginning of the leader's log.
+            // A listener that stopped while catching up has a prefix of the leader's log.
             UUID id = RatisSettings.groupId("default").getUuid();
             Path log = Files.createDirectories(folder.resolve("n1/" + id + "/current"));
             try (Stream<Path> files = Files.list(folder.resolve("n0/" + id + "/current"))) {
@@ -79,7 +79,7 @@ class RaftMembershipTest {
                     && group.replica(lost).leader() != null ? lost : null);
             assertThat(get(group.replica(lost).map().get("key"))).contains(written);
             assertThat(Files.readString(origin(lost))).contains("joined");
-            // And it is a whole member: the other two can do without each of them.
+            // It is a full member: the group survives the loss of any one node.
             String gone = group.leader().status().node();
             group.stop(gone);
             assertThat(get(group.leader().map().get("key"))).contains(written);
@@ -178,7 +178,7 @@ class RaftMembershipTest {
                     ? out
                     : null);
             assertThat(voters(group.leader())).hasSize(3).doesNotContain(out);
-            // Started again it is welcome.
+            // After a restart, it may rejoin.
             group.stop(out);
             group.start(out);
             TestGroup.await(out + " votes", () -> voters(group.leader()).contains(out) ? out : null);
@@ -201,7 +201,7 @@ class RaftMembershipTest {
                 }
                 TestGroup.await(count + " vote", () -> voters(group.leader()).size() == count ? count : null);
             }
-            // As a stateful set does it: the last first, one after the other.
+            // Scale down like a StatefulSet: one at a time, from the highest ordinal.
             named.count = 3;
             group.stop("n4");
             group.stop("n3");
@@ -274,7 +274,7 @@ class RaftMembershipTest {
 
             assertThat(get(group.leader().map().get("key")).map(MapEntry::value)).isEqualTo(Optional.of("value"));
             assertThat(voters(group.leader())).containsExactly(last);
-            // The others, who are not counted any more, come in again.
+            // The other nodes are no longer members, and rejoin.
             for (String id : List.of("n0", "n1", "n2")) {
                 if (!id.equals(last)) {
                     group.start(id);
@@ -315,7 +315,7 @@ class RaftMembershipTest {
         return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
-    /** What a name service says: the first so many. */
+    /** A discovery that lists the first n members. */
     private static final class Named implements Discovery {
         private final List<RaftMember> all;
         private volatile int count;

@@ -10,7 +10,7 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.junit.jupiter.api.Test;
 
-/** Settings without which a promise is broken; what each is about stands beside it. */
+/** Pins the Ratis settings on which guarantees depend. {@code RatisSettings} gives the reason for each. */
 class RatisSettingsTest {
     private final RaftConfig config = RaftConfig.builder("a", List.of(RaftMember.parse("a=127.0.0.1:7070"))).insecure()
             .patience(Duration.ofMillis(150)).build();

@@ -70,7 +70,7 @@ class RollingUpgradeTest {
         }
     }
 
-    /** Whom somebody starts with the old release again: with what it has, and with nothing. */
+    /** Restarts a node with the old release, both with its log and without it. */
     private void downgraded(TestGroup group) throws Exception {
         String old = group.follower().status().node();
         group.stop(old);
@@ -95,7 +95,7 @@ class RollingUpgradeTest {
         group.reads(NEW);
         group.start(old);
         assertThat(TestGroup.await(old + " has caught up", () -> {
-            // Where its log ends before it was let in, it answers only once it has begun again.
+            // If its log ends before its admission, it responds only after reopening the log.
             Optional<MapEntry> read = get(
                     group.replica(old).map().get("key").exceptionally(ignored -> Optional.empty()));
             return read.orElse(null);

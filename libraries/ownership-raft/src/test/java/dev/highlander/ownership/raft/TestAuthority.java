@@ -28,7 +28,7 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** An authority that makes the files of nodes. */
+/** A test CA that issues nodes' TLS files. */
 public final class TestAuthority {
     private static final AtomicLong SERIAL = new AtomicLong(1);
     private static final String LOOPBACK = "127.0.0.1";
@@ -37,7 +37,7 @@ public final class TestAuthority {
     private final KeyPair keys;
     private final X509Certificate certificate;
 
-    /** One that vouches for itself. */
+    /** Creates a self-signed root CA. */
     public TestAuthority(String name) throws Exception {
         this.name = new X500Principal("CN=" + name);
         this.keys = keys("EC");
@@ -50,51 +50,46 @@ public final class TestAuthority {
         this.certificate = above.sign(this.name, keys, tomorrow(), null);
     }
 
-    /**
-     * A node's certificate with its key.
-     *
-     * @param certificate of this authority
-     * @param keys the certificate's
-     */
+    /** A node's certificate and key pair. */
     public record Pair(X509Certificate certificate, KeyPair keys) {
-        /** The key as most tools write it today. */
+        /** The private key in PKCS #8 format. */
         public Object pkcs8() throws Exception {
             return new JcaPKCS8Generator(keys.getPrivate(), null);
         }
     }
 
-    /** One that this one vouches for. */
+    /** Creates an intermediate CA signed by this one. */
     public TestAuthority below(String name) throws Exception {
         return new TestAuthority(name, this);
     }
 
-    /** Its own certificate. */
+    /** The CA's certificate. */
     public X509Certificate certificate() {
         return certificate;
     }
 
-    /** A node's certificate for an address, with a key of a kind: EC, RSA, Ed25519. */
+    /** Issues a certificate for an address, with an EC, RSA or Ed25519 key. */
     public Pair issue(String node, Instant until, String address, String kind) throws Exception {
         KeyPair own = keys(kind);
         return new Pair(sign(new X500Principal("CN=" + node), own, until, address), own);
     }
 
-    /** The same for a node of this machine, good for a day. */
+    /** Issues a certificate for a local node, valid for a day. */
     public Pair issue(String node) throws Exception {
         return issue(node, tomorrow(), LOOPBACK, "EC");
     }
 
-    /** Files for a node, in a folder, until an instant. */
+    /** Writes a node's TLS files, valid until the given time. */
     public TlsFiles files(Path folder, String node, Instant until) throws Exception {
         return files(folder, issue(node, until, LOOPBACK, "EC"));
     }
 
-    /** Files for a node that are good for a day. */
+    /** Writes a node's TLS files, valid for a day. */
     public TlsFiles files(Path folder, String node) throws Exception {
         return files(folder, issue(node));
     }
 
-    /** Files of a pair, in a folder, and of those who are trusted besides this authority. */
+    /** Writes the TLS files for a certificate, trusting this CA and the given others. */
     public TlsFiles files(Path folder, Pair pair, TestAuthority... others) throws Exception {
         Files.createDirectories(folder);
         TlsFiles files = TlsFiles.in(folder);
@@ -104,7 +99,7 @@ public final class TestAuthority {
         return files;
     }
 
-    /** When what is made now, and not otherwise, ends. */
+    /** The default expiry time of a new certificate. */
     public static Instant tomorrow() {
         return Instant.now().plus(Duration.ofDays(1));
     }
@@ -115,7 +110,7 @@ public final class TestAuthority {
             case "EC" -> generator.initialize(256);
             case "RSA" -> generator.initialize(2048);
             default -> {
-                // Its name says how long it is.
+                // The algorithm's name determines the key size.
             }
         }
         return generator.generateKeyPair();
@@ -135,7 +130,7 @@ public final class TestAuthority {
                 .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate())));
     }
 
-    /** Replaces a file in one step, with some objects in PEM. */
+    /** Atomically replaces a file with PEM-encoded objects. */
     public static void write(Path file, Object... objects) throws IOException {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(text)) {

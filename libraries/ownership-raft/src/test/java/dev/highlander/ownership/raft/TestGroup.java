@@ -19,7 +19,9 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** Some nodes on this machine, each with its own folder. They wait long for each other, as test machines are slow. */
+/**
+ * A Raft group of in-process nodes, each with its own directory. Its timeouts are long, because test machines are slow.
+ */
 final class TestGroup implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
@@ -34,7 +36,7 @@ final class TestGroup implements AutoCloseable {
     private @Nullable Discovery discovery;
     private final Map<String, RaftNode> nodes = new LinkedHashMap<>();
 
-    /** Nodes that run. */
+    /** Creates and starts the nodes. */
     TestGroup(Path folder, TimeSource time, int count) throws Exception {
         this(folder, time, count, List.of("default"));
         for (RaftMember member : members) {
@@ -42,7 +44,7 @@ final class TestGroup implements AutoCloseable {
         }
     }
 
-    /** Nodes that are still to be started, of some groups. */
+    /** Prepares nodes for the given groups, without starting them. */
     TestGroup(Path folder, TimeSource time, int count, List<String> groups) throws Exception {
         this.groups = groups;
         this.folder = folder;
@@ -55,22 +57,22 @@ final class TestGroup implements AutoCloseable {
         }
     }
 
-    /** Who is started from now on knows only so many members. */
+    /** Limits the member list of nodes that are started later. */
     void limit(int count) {
         known = count;
     }
 
-    /** Who is started from now on is of a release that reads this version. */
+    /** Sets the highest format version of nodes that are started later. */
     void reads(int version) {
         reads = version;
     }
 
-    /** Who is started from now on finds the others by this. */
+    /** Sets the discovery of nodes that are started later. */
     void findBy(Discovery found) {
         discovery = found;
     }
 
-    /** Who asks from outside. */
+    /** Connects an admin client. */
     RaftAdmin admin(TimeSource time) throws Exception {
         return RaftAdmin.connect("default", members, authority.files(folder.resolve("tls-admin"), "admin"), time,
                 PATIENCE);
@@ -108,20 +110,20 @@ final class TestGroup implements AutoCloseable {
         }
     }
 
-    /** From now on it is for the others as if its process had been killed. */
+    /** Stops a node so that it looks like a crash to its peers. */
     void kill(String id) throws IOException {
         node(id).server().getServerRpc().close();
         stop(id);
     }
 
-    /** Waits until all that run are connected with each other. */
+    /** Waits until all running nodes are connected to each other. */
     void awaitConnected() throws Exception {
         for (RaftNode node : nodes.values()) {
             await(node.config().id() + " is connected", () -> node.connect() ? true : null);
         }
     }
 
-    /** Waits until all that run vote and know the leader. */
+    /** Waits until all running nodes are voters and know the leader. */
     void awaitReady() throws Exception {
         await("all are ready",
                 () -> nodes.values().stream().allMatch(node -> node.whyNotReady("default").isEmpty()) ? true : null);
@@ -151,7 +153,7 @@ final class TestGroup implements AutoCloseable {
         return node(id).replica("default");
     }
 
-    /** The one that leads, waited for. */
+    /** Waits for a leader, and returns it. */
     RaftReplica leader() throws Exception {
         return await("a leader", () -> {
             List<RaftReplica> leading = nodes.values().stream().map(node -> node.replica("default"))
@@ -160,7 +162,7 @@ final class TestGroup implements AutoCloseable {
         });
     }
 
-    /** One that runs and does not lead. */
+    /** Returns a running follower. */
     RaftReplica follower() throws Exception {
         RaftReplica leader = leader();
         String id = IntStream.range(0, members.size()).mapToObj(i -> "n" + i).filter(nodes::containsKey)
@@ -170,7 +172,7 @@ final class TestGroup implements AutoCloseable {
         return follower;
     }
 
-    /** Waits until there is something. */
+    /** Polls until a value is present. */
     static <T> T await(String what, Callable<T> look) throws Exception {
         return Awaitility.await(what).pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO)
                 .pollInterval(LOOK_EVERY).atMost(PATIENCE).until(look, Objects::nonNull);

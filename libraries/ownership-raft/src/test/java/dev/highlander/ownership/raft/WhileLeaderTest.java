@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A task that runs where the leader is, on real nodes. */
+/** Tests {@code whileLeader} on real nodes. */
 @Tag("integration")
 @Execution(ExecutionMode.CONCURRENT)
 class WhileLeaderTest {

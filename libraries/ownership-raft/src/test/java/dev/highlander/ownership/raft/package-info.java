@@ -1,4 +1,4 @@
-/** Nodes of a group in one process, with certificates and a clock of the test's. */
+/** Tests of Raft groups whose nodes run in one process, with test certificates and a test clock. */
 @NullMarked
 package dev.highlander.ownership.raft;
 

@@ -81,7 +81,7 @@ final class LockBenchmark {
         }
     }
 
-    /** Pairs of lock and unlock a second. */
+    /** Returns the lock and unlock cycles per second. */
     private static double rate(LockProvider provider, int threads, Duration length) throws Exception {
         try (ExecutorService executor = Executors.newFixedThreadPool(threads)) {
             long start = System.nanoTime();

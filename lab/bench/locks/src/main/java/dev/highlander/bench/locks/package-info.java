@@ -1,4 +1,4 @@
-/** The throughput of Highlander's ShedLock provider beside ShedLock's own. */
+/** Compares the throughput of Highlander's ShedLock provider with that of ShedLock's own providers. */
 @NullMarked
 package dev.highlander.bench.locks;
 

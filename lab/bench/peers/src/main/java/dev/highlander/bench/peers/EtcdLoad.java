@@ -17,19 +17,21 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Writers on etcd, over gRPC. Arguments: length of the warm-up and of the measurement in nanoseconds, size of the values, how many write at
- * once (separated by commas), the servers' addresses. Prints a line {@code figures CLIENTS …} for each number of writers:
- * {@link WriteLoad.Figures#words()}. All writers share one connection to the leader, the shortest way there is.
+ * The main class of the etcd write load, which uses gRPC. All writers share one direct connection to the leader.
+ *
+ * <p>Its arguments are the warm-up and measurement durations in nanoseconds, the value size, comma-separated client
+ * counts, and the servers' addresses. For each count it prints {@code figures CLIENTS}, followed by
+ * {@link WriteLoad.Figures#words()}.
  */
 public final class EtcdLoad {
     private static final int ENDPOINTS = 4;
 
     private EtcdLoad() {}
 
-    /** Writes, prints, ends. */
+    /** Runs the load and prints the results. */
     public static void main(String[] arguments) throws IOException, InterruptedException, ExecutionException {
         PrintStream out = System.out;
-        // Whatever libraries print must not come between the figures.
+        // Reserve standard output for the results.
         System.setOut(System.err);
         Duration warmUp = Duration.ofNanos(Long.parseLong(arguments[0]));
         Duration length = Duration.ofNanos(Long.parseLong(arguments[1]));

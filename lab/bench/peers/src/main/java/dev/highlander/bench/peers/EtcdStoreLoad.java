@@ -23,18 +23,20 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The store's exercise on etcd, over gRPC: what kube-apiserver asks of it. Arguments: length of a row in nanoseconds, size of the values, how
- * many write at once (separated by commas), the servers' addresses. Prints a line {@code figures WHAT CLIENTS …} for each row.
+ * Runs the store benchmark's workload against etcd over gRPC, with the requests that kube-apiserver would send.
+ *
+ * <p>Its arguments are the duration of each measurement in nanoseconds, the value size, comma-separated client counts,
+ * and the servers' addresses. It prints {@code figures WHAT CLIENTS …} for each measurement.
  */
 public final class EtcdStoreLoad {
     private static final int ENDPOINTS = 3;
 
     private EtcdStoreLoad() {}
 
-    /** Measures, prints, ends. */
+    /** Runs the workload and prints the results. */
     public static void main(String[] arguments) throws Exception {
         PrintStream out = System.out;
-        // Whatever libraries print must not come between the figures.
+        // Reserve standard output for the results.
         System.setOut(System.err);
         StoreBenchOptions options = new StoreBenchOptions(Duration.ofNanos(Long.parseLong(arguments[0])),
                 Stream.of(arguments[2].split(",", -1)).map(Integer::valueOf).toList(), Integer.parseInt(arguments[1]));
@@ -77,7 +79,7 @@ public final class EtcdStoreLoad {
 
         @Override
         public AutoCloseable watch(Consumer<String> changed) {
-            // From the present revision on, because the watch itself is begun a moment later.
+            // Watch from the current revision, since the watch is established asynchronously.
             long newest = writer.get(sequence(PREFIX)).join().getHeader().getRevision();
             WatchOption options = WatchOption.builder().isPrefix(true).withRevision(newest + 1).build();
             return watcher.getWatchClient().watch(sequence(PREFIX), options, answer -> answer.getEvents().forEach(

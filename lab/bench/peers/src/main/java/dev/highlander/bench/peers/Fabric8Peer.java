@@ -12,7 +12,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/** fabric8's {@code LeaderElector} on a Lease, with client-go's proportions: 15 s, 10 s and 2 s for a lease of 15 s. An elector serves once. */
+/**
+ * Adapts fabric8's {@code LeaderElector} on a Lease. The lease duration, renew deadline and retry period have
+ * client-go's ratio of 15:10:2. Each acquisition needs a new elector.
+ */
 final class Fabric8Peer implements Peer {
     private final StoreAddress.Kubernetes address;
     private final ContenderOptions options;

@@ -1,28 +1,34 @@
 package dev.highlander.bench.peers;
 
-/** A lock or election of another library, as its careful user sees it. Used by one thread. */
+/**
+ * An adapter for another library's lock or leader election, used as a careful application would use it. Not
+ * thread-safe.
+ */
 interface Peer extends AutoCloseable {
     /**
-     * Asks the store once, so that the connection is there.
+     * Sends one request to establish the connection.
      *
-     * @throws Exception if it does not answer
+     * @throws Exception if the store does not respond
      */
     void connect() throws Exception;
 
     /**
-     * Waits until this process leads.
+     * Waits until this process is the leader.
      *
-     * @throws Exception if the store does not answer; to be tried again
+     * @throws Exception if the store does not respond; the caller retries
      */
     void acquire() throws Exception;
 
-    /** Whether this process still leads, as far as the library lets its user know. Prolongs what the user has to prolong. */
+    /**
+     * Whether this process is still the leader, as far as the library reports. Also renews the lock, if the library
+     * leaves that to the application.
+     */
     boolean leads() throws InterruptedException;
 
     /**
-     * Gives it up for others.
+     * Releases the lock.
      *
-     * @throws Exception if the store does not answer
+     * @throws Exception if the store does not respond
      */
     void release() throws Exception;
 

@@ -19,11 +19,12 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A contender's process that leads by another library. Arguments: {@code redisson}, {@code shedlock} or {@code fabric8}, then
- * {@link ContenderOptions}; all else as {@link dev.highlander.bench.election.Contender}.
+ * The main class of a contender that uses another library. Its arguments are {@code redisson}, {@code shedlock} or
+ * {@code fabric8}, followed by {@link ContenderOptions}. Otherwise it behaves like
+ * {@link dev.highlander.bench.election.Contender}.
  *
- * <p>One thread does all of it: leads, asks before each effect whether it still does, has the effect. After a hand-over it stays out of
- * the way for one time to live, or it would win its own lock again.
+ * <p>One thread acquires the lock, and checks it before each write. After a handover it waits for one TTL, or it would
+ * reacquire the lock itself.
  */
 public final class PeerContender {
     private static final Duration AGAIN = Duration.ofMillis(100);
@@ -48,7 +49,7 @@ public final class PeerContender {
     /** Runs a contender until the end of its standard input. */
     public static void main(String[] arguments) throws IOException {
         PrintStream out = System.out;
-        // Logs and whatever else is printed must not come between the events.
+        // Reserve standard output for events.
         System.setOut(System.err);
         ContenderOptions options = ContenderOptions.parse(Arrays.copyOfRange(arguments, 1, arguments.length));
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -95,7 +96,7 @@ public final class PeerContender {
                 } catch (InterruptedException | WitnessGone e) {
                     throw e;
                 } catch (Exception e) {
-                    // The store does not answer: what a user's loop does is to try again.
+                    // The store did not respond. Retry, as an application would.
                     System.err.println("peer: " + e);
                     Waiting.pause(time, AGAIN);
                 }
@@ -107,7 +108,7 @@ public final class PeerContender {
         }
     }
 
-    /** Has effects until it leads no more. */
+    /** Writes to the witness until the leadership ends. */
     private void lead() throws Exception {
         Epoch epoch = new Epoch(time.nanos());
         HolderId holder = HolderId.of(options.holder(), epoch.toString());
@@ -145,7 +146,7 @@ public final class PeerContender {
         out.flush();
     }
 
-    /** Nothing means anything any more. */
+    /** The witness is unreachable, which invalidates the test. */
     private static final class WitnessGone extends Exception {
         private static final long serialVersionUID = 1;
 

@@ -9,8 +9,8 @@ import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
 /**
- * An {@code RLock} that Redisson's watchdog prolongs. Redisson tells nobody when that fails, so its user asks Redis before each effect:
- * {@code isHeldByCurrentThread}.
+ * Adapts a Redisson {@code RLock} that its watchdog renews. Redisson does not report a failed renewal, so the adapter
+ * calls {@code isHeldByCurrentThread} before each write.
  */
 final class RedissonPeer implements Peer {
     private final RedissonClient client;

@@ -19,11 +19,11 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ShedLock over JDBC. It is made for tasks that run once, not for leaders: nobody is told when a lock is free, so its user looks again
- * and again; nobody prolongs it, so its user does, at a third of its length, and stops by itself when it might be over.
+ * Adapts ShedLock over JDBC. ShedLock is designed for scheduled tasks, not leader election, so the adapter polls for
+ * the lock, extends it after a third of its duration, and stops when it may have expired.
  */
 final class ShedLockPeer implements Peer {
-    /** How often a waiting candidate looks. */
+    /** The polling interval of a waiting candidate. */
     static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
     private final ContenderOptions options;
@@ -86,7 +86,7 @@ final class ShedLockPeer implements Peer {
                 held = next.get();
                 prolonged = sent;
             } catch (RuntimeException e) {
-                // The database does not answer; what was prolonged before stands until its end.
+                // The database did not respond. The previous extension is valid until it expires.
                 System.err.println("shedlock: not prolonged: " + e);
             }
         }

@@ -1,9 +1,9 @@
 /**
- * Contenders that lead by other people's libraries, to be measured beside ours.
+ * Adapters for the third-party libraries with which Highlander is compared.
  *
- * <p>In: the arguments and standard input of {@link dev.highlander.bench.election.Contender}, after the name of the library. Out: the same
- * events and effects at the same witness. They carry no epoch of a store, as none of these has one for its user: it is the instant of the
- * gain by the machine's monotonic clock, so that a checker can tell who came later.
+ * <p>Their contenders use the same protocol and witness as {@link dev.highlander.bench.election.Contender}. None of the
+ * libraries provides a fencing token, so the monotonic time of acquisition serves as the epoch by which the checker
+ * orders owners.
  */
 @NullMarked
 package dev.highlander.bench.peers;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole run, small, with bare servers of this JVM in both places. */
+/** Runs a small comparison of two in-process baseline servers. */
 @Tag("long")
 class ComparisonTest {
     private static final RunOptions SMALL = new RunOptions(List.of(Phase.values()), 1, Duration.ofMillis(10),

@@ -47,7 +47,7 @@ class FailOverTrialTest {
         assertThat(judge()).isEmpty();
     }
 
-    /** Three real processes, one kill. */
+    /** Kills the leader of three node processes once. */
     @Test
     void afterAKillAnotherAcceptsWrites(@TempDir Path folder) throws Exception {
         try (SystemTime time = new SystemTime("test");

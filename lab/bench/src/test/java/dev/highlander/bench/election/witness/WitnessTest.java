@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the witness answers. */
+/** Tests the witness's line protocol. */
 class WitnessTest {
     @Test
     void withAFenceAnOldEpochIsRefusedAndRemembered() {

@@ -34,7 +34,7 @@ class NodeLifeTest {
         assertThat(reigns(OptionalLong.empty(), GAINED, holds, event(300, Kind.LOST, "7", "RELEASED")))
                 .containsExactly(new Reign("a", 2, 7, 10, 300));
         assertThat(reigns(OptionalLong.of(100), GAINED, holds)).containsExactly(new Reign("a", 2, 7, 10, 100));
-        // It stood still, and told its loss when it went on: its deadline had passed long before.
+        // The process was paused, and reported its loss long after its deadline.
         assertThat(reigns(OptionalLong.of(9_000), GAINED, holds, event(5_000, Kind.LOST, "7", "EXPIRED")))
                 .containsExactly(new Reign("a", 2, 7, 10, 600));
     }

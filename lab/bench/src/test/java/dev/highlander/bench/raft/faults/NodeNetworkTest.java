@@ -33,7 +33,7 @@ class NodeNetworkTest {
     @SuppressWarnings("NullAway.Init") // JUnit sets it
     Path folder;
 
-    /** A server in the place of a node, that answers what it gets, and a connection of another node to it by the name in its hosts file. */
+    /** An echo server that stands in for a node, and another node's connection to it through that node's hosts file. */
     private final class Connection implements AutoCloseable {
         private final AtomicReference<String> received = new AtomicReference<>("");
         private final ServerSocket server;
@@ -105,7 +105,7 @@ class NodeNetworkTest {
 
             network.cut("n0", "n1");
 
-            // What n0 asks does not arrive; what n1 asks does, but not what n0 answers.
+            // Requests from n0 are dropped. Requests from n1 arrive, but n0's responses are dropped.
             there.send("b");
             back.send("c");
             back.awaitReceived("c");
@@ -132,7 +132,7 @@ class NodeNetworkTest {
             return;
         }
         String mine = network.before("n1").getLast();
-        // Of a process that can't be: numbers end at 2^22.
+        // No process can have this PID, since the maximum is 2^22.
         String left = "hlraft-99999999-1-n0";
         try (network) {
             assertThat(network.members()).extracting(RaftMember::host).containsExactly("10.77.1.2", "10.77.2.2",

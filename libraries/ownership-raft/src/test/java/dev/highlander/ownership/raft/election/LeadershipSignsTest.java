@@ -6,7 +6,7 @@ import dev.highlander.ownership.raft.election.LeadershipSigns.Cause;
 import dev.highlander.ownership.raft.election.LeadershipSigns.Change;
 import org.junit.jupiter.api.Test;
 
-/** What node b of a, b and c makes of what it notices. */
+/** Tests the election causes that node b infers in a group of a, b and c. */
 class LeadershipSignsTest {
     private final LeadershipSigns signs = new LeadershipSigns("b");
 

@@ -30,7 +30,7 @@ class DnsMembersTest {
     void withoutThemThePodsAreLookedForByTheirOrdinals() throws IOException {
         Names names = names(Map.of(), Map.of("my-operator-headless.ns.svc", List.of("10.0.0.1", "10.0.0.2"),
                 "my-operator-0.my-operator-headless.ns.svc", List.of("10.0.0.1"),
-                // The one in the middle is away.
+                // The middle pod is missing.
                 "my-operator-2.my-operator-headless.ns.svc", List.of("10.0.0.2")));
 
         assertThat(new DnsMembers(TEXT, "my-operator-2", 3, names).members()).extracting(RaftMember::id)

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Against a name server of the test's own, which answers as RFC 1035 and RFC 2782 say. */
+/** Tests the resolver against a local DNS server that follows RFC 1035 and RFC 2782. */
 @Tag("integration")
 class DnsNamesTest {
     @Test

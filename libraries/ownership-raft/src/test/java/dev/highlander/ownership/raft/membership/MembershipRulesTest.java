@@ -47,10 +47,10 @@ class MembershipRulesTest {
 
     @Test
     void nobodyIsTakenOutWhereThoseLeftCouldNotAgree() {
-        // Of five two live: there is no majority now.
+        // Two of five are alive, so there is no quorum.
         assertThat(rules.next(List.of(present("a"), present("b"), gone("c", NEVER, NEVER), gone("d", NEVER, NEVER),
                 gone("e", NEVER, NEVER)))).isEmpty();
-        // Of five three live: one after the other.
+        // Three of five are alive, so the others are removed one at a time.
         assertThat(rules.next(List.of(present("a"), present("b"), present("c"), gone("d", NEVER, NEVER),
                 gone("e", NEVER, NEVER)))).contains(new Change.Remove("d"));
     }
@@ -79,8 +79,8 @@ class MembershipRulesTest {
     }
 
     /**
-     * A day of a group whose discovery answers with anything: with nothing, with a part, with strangers. Pods come and go. Whoever lives and
-     * answers is never taken out, and those who are left can always agree if they could before.
+     * Simulates a day in which pods come and go, and discovery returns empty, partial or wrong results. A responsive
+     * member must never be removed, and no change may cost the group its quorum.
      */
     @Test
     void noBlipOfDiscoveryTakesOutWhoLivesOrAMajority() {
@@ -88,7 +88,7 @@ class MembershipRulesTest {
         for (long seed = 0; seed < 300; seed++) {
             removed += new Day(seed).pass();
         }
-        // The simulation must have seen what it is about.
+        // Check that the simulation exercised the rules.
         assertThat(removed).isGreaterThan(100);
     }
 
@@ -128,7 +128,7 @@ class MembershipRulesTest {
                         .toList();
                 if (rules.next(members).orElse(null) instanceof Change.Remove(String gone)) {
                     int pod = Integer.parseInt(gone.substring(1));
-                    // Nobody can know of a second's silence what it means.
+                    // After only a second without a response, the leader cannot know that a member has failed.
                     long livedBefore = voters.stream().filter(each -> alive[each] || at - silentSince[each] <= 1)
                             .count();
                     assertThat(alive[pod]).as("pod %s lives", gone).isFalse();

@@ -49,7 +49,7 @@ class GroupClockTest {
     @Test
     void aStampMadeInAnothersTermDoesNotMakeItsStampsOwn() {
         GroupClock clock = new GroupClock(0);
-        // Let in while it led, stamped when another had begun to: it never comes into the log.
+        // Accepted while this node led, but timestamped after the leader changed, so it is never appended.
         clock.now(10 * SECOND);
         clock.carriedOut(new Stamp(3, 2, 6 * SECOND, 0), false, 10 * SECOND);
 

@@ -1,4 +1,4 @@
-/** The state machine by itself. */
+/** Unit tests of the state machine and its codecs. */
 @NullMarked
 package dev.highlander.ownership.raft.state;
 

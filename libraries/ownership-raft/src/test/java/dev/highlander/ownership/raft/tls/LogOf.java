@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
-/** What a class writes to the log, as long as this is open. */
+/** Captures a class's log output until it is closed. */
 public final class LogOf implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger;
@@ -18,7 +18,7 @@ public final class LogOf implements AutoCloseable {
         }
     };
 
-    /** Begins to listen. */
+    /** Starts capturing. */
     public LogOf(Class<?> writer) {
         this.logger = (Logger) LoggerFactory.getLogger(writer);
         appender.setContext(logger.getLoggerContext());

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is let in, what the log says of the others, and what becomes of files that change. */
+/** Tests peer authentication, the logging of rejected peers, and the reloading of TLS files. */
 class NodeTlsTest {
     private static final String REFUSED = "event=raft-peer-refused";
     private static final String UNREADABLE = "event=raft-certificate-unreadable";
@@ -75,7 +75,7 @@ class NodeTlsTest {
 
     @Test
     void aCertificateOfAnotherAuthorityIsRefused() throws Exception {
-        // It trusts the server, so that the server is the one who refuses.
+        // The client trusts the server, so that the rejection comes from the server.
         TlsFiles foreign = other.files(folder.resolve("foreign"), "stranger");
         TestAuthority.write(foreign.ca(), authority.certificate());
 
@@ -123,7 +123,7 @@ class NodeTlsTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             assertThat(socket.isConnected()).isTrue();
         }
-        // Later on the same server: what was to be told of the first would have been.
+        // A later handshake on the same server ensures that any log line for the first has been written.
         assertThat(server.call(peer("peer").channels())).isPresent();
         assertThat(log.lines(REFUSED)).isEmpty();
     }

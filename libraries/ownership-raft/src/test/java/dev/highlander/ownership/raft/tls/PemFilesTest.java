@@ -56,7 +56,7 @@ class PemFilesTest {
         SEC1("EC"),
         /** SEC1, and the curve is not named in it. */
         SEC1_WITHOUT_CURVE("EC"),
-        /** {@code openssl ecparam -genkey}: the curve stands before the key, and not in it. */
+        /** {@code openssl ecparam -genkey}: the curve parameters precede the key. */
         SEC1_AFTER_CURVE("EC"),
         /** {@code openssl genrsa -traditional}, cert-manager's default for RSA. */
         PKCS1("RSA"),

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes whose certificates, and then whose authority, are replaced while they run. */
+/** Rotates the certificates and then the CA of three running nodes. */
 @Tag("long")
 class RotationTest {
     private static final Duration BOUND = Duration.ofSeconds(60);
@@ -87,7 +87,7 @@ class RotationTest {
         replace(next, third);
         areShown(third);
         elect();
-        // Each connection is made anew, with nothing left of the former authority.
+        // Every connection is reestablished without the old CA.
         for (RaftMember member : members) {
             node(member.id()).close();
             start(member.id());
@@ -129,7 +129,7 @@ class RotationTest {
         return pairs;
     }
 
-    /** One node after the other, as an operating person or cert-manager would: nobody waits for all. */
+    /** Replaces the files one node at a time without coordination, as an administrator or cert-manager would. */
     private void replace(TestAuthority authority, Map<String, TestAuthority.Pair> pairs, TestAuthority... others)
             throws Exception {
         for (Map.Entry<String, TestAuthority.Pair> pair : pairs.entrySet()) {
@@ -137,7 +137,7 @@ class RotationTest {
         }
     }
 
-    /** Waits until each node shows its certificate to who connects. */
+    /** Waits until each node presents its new certificate. */
     private void areShown(Map<String, TestAuthority.Pair> pairs) {
         for (RaftMember member : members) {
             Awaitility.await(member.id()).atMost(BOUND).untilAsserted(() -> assertThat(shown(member.port()))
@@ -145,7 +145,7 @@ class RotationTest {
         }
     }
 
-    /** Another than before leads, by votes over connections that may be new. */
+    /** Elects a different leader, which exercises any new connections. */
     private void elect() {
         RaftReplica leader = leader();
         long term = leader.term();
@@ -171,7 +171,7 @@ class RotationTest {
         return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
-    /** What a node shows to a stranger. */
+    /** The certificate that a node presents to a new client. */
     private static Optional<X509Certificate> shown(int port) throws Exception {
         SSLContext context = SSLContext.getInstance("TLSv1.3");
         context.init(new KeyManager[0], new TrustManager[]{new Credulous()}, null);

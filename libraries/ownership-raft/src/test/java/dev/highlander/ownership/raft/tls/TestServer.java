@@ -25,7 +25,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
-/** A server as a node has one, but without anything to serve: who is let in hears that there is no such method. */
+/** A gRPC server with a node's TLS setup and no services. An accepted client gets UNIMPLEMENTED. */
 final class TestServer implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final MethodDescriptor<byte[], byte[]> METHOD = MethodDescriptor.<byte[], byte[]>newBuilder()
@@ -41,7 +41,6 @@ final class TestServer implements AutoCloseable {
                 .build().start();
     }
 
-    /** Where it is. */
     String address() {
         return HOST + ":" + server.getPort();
     }
@@ -50,17 +49,20 @@ final class TestServer implements AutoCloseable {
         return server.getPort();
     }
 
-    /** What a client keeps over its connections. */
+    /** A client's TLS context, which can be shared between connections. */
     static SslContext client(GrpcTlsConfig channels) {
         return GrpcUtil.buildSslContextForClient(channels);
     }
 
-    /** Connects anew and calls. */
+    /** Makes a call on a new connection. */
     Optional<X509Certificate> call(GrpcTlsConfig channels) throws Exception {
         return call(client(channels));
     }
 
-    /** Connects anew and calls; gives the certificate that the server showed, or nothing if one of them did not want the other. */
+    /**
+     * Makes a call on a new connection. Returns the server's certificate, or empty if either side rejected the
+     * handshake.
+     */
     Optional<X509Certificate> call(SslContext client) throws Exception {
         ManagedChannel channel = NettyChannelBuilder.forAddress(HOST, server.getPort()).sslContext(client).build();
         try {

@@ -1,4 +1,4 @@
-/** Real handshakes over loopback, with files that change and a clock of the test's. */
+/** Tests with real TLS handshakes over loopback, changing files and a test clock. */
 @NullMarked
 package dev.highlander.ownership.raft.tls;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The suite itself, with a real Redis, real processes and real signals; nothing here is about speed. */
+/** Tests the fault suite with a real Redis, processes and signals. It asserts no timings. */
 @Tag("long")
 class FaultSuiteTest {
     @TempDir

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The suite itself, with real processes and real signals; nothing here is about speed. */
+/** Tests the fault suite with real processes and signals. It asserts no timings. */
 @Tag("long")
 class RaftFaultSuiteTest {
-    /** Long enough for a machine that does other things, too. */
+    /** Long enough for a busy machine. */
     private static final Duration ELECTION = Duration.ofMillis(500);
 
     @TempDir

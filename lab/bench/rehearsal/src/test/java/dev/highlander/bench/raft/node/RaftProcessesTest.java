@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes, which wait long for each other: test machines are slow. */
+/** Tests real node processes, with long timeouts for slow test machines. */
 @Tag("long")
 class RaftProcessesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
