@@ -8,20 +8,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * When something is due, by a schedule as Kubernetes' cron jobs have it.
+ * A schedule in the syntax of a Kubernetes CronJob.
  *
- * <p>That is five fields (minute, hour, day of month, month, day of week), a macro such as {@code @daily}, or {@code @every} and a duration in
- * Go's notation. Days match when both their fields do if one of them is {@code *}, else when either does. Sunday is 0, not 7.
+ * <p>It is either five fields (minute, hour, day of month, month, day of week), a macro such as {@code @daily}, or
+ * {@code @every} with a Go duration. If either day field is {@code *}, both must match; otherwise one match is enough.
+ * Sunday is 0, not 7.
  */
 public sealed interface CronSchedule permits FieldSchedule, IntervalSchedule {
-    /** What the macros stand for. */
+    /** The five-field expression of each macro. */
     Map<String, String> MACROS = Map.of("@yearly", "0 0 1 1 *", "@annually", "0 0 1 1 *", "@monthly", "0 0 1 * *",
             "@weekly", "0 0 * * 0", "@daily", "0 0 * * *", "@midnight", "0 0 * * *", "@hourly", "0 * * * *");
 
     /**
-     * Reads a schedule.
+     * Parses a schedule.
      *
-     * @throws IllegalArgumentException it is none; the message says why, for people
+     * @throws IllegalArgumentException if it is invalid; the message is suitable for users
      */
     static CronSchedule parse(String text) {
         if (!text.startsWith("@")) {
@@ -37,18 +38,18 @@ public sealed interface CronSchedule permits FieldSchedule, IntervalSchedule {
         return FieldSchedule.parse(fields);
     }
 
-    /** The first time that is due after an instant; empty if there is none within ten years. */
+    /** The first scheduled time after an instant; empty if there is none within ten years. */
     Optional<Instant> next(Instant after, ZoneId zone);
 
     /**
-     * The last time that is due in a span.
+     * The last scheduled time in a period.
      *
-     * @param after the span's beginning, which does not belong to it; an interval counts from here
-     * @param upTo the span's end, which does
+     * @param after the exclusive start, from which an {@code @every} interval counts
+     * @param upTo the inclusive end
      */
     Optional<Instant> last(Instant after, Instant upTo, ZoneId zone);
 
-    /** How many times are due in a span as for {@link #last}, or {@code most} if there are more. */
+    /** The number of scheduled times in a period, defined as for {@link #last}, up to a limit of {@code most}. */
     default int count(Instant after, Instant upTo, ZoneId zone, int most) {
         int count = 0;
         Optional<Instant> due = next(after, zone);

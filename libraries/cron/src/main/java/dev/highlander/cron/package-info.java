@@ -1,8 +1,6 @@
 /**
- * Schedules: when something that runs by the clock is due.
- *
- * <p>In comes a text as it stands in a cron job, out come instants. Whoever accepts schedules and whoever acts on them read them here, so that
- * they agree. Knows nothing else of this house.
+ * Parses cron schedules and computes their times. Validation and the controllers share this code, so they always agree.
+ * It has no dependency on other Highlander modules.
  */
 @NullMarked
 package dev.highlander.cron;

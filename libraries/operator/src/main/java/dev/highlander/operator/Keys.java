@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The objects that an operator knows, whoever owns them: mostly those of an informer. */
+/** All objects that an operator knows, regardless of their assignment. Usually this is an informer's cache. */
 public interface Keys {
     /** The objects as currently known. */
     Stream<? extends HasMetadata> all();

@@ -68,7 +68,7 @@ public record Replica(Config connection, Identity identity, Duration patience) {
         return new Replica(connection, identity, timeout);
     }
 
-    /** The same replica under another name, which it must keep when it is started again, and which no other may have. */
+    /** A copy with another name, which must be unique and stay the same across restarts. */
     public Replica named(String name) {
         return new Replica(connection,
                 new Identity(identity.namespace(), identity.config(), name, identity.podUid(), identity.zone()),

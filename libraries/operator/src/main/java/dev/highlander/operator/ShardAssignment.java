@@ -13,10 +13,11 @@ public interface ShardAssignment {
     boolean isMine(HasMetadata object);
 
     /**
-     * Asks for a permit to reconcile an object on this thread. The object cannot move to another replica until the permit is released.
+     * Requests a permit to reconcile an object on this thread. The object cannot move to another replica until the
+     * permit is released.
      *
-     * @return empty if another replica owns the object, or may own it. If it is still in work under an earlier key, {@link Keys#gained}
-     *         names it again later
+     * @return empty if another replica owns the object, or may own it. If it is still being reconciled under an earlier
+     *     key, {@link Keys#gained} reports it again later
      */
     Optional<Permit> tryAcquire(HasMetadata object);
 

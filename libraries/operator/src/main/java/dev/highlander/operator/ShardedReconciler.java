@@ -26,7 +26,7 @@ import java.util.Optional;
 public final class ShardedReconciler implements AutoCloseable {
     private final Shards shards;
 
-    /** What a reconciliation works with. */
+    /** The client and fencing token of one reconciliation. */
     public interface Context {
         /** The client for all writes. It rejects them once another replica may own the object. */
         KubernetesClient client();
@@ -52,10 +52,10 @@ public final class ShardedReconciler implements AutoCloseable {
     @FunctionalInterface
     public interface Reconcile<T> {
         /**
-         * Looks at one object and does what is missing. Interrupted when it takes too long or the object is this replica's no more.
+         * Reconciles one object. The thread is interrupted on a timeout, or if this replica loses the object.
          *
-         * @param object as it was last seen; its own copy
-         * @throws Exception it failed, and is tried again after a while
+         * @param object a private copy of the latest cached state
+         * @throws Exception to retry with backoff
          */
         void reconcile(T object, Turn turn) throws Exception;
     }
@@ -67,8 +67,8 @@ public final class ShardedReconciler implements AutoCloseable {
     /**
      * Starts a replica.
      *
-     * @param type of the objects
-     * @throws IllegalStateException it cannot join, with the reason and what to do
+     * @param type the class of the reconciled objects
+     * @throws IllegalStateException if it cannot join; the message gives the reason and the remedy
      */
     public static <T extends HasMetadata> ShardedReconciler start(Replica replica, Class<T> type,
             Reconcile<T> reconcile) {
@@ -103,7 +103,9 @@ public final class ShardedReconciler implements AutoCloseable {
         reconcile.reconcile(object, new Turn(shards.client(), task.lease(), task.epoch(), task.attempt()));
     }
 
-    /** Lets other replicas take its objects over, and reconciles them until they have; then ends. */
+    /**
+     * Hands this replica's objects over to the others, and then stops. It keeps reconciling them until they have moved.
+     */
     @Override
     public void close() {
         shards.close();

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one replica of an operator owns: asked before each reconciliation, and telling the operator what has come to it. Owns nothing until it has
- * {@linkplain #begin begun}. Thread-safe.
+ * The implementation of {@link ShardAssignment}. It issues a permit for each reconciliation, and notifies the operator
+ * of newly assigned objects. No object is assigned until {@link #begin} is called. Thread-safe.
  */
 public final class Share implements Duty, ShardAssignment {
     private static final Logger log = LoggerFactory.getLogger(Share.class);
@@ -49,7 +49,7 @@ public final class Share implements Duty, ShardAssignment {
     }
 
     /**
-     * Nothing is owned yet.
+     * Creates an empty assignment.
      *
      * @param clock a monotonic clock, in nanoseconds
      */
@@ -58,9 +58,10 @@ public final class Share implements Duty, ShardAssignment {
     }
 
     /**
-     * From now on the tenure says what is owned, and the rule where an object belongs.
+     * Activates the assignment. The tenure provides the owned ranges, and the rule maps each object to its position on
+     * the ring.
      *
-     * @param capacity reconciliations that the operator can have in flight at once, at least 1
+     * @param capacity the maximum number of concurrent reconciliations, at least 1
      */
     public Share begin(Tenure tenure, KeyRule rule, int capacity) {
         return begin(tenure, rule, Claims.NONE, capacity);
@@ -188,7 +189,7 @@ public final class Share implements Duty, ShardAssignment {
         return object.getKind() + "/" + (namespace.isEmpty() ? "" : namespace + "/") + object.getMetadata().getName();
     }
 
-    /** Nothing is held here: what is in flight ends by itself, or is interrupted. */
+    /** Holds no resources. Reconciliations in flight either finish or are interrupted. */
     @Override
     public void close() {}
 }

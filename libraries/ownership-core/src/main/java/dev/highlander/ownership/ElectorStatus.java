@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ElectorStatus(ElectorState state, @Nullable Ownership ownership, @Nullable Lease lastLease,
         @Nullable String trouble, @Nullable EpochRegression regression, long gains, long losses, long failures) {
-    /** Who owns the lease, as far as this elector knows: itself, or whom the store named last; null if nobody or unknown. */
+    /** The lease's owner as last known to this elector; null if the lease is free or its state is unknown. */
     public @Nullable HolderId owner() {
         if (ownership != null) {
             return ownership.holder();

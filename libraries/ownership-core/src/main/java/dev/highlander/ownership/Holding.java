@@ -3,13 +3,13 @@ package dev.highlander.ownership;
 import java.time.Duration;
 
 /**
- * Who held a lease when the store was asked: for people and decisions that may be outdated, never a licence to act.
+ * A lease's holder at the time of a read. It may be stale at once, so never use it as permission to act.
  *
- * @param lease the lease
- * @param holder who holds it
- * @param epoch the epoch it was granted with
- * @param remaining how long, by the store's clock, it will be held unless it is renewed or released
- * @param here whether it is this process that owns it, and still did when the answer came
+ * @param lease the lease's name
+ * @param holder the holder
+ * @param epoch the holder's fencing token
+ * @param remaining the time until the lease expires, by the store's clock
+ * @param here whether this process was the holder when the response arrived
  * @deprecated use {@link LeaseInfo}
  */
 @Deprecated(since = "0.3.0")

@@ -250,10 +250,10 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     }
 
     /**
-     * Hands a lease over to whoever comes first; this process stays a candidate. Without effect if it does not own it.
+     * Releases a lease to any other candidate, and stays a candidate. Does nothing if this process is not the holder.
      *
      * @param lease the name of the lease
-     * @return completes when the lease is released, or was lost on the way
+     * @return completes when the lease is released or lost
      */
     public CompletionStage<Void> handOver(String lease) {
         return electors.get(LeaseName.of(lease)).map(Elector::handOver)
@@ -261,11 +261,12 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     }
 
     /**
-     * Hands a lease over, with the first chance for one holder; this process stays a candidate. Without effect if it does not own it.
+     * Releases a lease, reserves it briefly for one successor, and stays a candidate. Does nothing if this process is
+     * not the holder.
      *
      * @param lease the name of the lease
-     * @param successor the configured name of the holder that is to be next
-     * @return completes when the lease is released, or was lost on the way
+     * @param successor the successor's holder name
+     * @return completes when the lease is released or lost
      */
     public CompletionStage<Void> handOver(String lease, String successor) {
         return electors.get(LeaseName.of(lease)).map(elector -> elector.handOver(successor))

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One atomic operation of a {@link LeaseStore}. Each variant specifies what every store must do. */
 public sealed interface LeaseRequest {
-    /** The lease that the step is about. */
+    /** The lease that the request applies to. */
     LeaseName lease();
 
     /**
@@ -52,17 +52,16 @@ public sealed interface LeaseRequest {
     }
 
     /**
-     * Gives the lease up. Response: {@link LeaseAnswer.Released}.
+     * Releases the lease. Response: {@link LeaseAnswer.Released}.
      *
-     * <p>Only what this holder has with this epoch is released: a successor's lease is never touched. Whoever waits is woken
-     * ({@link LeaseStore#changes}).
+     * <p>It has an effect only if this holder has the lease with this epoch, so it never releases a successor's lease.
+     * Subscribers to {@link LeaseStore#changes} are notified.
      *
-     * @param lease which lease
-     * @param holder who holds it
-     * @param epoch the epoch it was granted with
-     * @param successor name of the holder that is to have it next, null if anybody may: for {@code courtesy} the lease is granted
-     *            to this name alone
-     * @param courtesy how long it is reserved for the successor; zero without one
+     * @param lease the lease's name
+     * @param holder the holder
+     * @param epoch the holder's epoch
+     * @param successor the name of the only holder that may acquire the lease during the grace period; null for any
+     * @param courtesy the successor's grace period; zero without a successor
      */
     record Release(LeaseName lease, HolderId holder, Epoch epoch, @Nullable String successor, Duration courtesy)
             implements

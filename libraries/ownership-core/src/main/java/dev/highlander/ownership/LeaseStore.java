@@ -47,7 +47,7 @@ public interface LeaseStore extends AutoCloseable {
         return submit(new LeaseRequest.Renew(lease, holder, epoch, ttl));
     }
 
-    /** Gives a lease up to whoever comes: {@link LeaseRequest.Release}. */
+    /** Releases a lease without a successor: {@link LeaseRequest.Release}. */
     default CompletionStage<LeaseAnswer> release(LeaseName lease, HolderId holder, Epoch epoch) {
         return submit(new LeaseRequest.Release(lease, holder, epoch, null, Duration.ZERO));
     }

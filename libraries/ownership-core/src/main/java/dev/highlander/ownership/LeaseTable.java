@@ -36,9 +36,8 @@ public class LeaseTable {
     /**
      * Executes one request.
      *
-     * @param request the step
      * @param now the store's time in nanoseconds
-     * @return what was found
+     * @return the response
      */
     public LeaseAnswer apply(LeaseRequest request, long now) {
         Row row = rows.get(request.lease());

@@ -71,7 +71,7 @@ public final class Ownership {
         return lease;
     }
 
-    /** Who owns it: the configured name, and the token of this very claim. */
+    /** The holder: its configured name, and the token of this claim. */
     public HolderId holder() {
         return holder;
     }
@@ -164,9 +164,9 @@ public final class Ownership {
     }
 
     /**
-     * Gives the lease up, without blocking; for example to put a time limit on a task. A task under this ownership is interrupted. The lease
-     * is released when the task has ended, or after {@link ElectorConfig#drain} beside one that goes on. A candidate stays one. Does nothing
-     * if this ownership has ended.
+     * Gives the lease up without blocking, for example to enforce a task's time limit. A task that runs under this
+     * ownership is interrupted. The lease is released when the task ends, or after {@link ElectorConfig#drain} if it
+     * keeps running. A candidate remains a candidate. Does nothing if this ownership has ended.
      */
     public void resign() {
         resigned = true;
@@ -307,25 +307,25 @@ public final class Ownership {
         callback.run();
     }
 
-    /** An action that has begun. */
+    /** A running action, for which a planned hand-over waits. */
     @FunctionalInterface
     public interface Permit extends AutoCloseable {
-        /** The action has ended. Idempotent. */
+        /** Marks the action as finished. Idempotent. */
         @Override
         void close();
     }
 
-    /** Something to do as the owner. */
+    /** An action that requires the ownership. */
     @FunctionalInterface
     public interface Action<T extends @Nullable Object, E extends Exception> {
-        /** Does it. */
+        /** Runs the action. */
         T run() throws E;
     }
 
-    /** Something to do as the owner, without a result. */
+    /** An action that requires the ownership and has no result. */
     @FunctionalInterface
     public interface VoidAction<E extends Exception> {
-        /** Does it. */
+        /** Runs the action. */
         void run() throws E;
     }
 }

@@ -42,10 +42,10 @@ public interface OwnershipListener {
     default void recovered(Ownership ownership) {}
 
     /**
-     * The store has lost data; the elector waits out one lease and then continues above the known epoch. Told again if a higher epoch is heard of
-     * meanwhile.
+     * Called when the store has lost data. The elector waits one TTL, and then continues above the known epoch. Called
+     * again if a higher epoch is discovered in that time.
      *
-     * @param regression what was found and what is expected
+     * @param regression the granted and the known epoch
      */
     default void regressed(EpochRegression regression) {}
 }

@@ -10,11 +10,11 @@ public class StaleEpochException extends RuntimeException {
     private final Epoch highest;
 
     /**
-     * Refuses an effect.
+     * Creates the exception for a rejected write.
      *
-     * @param lease under which lease the effect was done
-     * @param epoch the epoch it carried
-     * @param highest the highest epoch the target has seen
+     * @param lease the write's lease
+     * @param epoch the write's epoch
+     * @param highest the highest epoch that the target has seen
      */
     public StaleEpochException(LeaseName lease, Epoch epoch, Epoch highest) {
         super("lease " + lease + ": effect with epoch " + epoch + " refused, epoch " + highest + " has been seen");
@@ -23,12 +23,12 @@ public class StaleEpochException extends RuntimeException {
         this.highest = highest;
     }
 
-    /** The lease under which the effect was done. */
+    /** The lease of the rejected write. */
     public LeaseName lease() {
         return lease;
     }
 
-    /** The epoch that the effect carried. */
+    /** The epoch of the rejected write. */
     public Epoch epoch() {
         return epoch;
     }

@@ -80,7 +80,7 @@ public record ConnectionString(String hosts, String database, Map<String, String
                 properties);
     }
 
-    /** What the driver takes; the properties are given to it apart. */
+    /** The JDBC URL without the properties, which are passed to the driver separately. */
     public String jdbcUrl() {
         return "jdbc:postgresql://" + hosts + "/"
                 + URLEncoder.encode(database, StandardCharsets.UTF_8).replace("+", "%20");

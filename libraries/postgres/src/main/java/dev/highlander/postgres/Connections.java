@@ -12,7 +12,7 @@ import java.util.Map;
 import org.postgresql.PGConnection;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Makes connections that never block without a bound. */
+/** Creates JDBC connections whose reads and writes always have a timeout. */
 public final class Connections {
     private Connections() {}
 
@@ -43,7 +43,10 @@ public final class Connections {
         return new TcpSocket();
     }
 
-    /** Whether a pooler stands between, so that nothing may be left in the session: it announces a process id of its own at login. */
+    /**
+     * Whether the connection goes through a pooler, so that session state must not be used. A pooler is detected by the
+     * process id that it reports at login.
+     */
     public static boolean isPooled(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("select pg_backend_pid()")) {

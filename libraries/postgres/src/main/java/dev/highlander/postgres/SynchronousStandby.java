@@ -11,11 +11,12 @@ import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
 /**
- * Commits while the synchronous standby is away.
+ * Detects commits that the synchronous standby has not confirmed.
  *
  * <p>PostgreSQL commits locally and then waits for the standby. When that wait is cancelled ({@code statement_timeout},
- * {@code pg_cancel_backend}), it reports success with a warning, although a failover would lose the transaction. And a backend that waits
- * does not notice that its client has gone, so a client that times out and reconnects uses up the server's connections.
+ * {@code pg_cancel_backend}), it reports success with a warning, although a failover would lose the transaction. A
+ * waiting backend also does not notice that its client has gone, so a client that times out and reconnects exhausts the
+ * server's connections.
  */
 public final class SynchronousStandby {
     /** An SQL expression for the committing transaction: without it, a role's settings may hide the warning. */

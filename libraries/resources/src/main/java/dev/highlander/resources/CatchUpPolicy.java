@@ -1,6 +1,6 @@
 package dev.highlander.resources;
 
-/** Which scheduled times a cron job runs when several have come without a run. */
+/** Which missed scheduled times a cron job runs. */
 public enum CatchUpPolicy {
     /** The latest, and those of the last two minutes. */
     Latest,

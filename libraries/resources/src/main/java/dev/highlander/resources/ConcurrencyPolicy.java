@@ -1,11 +1,11 @@
 package dev.highlander.resources;
 
-/** What a cron job does when it is time and its last run has not ended, by Kubernetes' names. */
+/** What a cron job does when a run is due while the previous one is still active. The names are those of Kubernetes. */
 public enum ConcurrencyPolicy {
-    /** It runs beside it. */
+    /** The runs overlap. */
     Allow,
-    /** It waits until the last run has ended. */
+    /** The new run waits until the previous one has ended. */
     Forbid,
-    /** It ends the last run and begins a new one. */
+    /** The previous run is stopped, and the new one starts. */
     Replace
 }

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A job that runs by the clock, never twice at once.
+ * The spec of a cron job.
  *
- * @param schedule five fields of cron
- * @param concurrencyPolicy only with {@link ConcurrencyPolicy#Forbid} does it never run twice at once
+ * @param schedule a cron expression
+ * @param concurrencyPolicy only {@link ConcurrencyPolicy#Forbid} guarantees that runs never overlap
  */
 public record CronJobSpec(@Inline PodTemplate template,
         @Field(doc = "The schedule: five cron fields, or a macro such as @hourly.", presence = Field.Presence.REQUIRED, format = Format.CRON) String schedule,
@@ -43,7 +43,7 @@ public record CronJobSpec(@Inline PodTemplate template,
         this(template, schedule, timeZone, concurrencyPolicy, RunLimits.DEFAULTS);
     }
 
-    /** The policy written, else {@link RestartPolicy#OnFailure}. */
+    /** The configured restart policy; {@link RestartPolicy#OnFailure} by default. */
     public RestartPolicy restartPolicy() {
         return template.effectiveRestartPolicy().orElse(RestartPolicy.OnFailure);
     }

@@ -15,7 +15,7 @@ public record Guard(
         @Field(doc = "Set to false to leave the workload unguarded, also where the controller's `guard.default` is on.") Optional<Boolean> enabled,
         @Field(doc = "Names of sidecars and init containers that run without the lease, also in a standby. List only those that write nothing shared, such as a metrics exporter.", format = Format.NAME, max = 100) List<String> passive,
         @Field(doc = "Set to true to keep the pod's images pulled on every node that could take it, by a DaemonSet. Changing this restarts no pod.") Optional<Boolean> prePull) {
-    /** The most standbys. */
+    /** The maximum number of standbys. */
     public static final int MOST_STANDBYS = 8;
     /** The shortest lease: a twentieth of it is the gate's time to kill the program. */
     public static final Duration SHORTEST_LEASE = Duration.ofSeconds(3);

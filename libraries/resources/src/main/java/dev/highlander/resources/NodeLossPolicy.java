@@ -1,10 +1,13 @@
 package dev.highlander.resources;
 
-/** What becomes of a process whose node does not answer, so that nobody can say whether it still runs. */
+/** What happens to a process whose node is unreachable, so that it may or may not still be running. */
 public enum NodeLossPolicy {
-    /** It is waited for: it never runs twice, and perhaps not at all until somebody looks. */
+    /** Wait for the node. The process never runs twice, but may stay down until an operator intervenes. */
     WAIT("wait"),
-    /** It is given up and started elsewhere: it runs again soon, and twice if its node was only cut off. */
+    /**
+     * Start a replacement on another node. The process recovers quickly, but runs twice if its node was only
+     * partitioned.
+     */
     REPLACE("replace");
 
     private final String text;

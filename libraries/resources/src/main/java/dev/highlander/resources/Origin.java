@@ -2,7 +2,7 @@ package dev.highlander.resources;
 
 import dev.highlander.resources.document.Location;
 
-/** Who wants a workload. */
+/** Where a workload is declared. */
 public sealed interface Origin {
     /** For messages: {@code config.yaml:12:5} or {@code WorkloadProcess default/heartbeat}. */
     String describe();

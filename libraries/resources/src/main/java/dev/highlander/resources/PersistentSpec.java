@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A service whose replicas have names and volumes of their own.
+ * The spec of a persistent set, whose replicas have stable names and their own volumes.
  *
- * @param serviceName name of the headless Service; the workload's own if left out
+ * @param serviceName the name of the headless Service; the workload's name by default
  */
 public record PersistentSpec(@Inline PodTemplate template,
         @Field(doc = "The number of pods.", presence = Field.Presence.REQUIRED_IN_CUSTOM_RESOURCE, byDefault = "1", min = 0, max = 10_000) int replicas,

@@ -16,13 +16,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What every workload says, of whichever kind it is: above all about its pods.
+ * The fields that all kinds of workload share, most of which describe its pods.
  *
  * @param image empty if {@code template} supplies it
- * @param script wins over {@code command} and {@code args}
- * @param env wins over {@code envFrom}
- * @param restartPolicy the kind's own default if left out
- * @param suspend whether nothing of it runs for now; what it has stored stays
+ * @param script overrides {@code command} and {@code args}
+ * @param env overrides {@code envFrom}
+ * @param restartPolicy its default depends on the kind
+ * @param suspend whether the workload is stopped; its stored data is kept
  */
 public record PodTemplate(
         @Field(doc = "Image of the main container.", presence = Field.Presence.REQUIRED, unless = "template", format = Format.IMAGE) String image,
@@ -105,9 +105,9 @@ public record PodTemplate(
     }
 
     /**
-     * The same with another word on whether it is stopped for now, and more annotations.
+     * A copy with another {@code suspend} value and additional annotations.
      *
-     * @param more annotations that win over its own
+     * @param more annotations that override existing ones
      */
     public PodTemplate with(boolean stopped, Map<String, String> more) {
         Map<String, String> together = new TreeMap<>(annotations);

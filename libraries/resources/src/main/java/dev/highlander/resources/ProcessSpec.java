@@ -4,10 +4,10 @@ import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Inline;
 
 /**
- * One process that runs once in the cluster.
+ * The spec of a process, which runs as a single pod in the cluster.
  *
- * @param maxRestarts how many times in a row a failed pod is replaced before that is given up; -1 for always. A pod that ran for ten
- *            minutes begins a new row. Restarts in place, which the node makes, are not counted
+ * @param maxRestarts how many consecutive failed pods are replaced; -1 for no limit. A pod that runs for ten minutes
+ *     resets the count. Container restarts by the kubelet are not counted
  */
 public record ProcessSpec(@Inline PodTemplate template,
         @Field(doc = "How many consecutive times a failed pod is replaced, also by a standby; -1 for no limit. Ten minutes without a failure reset the count. Restarts in place do not count.", byDefault = "5", min = -1, max = 1_000_000) int maxRestarts,
@@ -15,7 +15,10 @@ public record ProcessSpec(@Inline PodTemplate template,
         implements
             WorkloadSpec {
 
-    /** The policy written, else {@link RestartPolicy#Never}: it is the controller that brings a process back. */
+    /**
+     * The configured restart policy. The default is {@link RestartPolicy#Never}, since the controller replaces a failed
+     * pod.
+     */
     public RestartPolicy restartPolicy() {
         return template.effectiveRestartPolicy().orElse(RestartPolicy.Never);
     }

@@ -4,7 +4,7 @@ import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Format;
 import java.util.Optional;
 
-/** Requested and greatest amounts of CPU and memory, in Kubernetes' quantities. */
+/** CPU and memory requests and limits, as Kubernetes quantities. */
 public record ResourceAmounts(
         @Field(doc = "The CPU request, such as 100m.", format = Format.QUANTITY) Optional<String> cpuRequest,
         @Field(doc = "The memory request, such as 64Mi.", format = Format.QUANTITY) Optional<String> memoryRequest,

@@ -1,11 +1,11 @@
 package dev.highlander.resources;
 
-/** What happens in place when a container ends, by Kubernetes' names. */
+/** A pod's restart policy, as in Kubernetes. */
 public enum RestartPolicy {
-    /** The node starts it again, however it ended. */
+    /** The kubelet restarts a container whenever it exits. */
     Always,
-    /** The node starts it again if it failed. */
+    /** The kubelet restarts a container that failed. */
     OnFailure,
-    /** The node leaves it; a process that failed is replaced by a new pod, as often as its {@code maxRestarts} allows. */
+    /** The kubelet restarts nothing. A failed process gets a new pod, up to its {@code maxRestarts}. */
     Never
 }

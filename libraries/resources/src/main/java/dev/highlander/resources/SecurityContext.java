@@ -5,7 +5,7 @@ import dev.highlander.resources.schema.Format;
 import java.util.List;
 import java.util.Optional;
 
-/** What a container may do, in Kubernetes' words; what is left out is decided by the image and the cluster. */
+/** A container's security context, as in Kubernetes. Omitted fields take the defaults of the image and the cluster. */
 public record SecurityContext(
         @Field(doc = "Whether the container is privileged.") Optional<Boolean> privileged,
         @Field(doc = "User id it runs as.", min = 0) Optional<Long> runAsUser,
@@ -16,23 +16,23 @@ public record SecurityContext(
         @Field(doc = "Linux capabilities to add or drop.") Optional<Capabilities> capabilities,
         @Field(doc = "The seccomp profile.") Optional<SeccompProfile> seccompProfile) {
 
-    /** Single rights of root, such as {@code NET_BIND_SERVICE}; {@code ALL} for all. */
+    /** Linux capabilities, such as {@code NET_BIND_SERVICE} or {@code ALL}. */
     public record Capabilities(
             @Field(doc = "Capabilities to add.", format = Format.FILLED, max = 100) List<String> add,
             @Field(doc = "Capabilities to drop.", format = Format.FILLED, max = 100) List<String> drop) {}
 
-    /** Which system calls a container may make. */
+    /** The seccomp profile, which restricts a container's system calls. */
     public record SeccompProfile(
             @Field(doc = "RuntimeDefault, Unconfined or Localhost.", presence = Field.Presence.REQUIRED) Type type,
             @Field(doc = "The file on the node, for Localhost.", format = Format.FILLED) Optional<String> localhostProfile) {
 
         /** Where the profile is from. */
         public enum Type {
-            /** The node's container runtime has one. */
+            /** The container runtime's default profile. */
             RuntimeDefault,
-            /** There is none. */
+            /** No profile. */
             Unconfined,
-            /** It is a file on the node. */
+            /** A profile file on the node. */
             Localhost
         }
     }

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A service with an address, run once or as so many replicas.
+ * The spec of a service: one or more replicas behind a Service.
  *
- * @param healthCheckPort the first port if left out
+ * @param healthCheckPort the first port by default
  * @param readinessTimeout how long it may take to become ready before it counts as unhealthy
  */
 public record ServiceSpec(@Inline PodTemplate template,
@@ -21,7 +21,7 @@ public record ServiceSpec(@Inline PodTemplate template,
         implements
             WorkloadSpec {
 
-    /** The strategy written, else the one by which there are never more pods than one where one is wanted. */
+    /** The configured update strategy. The default never runs two pods of a single-replica service at once. */
     public UpdateStrategy strategy() {
         return updateStrategy.orElse(replicas <= 1 ? UpdateStrategy.Recreate : UpdateStrategy.RollingUpdate);
     }

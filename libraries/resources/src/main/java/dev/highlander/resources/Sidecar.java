@@ -18,7 +18,7 @@ public record Sidecar(
         @Field(doc = "Its security context.") Optional<SecurityContext> securityContext) {
 
     /**
-     * A volume that a sidecar sees.
+     * A sidecar's volume mount.
      *
      * @param name a name in the workload's configMaps, secrets or persistentVolumes
      */

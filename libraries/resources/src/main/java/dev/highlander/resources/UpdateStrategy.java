@@ -1,9 +1,9 @@
 package dev.highlander.resources;
 
-/** How the pods of a service give way to changed ones, by Kubernetes' names. */
+/** How a service's pods are replaced in an update, as in a Deployment. */
 public enum UpdateStrategy {
-    /** All old ones end before the first new one starts: never more pods than wanted, and a pause. */
+    /** All old pods stop before a new one starts. There is downtime, but never a surplus pod. */
     Recreate,
-    /** New ones start while old ones still run: no pause, and for a while more pods than wanted. */
+    /** New pods start while old ones still run. There is no downtime, but temporarily more pods than replicas. */
     RollingUpdate
 }

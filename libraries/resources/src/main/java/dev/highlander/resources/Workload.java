@@ -3,11 +3,11 @@ package dev.highlander.resources;
 import java.util.Optional;
 
 /**
- * A workload that somebody wants.
+ * A declared workload.
  *
- * @param key what identifies it
- * @param origin who wants it
- * @param spec what is wanted; beside a reference it is the fallback while that resource does not exist, and may be empty
+ * @param key its identity
+ * @param origin where it is declared
+ * @param spec its desired state; with a reference, an optional fallback for when that resource does not exist
  * @param reference the custom resource that holds the spec, if the entry names one
  */
 public record Workload(WorkloadKey key, Origin origin, Optional<WorkloadSpec> spec,

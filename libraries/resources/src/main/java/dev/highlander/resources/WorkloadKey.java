@@ -2,7 +2,7 @@ package dev.highlander.resources;
 
 import java.util.Comparator;
 
-/** What identifies a workload within a cluster: no two may have the same. */
+/** A workload's unique identity within a cluster. */
 public record WorkloadKey(WorkloadKind kind, String namespace, String name) implements Comparable<WorkloadKey> {
     private static final Comparator<WorkloadKey> ORDER = Comparator.comparing(WorkloadKey::kind)
             .thenComparing(WorkloadKey::namespace).thenComparing(WorkloadKey::name);

@@ -4,7 +4,7 @@ import dev.highlander.resources.schema.Format;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The four kinds of workload, with every name each has in a contract with users. */
+/** The four kinds of workload, with their names in the API, the config file and metrics. */
 public enum WorkloadKind {
     /** One pod. */
     PROCESS("WorkloadProcess", "workloadprocesses", "wlp", "processes", "process", "processes", Format.NAME, 63),
@@ -67,7 +67,7 @@ public enum WorkloadKind {
         return apiGroup;
     }
 
-    /** What a name looks like that all objects made for a workload of this kind can carry. */
+    /** The name format that is valid for all objects created for this kind. */
     public Format nameFormat() {
         return nameFormat;
     }
@@ -77,12 +77,12 @@ public enum WorkloadKind {
         return longestName;
     }
 
-    /** Whether a name can be carried by all objects made for a workload of this kind. */
+    /** Whether a name is valid for all objects created for this kind. */
     public boolean acceptsName(String name) {
         return nameFormat.accepts(name) && name.length() <= longestName;
     }
 
-    /** What to say to somebody who chose another name. */
+    /** Describes valid names, for error messages. */
     public String expectedName() {
         String expected = nameFormat.expected();
         return longestName == 63 ? expected : expected + ", and at most " + longestName + " characters for this kind";

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Reads workloads, from entries of a config file and from custom resources, by one path: the same records, the same checks, the same
- * words for what is wrong.
+ * Parses and validates workloads. Config file entries and custom resources share the same records, checks and error
+ * messages.
  */
 public final class WorkloadReader {
     private static final String REFERENCE = "workloadCRDRef";
@@ -28,10 +28,10 @@ public final class WorkloadReader {
     /**
      * Reads an entry of a list under {@code workloads} in a config file.
      *
-     * @param path where it stands: {@code workloads.processes[0]}
-     * @param namespace the namespace of a workload that names none
-     * @param problems where faults go
-     * @return the workload; nothing if there are faults
+     * @param path the entry's field path, such as {@code workloads.processes[0]}
+     * @param namespace the default namespace
+     * @param problems collects validation errors
+     * @return the workload; empty if it is invalid
      */
     public static Optional<Workload> fromConfig(WorkloadKind kind, Value entry, String path, String namespace,
             Problems problems) {
@@ -132,8 +132,8 @@ public final class WorkloadReader {
      * @param uid the resource's {@code metadata.uid}
      * @param generation the resource's {@code metadata.generation}
      * @param spec the resource's {@code spec}
-     * @param problems where faults go
-     * @return the workload; nothing if there are faults
+     * @param problems collects validation errors
+     * @return the workload; empty if it is invalid
      */
     public static Optional<Workload> fromResource(WorkloadKey key, String uid, long generation, JsonNode spec,
             Problems problems) {

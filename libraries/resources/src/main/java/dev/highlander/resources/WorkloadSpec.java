@@ -1,6 +1,6 @@
 package dev.highlander.resources;
 
-/** What is wanted of a workload: one type for each kind. */
+/** A workload's desired state, with one implementation for each kind. */
 public sealed interface WorkloadSpec permits ProcessSpec, CronJobSpec, ServiceSpec, PersistentSpec {
     /** What all kinds have in common. */
     PodTemplate template();

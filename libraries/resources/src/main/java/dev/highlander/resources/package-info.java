@@ -1,8 +1,8 @@
 /**
- * Our nouns: the four kinds of workload, what identifies one, where it was written, and how its text becomes one.
+ * The workload model: the four kinds, their specs, and their validation.
  *
- * <p>In: lists in a config file and specs of custom resources, both as {@link dev.highlander.resources.document.Value} trees. Out:
- * immutable {@link dev.highlander.resources.Workload}s, checked whole, or every problem found. Knows no API server and no thread.
+ * <p>Config file entries and custom resource specs are read from {@link dev.highlander.resources.document.Value} trees
+ * into immutable {@link dev.highlander.resources.Workload}s. The package makes no API calls and starts no threads.
  */
 @NullMarked
 package dev.highlander.resources;

@@ -64,7 +64,7 @@ public final class PemCertificates {
                 .map(X509Certificate.class::cast).toList();
     }
 
-    /** Returns a trust manager that accepts what one of these authorities has signed. */
+    /** Returns a trust manager that trusts the given CAs. */
     public static X509ExtendedTrustManager trusting(List<X509Certificate> authorities)
             throws GeneralSecurityException, IOException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");

@@ -14,9 +14,11 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate, its key and the trusted authorities, reloaded when their files change, as when cert-manager renews a mounted Secret.
+ * A certificate, its key and the trusted CAs, reloaded when their files change, as when cert-manager renews a mounted
+ * Secret.
  *
- * <p>The files are checked during handshakes; there is no thread. While they are unreadable or no pair, the last good ones stay in use.
+ * <p>The files are checked during handshakes, without a background thread. While they are unreadable, or the key does
+ * not match the certificate, the last valid ones stay in use.
  */
 public final class ReloadingTls {
     private final Path certificate;
@@ -32,7 +34,7 @@ public final class ReloadingTls {
     private long checkedAt;
     private @Nullable String lastFailure;
 
-    /** Is told what became of changed files. */
+    /** Receives the outcome of each reload. */
     public interface Listener {
         /** The files have changed, and this is in use now. */
         void reloaded(TlsMaterial material);

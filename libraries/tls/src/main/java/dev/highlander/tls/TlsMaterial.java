@@ -12,14 +12,13 @@ import java.util.Optional;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * What a set of TLS files held at one time.
+ * A snapshot of a set of TLS files.
  *
- * @param key the key of the first certificate of the chain
- * @param chain the own certificate, then those between it and its authority
- * @param trust accepts the peers that the authorities have signed; it accepts nobody if there are no authorities
+ * @param key the private key of the chain's first certificate
+ * @param chain the leaf certificate, followed by any intermediates
+ * @param trust trusts the configured CAs, and no peer if there are none
  */
 public record TlsMaterial(PrivateKey key, List<X509Certificate> chain, X509ExtendedTrustManager trust) {
-    /** Copies the list. */
     public TlsMaterial {
         chain = List.copyOf(chain);
     }
@@ -27,7 +26,8 @@ public record TlsMaterial(PrivateKey key, List<X509Certificate> chain, X509Exten
     /**
      * Reads the files.
      *
-     * @throws IOException if one is missing or damaged, or key and certificate are no pair; the message names the file
+     * @throws IOException if one is missing or invalid, or the key does not match the certificate; the message names
+     *     the file
      */
     public static TlsMaterial read(Path certificate, Path key, Optional<Path> authorities) throws IOException {
         List<X509Certificate> trusted = authorities.isPresent() ? PemCertificates.read(authorities.get()) : List.of();
@@ -44,7 +44,7 @@ public record TlsMaterial(PrivateKey key, List<X509Certificate> chain, X509Exten
         }
     }
 
-    /** The own certificate. */
+    /** The leaf certificate. */
     public X509Certificate certificate() {
         return chain.getFirst();
     }

@@ -13,16 +13,16 @@ import io.javaoperatorsdk.operator.processing.Controller;
 import java.util.function.Consumer;
 
 /**
- * An {@link Operator} of which all replicas act, each primary resource with exactly one of them. Instead of {@code new Operator()}:
- *
+ * An {@link Operator} whose replicas are all active, with each primary resource assigned to exactly one of them. Use it
+ * instead of {@code new Operator()}:
  * <pre>{@code
  * Operator operator = new ShardedOperator("sites");
  * operator.register(new SiteReconciler());
  * operator.start();
  * }</pre>
- *
- * <p>Reconcilers, cleaners, workflows and event sources stay as they are. Without leader election: there is no leader. A replica joins when its caches are filled,
- * and lets others take over before it stops, so stop it: {@link #installShutdownHook}.
+ * <p>Reconcilers, cleaners, workflows and event sources need no changes. Do not configure leader election. A replica
+ * joins once its caches have synced, and hands its resources over when it is stopped, so call
+ * {@link #installShutdownHook}.
  */
 public final class ShardedOperator extends Operator {
     private final SdkApi sdk;
@@ -38,9 +38,10 @@ public final class ShardedOperator extends Operator {
     }
 
     /**
-     * A replica with further settings.
+     * Creates a replica with custom settings.
      *
-     * @param settings as for {@link Operator#Operator(Consumer)}, but for the client: that comes from the replica's connection
+     * @param settings as for {@link Operator#Operator(Consumer)}, except that the client comes from the replica's
+     *     connection
      * @throws IllegalStateException if the SDK's version is not compatible
      */
     public ShardedOperator(Replica replica, Consumer<ConfigurationServiceOverrider> settings) {

@@ -61,17 +61,17 @@ public final class FileFence implements Fence {
         this.thread = thread;
     }
 
-    /** Opens a fence whose raising runs on a thread of its own: {@link #open(Path, Executor)}. */
+    /** Like {@link #open(Path, Executor)}, with a separate thread for raising the fence. */
     public static FileFence open(Path file) throws IOException {
         return open(file, LibraryThreads.bounded("file-fence", 1));
     }
 
     /**
-     * Opens a fence; a file that is not there has seen nothing.
+     * Opens a fence. A missing file means that no epoch has been seen.
      *
-     * @param file where the epoch is kept, in a folder that exists
-     * @param executor runs what the elector asks for; may be blocked
-     * @throws IOException if it cannot be read, or holds something else
+     * @param file stores the epoch; its directory must exist
+     * @param executor runs the blocking I/O that raises the fence
+     * @throws IOException if the file is unreadable or is not a fence file
      */
     public static FileFence open(Path file, Executor executor) throws IOException {
         Path folder = file.toAbsolutePath().getParent();
@@ -102,13 +102,13 @@ public final class FileFence implements Fence {
     }
 
     /**
-     * Changes what the fence protects, if the epoch is not older than the fence.
+     * Runs a write under the fence's lock, unless the ownership's epoch is stale.
      *
-     * @param ownership under which it is done
-     * @param effect what to do while nobody else may
-     * @throws StaleEpochException if a newer owner has raised the fence; nothing was done, and the ownership has been told
-     * @throws IOException if the effect throws it, or the fence cannot be read or written
-     * @throws InterruptedException if interrupted while another effect is in flight, when nothing was done; or if the effect throws it
+     * @param effect the write
+     * @throws StaleEpochException if a newer owner has raised the fence; the write is not run, and the ownership is
+     *     marked as fenced
+     * @throws IOException if the write throws it, or the fence cannot be read or written
+     * @throws InterruptedException if interrupted while waiting for the lock, or if the write throws it
      */
     public void run(Ownership ownership, Effect effect) throws IOException, InterruptedException {
         try {
@@ -137,15 +137,15 @@ public final class FileFence implements Fence {
     }
 
     /**
-     * Replaces a file as a whole, if the epoch is not older than the fence. Readers see the old content or the new one, also after a
-     * crash.
+     * Replaces a file atomically, unless the ownership's epoch is stale. Readers see the old or the new content, even
+     * after a crash.
      *
-     * @param ownership under which it is done
-     * @param target the file to be replaced or made, in a folder that exists
-     * @param content what it shall hold
-     * @throws StaleEpochException if a newer owner has raised the fence; nothing was done, and the ownership has been told
+     * @param target the file to replace or create; its directory must exist
+     * @param content the new content
+     * @throws StaleEpochException if a newer owner has raised the fence; the file is unchanged, and the ownership is
+     *     marked as fenced
      * @throws IOException if the fence or the file cannot be read or written
-     * @throws InterruptedException if interrupted while another effect is in flight; nothing was done
+     * @throws InterruptedException if interrupted while waiting for the lock; the file is unchanged
      */
     public void replace(Ownership ownership, Path target, byte[] content) throws IOException, InterruptedException {
         run(ownership, () -> write(target, content));
@@ -232,15 +232,10 @@ public final class FileFence implements Fence {
         }
     }
 
-    /** A change of what the fence protects. */
+    /** A write to the protected files. */
     @FunctionalInterface
     public interface Effect {
-        /**
-         * Does it.
-         *
-         * @throws IOException if it fails
-         * @throws InterruptedException if interrupted on the way
-         */
+        /** Performs the write. */
         void run() throws IOException, InterruptedException;
     }
 }

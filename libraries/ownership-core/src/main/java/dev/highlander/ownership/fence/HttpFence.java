@@ -51,11 +51,11 @@ public final class HttpFence implements Fence {
     private final Executor threads = LibraryThreads.bounded("http-fence", 32);
 
     /**
-     * A fence behind an address.
+     * Creates a client for a server's fence.
      *
-     * @param client sends the requests; is not closed with this
-     * @param address where the receiver takes new epochs
-     * @param longest how long to wait for a response; more than zero
+     * @param client sends the requests; the caller closes it
+     * @param address the URL for raising the fence
+     * @param longest the response timeout, which must be positive
      */
     public HttpFence(HttpClient client, URI address, Duration longest) {
         this.client = client;

@@ -39,11 +39,11 @@ public final class HttpFenceGate {
     }
 
     /**
-     * Decides about a request that carries an epoch.
+     * Checks a request's epoch.
      *
-     * @param header gives the value of a header of the request, null if it has none
-     * @return 200 to go on; 412 (Precondition Failed) for a stale epoch, 428 (Precondition Required) for a header that is missing, 400
-     *         for one that cannot be read, each with a text for the sender
+     * @param header returns a request header's value, or null if it is absent
+     * @return 200 to proceed, 412 (Precondition Failed) for a stale epoch, 428 (Precondition Required) for a missing
+     *     header, or 400 for a malformed one, each with a message for the client
      */
     public Verdict admit(Function<String, @Nullable String> header) {
         return read(header, (lease, epoch) -> fence.admit(lease, epoch)
@@ -52,10 +52,10 @@ public final class HttpFenceGate {
     }
 
     /**
-     * Decides about a request that shows a new owner's epoch: {@link HttpFence} sends it.
+     * Handles a new owner's request to raise the fence, as sent by {@link HttpFence}.
      *
-     * @param header gives the value of a header of the request, null if it has none
-     * @return like {@link #admit}; answer with the header {@value HttpFence#EPOCH} and the verdict's epoch
+     * @param header returns a request header's value, or null if it is absent
+     * @return as for {@link #admit}; send the verdict's epoch in the response header {@value HttpFence#EPOCH}
      */
     public Verdict raise(Function<String, @Nullable String> header) {
         String holder = header.apply(HttpFence.HOLDER);

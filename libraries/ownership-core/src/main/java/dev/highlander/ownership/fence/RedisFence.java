@@ -45,8 +45,8 @@ public final class RedisFence implements Fence {
             """;
 
     /**
-     * Raises the fence. Keys: the fence's. Values: epoch, holder. Answers two texts: {@code 1} if accepted, {@code 0} if not; the
-     * highest epoch.
+     * The script that raises the fence. Its key is the fence's, and its arguments are the epoch and the holder. It
+     * returns two strings: {@code 1} if accepted or else {@code 0}, and the highest epoch.
      */
     public static final String RAISE = NEWER + """
             local holder = redis.call('HGET', KEYS[1], 'holder') or '-'
@@ -69,20 +69,20 @@ public final class RedisFence implements Fence {
 
     private final Scripts scripts;
 
-    /** A fence that a client's scripts reach. */
+    /** Creates a fence that runs its scripts through the given client. */
     public RedisFence(Scripts scripts) {
         this.scripts = scripts;
     }
 
-    /** The fence's key of a lease. */
+    /** The Redis key of a lease's fence. */
     public static String key(LeaseName lease) {
         return "highlander:fence:{" + lease + "}";
     }
 
     /**
-     * The script of an effect that is refused if its epoch is older than the fence. Its error then begins with {@link #STALE}.
+     * Wraps a script with an epoch check. For a stale epoch, it fails with an error that starts with {@link #STALE}.
      *
-     * @param effect what to do, in Lua: its keys begin with {@code KEYS[2]}, its values with {@code ARGV[2]}
+     * @param effect the Lua code of the write; its keys start at {@code KEYS[2]}, and its arguments at {@code ARGV[2]}
      */
     public static String guarded(String effect) {
         return CHECK + effect;
@@ -99,11 +99,11 @@ public final class RedisFence implements Fence {
     }
 
     /**
-     * Reads what a client has thrown for a guarded script. If it is a refusal, the ownership is told.
+     * Checks whether a guarded script failed because of a stale epoch, and if so marks the ownership as fenced.
      *
-     * @param ownership under which the effect was tried
+     * @param ownership the ownership under which the script ran
      * @param failure the client's exception, or one that wraps it
-     * @return the refusal, or nothing if it failed for another reason
+     * @return the rejection; empty for any other failure
      */
     public static Optional<StaleEpochException> refusal(Ownership ownership, Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -149,7 +149,7 @@ public final class RedisFence implements Fence {
         }
     }
 
-    /** How a client runs a script. */
+    /** An adapter that runs a Lua script with the application's Redis client. */
     @FunctionalInterface
     public interface Scripts {
         /**

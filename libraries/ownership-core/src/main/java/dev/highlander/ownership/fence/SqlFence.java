@@ -77,18 +77,19 @@ public final class SqlFence implements Fence {
         this.executor = executor;
     }
 
-    /** A fence in {@link #DEFAULT_TABLE}, whose raising runs on threads of its own. */
+    /** A fence in {@link #DEFAULT_TABLE}, which is raised on separate threads. */
     public static SqlFence in(DataSource database) {
         return in(database, DEFAULT_TABLE, LibraryThreads.bounded("sql-fence", 32));
     }
 
     /**
-     * A fence in a table of this name.
+     * A fence in the given table.
      *
-     * @param database where it is; its connections may be in auto-commit mode when they are got, and are given back as they were
-     * @param table the table's name, or schema and name with a dot between them: letters, digits and underscores
-     * @param executor runs what the elector asks for; may be blocked
-     * @throws IllegalArgumentException if the name is not of that form
+     * @param database the protected database; its connections may be in auto-commit mode, and are returned in their
+     *     original mode
+     * @param table {@code name} or {@code schema.name}, in letters, digits and underscores
+     * @param executor runs the blocking statements that raise the fence
+     * @throws IllegalArgumentException if the name is invalid
      */
     public static SqlFence in(DataSource database, String table, Executor executor) {
         if (!NAME.matcher(table).matches()) {
@@ -98,16 +99,16 @@ public final class SqlFence implements Fence {
         return new SqlFence(database, table, executor);
     }
 
-    /** The statement that makes the table, for those who keep their schema by migrations. */
+    /** The statement that creates the table, for your own migrations. */
     public String tableDefinition() {
         return "create table " + table + " (lease varchar(253) not null primary key, epoch bigint not null, "
                 + "holder varchar(320) not null)";
     }
 
     /**
-     * Makes the table if it isn't there.
+     * Creates the table if it does not exist.
      *
-     * @throws SQLException if it cannot be made
+     * @throws SQLException if that fails
      */
     public void createTable() throws SQLException {
         try {
@@ -144,13 +145,14 @@ public final class SqlFence implements Fence {
     }
 
     /**
-     * Does work in a transaction that commits only if its epoch is not older than the fence.
+     * Runs work in a transaction that commits only if the ownership's epoch is not stale.
      *
-     * @param ownership under which it is done
-     * @param work what to do with the connection; neither commits nor rolls back. Not tried again when it fails
-     * @return what the work returns, once it is committed
-     * @throws StaleEpochException if a newer owner has raised the fence; nothing was done, and the ownership has been told
-     * @throws SQLException if the work throws it or the database fails; unless it was the commit that failed, nothing was done
+     * @param work must neither commit nor roll back, and is not retried
+     * @return the work's result, after the commit
+     * @throws StaleEpochException if a newer owner has raised the fence; nothing is written, and the ownership is
+     *     marked as fenced
+     * @throws SQLException if the work or the database fails; nothing is written, unless the commit itself failed,
+     *     whose outcome is unknown
      */
     public <T extends @Nullable Object> T inTransaction(Ownership ownership, Work<T> work) throws SQLException {
         try {
@@ -347,14 +349,14 @@ public final class SqlFence implements Fence {
 
     private record Mark(Epoch highest, String holder) {}
 
-    /** What is done in a transaction. */
+    /** The body of a fenced transaction. */
     @FunctionalInterface
     public interface Work<T extends @Nullable Object> {
         /**
-         * Does it.
+         * Runs the statements.
          *
-         * @param connection in a transaction
-         * @throws SQLException if the database fails; the transaction is rolled back
+         * @param connection has an open transaction
+         * @throws SQLException to roll the transaction back
          */
         T with(Connection connection) throws SQLException;
     }

@@ -9,16 +9,17 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session: one tenancy of a lease that is held only to say that its holder lives.
+ * A session: one grant of a lease whose only purpose is to show that its holder is alive.
  *
- * <p>A claim made in a session names it at the end of its token, so whoever finds a lease held knows what to look at:
- * {@code pod-a#4f1c.7} becomes {@code pod-a#4f1c.7-2s-in-15000-0-3-9e2b}: the hold {@code 2s} of its process, in number 0 of the leases that serve as sessions
- * of 15 s, in its epoch 3, held by a claim with the token {@code 9e2b}.
+ * <p>A claim made in a session names it at the end of its token, so that other candidates can check it. For example,
+ * {@code pod-a#4f1c.7} becomes {@code pod-a#4f1c.7-2s-in-15000-0-3-9e2b}: the process's hold {@code 2s}, in the session
+ * with a TTL of 15000 ms, number 0, epoch 3 and token {@code 9e2b}.
  *
- * @param ttl its TTL, which is that of the leases held in it: whole milliseconds
- * @param number which of the leases that serve as sessions of this length, from 0
- * @param epoch the epoch with which that lease is held
- * @param token of the claim that holds it: 1 to 8 letters and digits. A store that has lost its data may grant an epoch twice
+ * @param ttl the TTL of the session and its leases, in whole milliseconds
+ * @param number the index among the session leases with this TTL, from 0
+ * @param epoch the session lease's epoch
+ * @param token the session holder's token, of 1 to 8 letters and digits; it is needed because a store that loses data
+ *     may grant an epoch twice
  */
 public record Session(Duration ttl, int number, Epoch epoch, String token) {
     private static final String IN = "-in-";
@@ -36,7 +37,7 @@ public record Session(Duration ttl, int number, Epoch epoch, String token) {
                 new Epoch(Long.parseLong(fields[2])), fields[3]);
     }
 
-    /** A claim as its elector made it, whether or not it was made in a session. */
+    /** The claim without its session suffix, if it has one. */
     public static HolderId bare(HolderId claim) {
         int end = endOfBare(claim.token());
         return end < 0 ? claim : HolderId.of(claim.name(), claim.token().substring(0, end));
@@ -81,7 +82,7 @@ public record Session(Duration ttl, int number, Epoch epoch, String token) {
         return LeaseName.of("session/" + ttl.toMillis() + "/" + number);
     }
 
-    /** The lease whose tenancy this session is. */
+    /** The name of the session's own lease. */
     public LeaseName lease() {
         return lease(ttl, number);
     }

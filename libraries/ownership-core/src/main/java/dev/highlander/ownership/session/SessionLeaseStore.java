@@ -94,21 +94,22 @@ public final class SessionLeaseStore implements LeaseStore {
     }
 
     /**
-     * Puts sessions before a store.
+     * Wraps a store so that its leases are held in sessions.
      *
-     * @param store where the leases are; closed with this
-     * @param time the exact clock
-     * @param holder the name of this process among the holders
+     * @param store the underlying store, which is closed with this one
+     * @param time an exact clock, not a coarse one
+     * @param holder this process's holder name
      */
     public static SessionLeaseStore over(LeaseStore store, TimeSource time, String holder) {
         return new SessionLeaseStore(store, time, holder, new SecureRandom(), LONGEST_WINDOW);
     }
 
     /**
-     * A copy with a source of chance and a window of one's own.
+     * Like {@link #over}, with a custom random generator and batching window.
      *
-     * @param random makes claims that are unlike any other; thread-safe
-     * @param longestWindow how long a renewal may wait for others, zero for not at all; at most a hundredth of the TTL in any case
+     * @param random generates unique tokens; must be thread-safe
+     * @param longestWindow how long a renewal may wait to be combined with others, or zero; capped at a hundredth of
+     *     the TTL
      */
     public SessionLeaseStore(LeaseStore store, TimeSource time, String holder, RandomGenerator random,
             Duration longestWindow) {

@@ -29,11 +29,11 @@ public final class CoarseTime implements TimeSource {
     private final ConcurrentMap<Long, List<Timer>> due = new ConcurrentHashMap<>();
 
     /**
-     * Lays a grid over a time source.
+     * Wraps a time source.
      *
-     * @param time the exact time; is not closed with this
-     * @param grain the grid's width: 1 ms to 1 s
-     * @throws IllegalArgumentException naming the grain, its value and what was expected
+     * @param time the exact time source, which the caller closes
+     * @param grain the timer resolution, from 1 ms to 1 s
+     * @throws IllegalArgumentException if the resolution is out of range
      */
     public CoarseTime(TimeSource time, Duration grain) {
         if (grain.compareTo(Duration.ofMillis(1)) < 0 || grain.compareTo(Duration.ofSeconds(1)) > 0) {

@@ -30,46 +30,50 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases as {@code coordination.k8s.io/v1} Lease objects of one namespace, in the form of client-go's leader election: a candidate of ours and
- * one of client-go (controller-runtime, kube-controller-manager, …) exclude each other on one object.
- *
+ * Stores leases as {@code coordination.k8s.io/v1} Lease objects in one namespace. The format is that of client-go's
+ * leader election, so a Highlander candidate and a client-go one (controller-runtime, kube-controller-manager, …)
+ * exclude each other on the same object.
  * <h2>The protocol</h2>
  * <ol>
- * <li>A step reads the object, judges it, and writes it back <em>whole</em> with the {@code resourceVersion} it was read with. If anybody wrote in
- * between, the server refuses and the step start again. So each step is atomic, and what others put into the object stays.
- * <li>An object known from the watch or from the last step is written without being read again: a renewal is one request, and so is taking over
- * after a release. A response that needs no write (held, lost, spent, …) is given only of an object read during the step.
- * <li>{@code holderIdentity} is the claim ({@code name#token}); {@code epoch = leaseTransitions + 1}. Every new grant adds one to
- * {@code leaseTransitions}, also one to the same name after a release; client-go adds one whenever the identity changes, so epochs grow with
- * its turns as well. What has outgrown an int32 ({@link #advance}) goes on in an annotation.
- * <li>A release leaves {@code holderIdentity} empty and {@code leaseDurationSeconds} 1, as client-go does, and notes the claim, which is spent.
- * <li>Nobody compares the object's times with a clock. A lease has expired for an observer when it has seen the very same record for as long as
- * the record says, by its own monotonic clock, counted from after it received it for the first time.
+ * <li>Each request reads the object and updates it with a {@code resourceVersion} precondition, retrying on a conflict.
+ *     Requests are therefore atomic, and preserve fields that others have set.
+ * <li>An object cached from the watch or the previous request is updated without a new read, so a renewal, or a
+ *     takeover after a release, takes one API call. A response without a write (held, lost, spent, …) is always based
+ *     on a fresh read.
+ * <li>{@code holderIdentity} is the claim ({@code name#token}), and {@code epoch = leaseTransitions + 1}. Every new
+ *     grant increments {@code leaseTransitions}, even to the same name after a release. client-go increments it
+ *     whenever the identity changes, so its leaders advance the epoch too. An epoch beyond int32 ({@link #advance})
+ *     continues in an annotation.
+ * <li>As in client-go, a release clears {@code holderIdentity} and sets {@code leaseDurationSeconds} to 1. It also
+ *     records the claim as spent.
+ * <li>The object's timestamps are never compared with a clock. An observer considers a lease expired once the record
+ *     has been unchanged for the lease's duration since the observer first received it, by its own monotonic clock.
  * </ol>
+ * <h2>Why it is safe</h2>
  *
- * <h2>Why no two own at once</h2>
+ * <p>The observer's clock serves as the store's clock of the {@link LeaseStore} contract. Suppose that a holder sends a
+ * renewal or acquisition at real time <i>s</i>, the server writes it at <i>w</i>, and an observer first receives it at
+ * <i>o</i>, so s ≤ w ≤ o. The holder stops when its clock has advanced by ttl · (1 − drift) − margin since <i>s</i>.
+ * The observer takes over when its clock has advanced by at least ttl since <i>o</i>. With clock rates <i>h</i> for the
+ * holder and <i>b</i> for the observer, those times are s + (ttl · (1 − drift) − margin)/h and, at the earliest, o +
+ * ttl/b. The holder stops first if h ≥ b · (1 − drift). Only the clocks' rates matter, not their offsets.
  *
- * The store's clock of the {@link LeaseStore} contract is here the observer's own. Let a holder send a renewal (or acquire) at true time <i>s</i>,
- * the server write it at <i>w</i>, and another observer first receive it at <i>o</i>: an effect follows its cause, so s ≤ w ≤ o. The holder stops
- * when its clock has advanced ttl · (1 − drift) − margin since <i>s</i>, the observer takes the lease when its own has advanced at least ttl since
- * <i>o</i>. If the holder's clock runs at rate <i>h</i> and the observer's at <i>b</i>, these are the instants s + (ttl · (1 − drift) − margin)/h
- * and, at the earliest, o + ttl/b. The first is not later than the second if h ≥ b · (1 − drift): the rates must not differ by more than
- * {@code drift}; what the clocks show does not matter. A renewal that the observer did not receive but that the server has written makes the
- * observer's write fail (1), and it begins to count anew; one that is written later than the observer's fails itself, and the holder, whose
- * deadline was counted from its last <em>answered</em> request, stops in time by the argument above.
+ * <p>If the observer has missed a renewal, its write conflicts (rule 1) and it restarts its timer. A renewal that
+ * arrives after the observer's write conflicts itself, and the holder still stops in time, because its deadline counts
+ * from its last <em>acknowledged</em> request.
  *
- * <p>Three things make sure that a renewal is a new record: a claim's {@code renewTime} always grows, whatever the wall clock does (an update
- * that changes nothing would not even get a new {@code resourceVersion}); claims are never used twice; and an object that was deleted and made
- * again has another uid. client-go's observers count in the same way, from {@code leaseDurationSeconds}, which is {@code ttl} rounded up.
- *
+ * <p>Every renewal produces a distinct record, for three reasons. A claim's {@code renewTime} always increases,
+ * whatever the wall clock does, since a no-op update would not even change the {@code resourceVersion}. Claims are
+ * never reused. A recreated object has a new UID. client-go's observers count in the same way, using
+ * {@code leaseDurationSeconds}, which is {@code ttl} rounded up.
  * <h2>Limits</h2>
  *
- * Deleting a Lease object loses its epochs, as losing any store's data does: they start again, and whoever knows higher ones (the fence, an elector
- * that has seen them) waits out a lease and then continues above them. A new observer waits a whole TTL from its first look. Wake-ups come by one
- * watch for all subscriptions; if watching is forbidden or fails, candidates poll.
+ * <p>Deleting a Lease object resets its epoch, like data loss in any store. An elector that knows a higher epoch,
+ * itself or from its fence, waits one TTL and then continues above it. A new observer waits a full TTL from its first
+ * read. All subscriptions share one watch, and candidates poll if watching is forbidden or fails.
  *
- * <p>Steps run on the store's own threads, {@link KubernetesLeaseOptions#inFlight} at a time; nothing here blocks the caller. The client stays the
- * caller's and is not closed.
+ * <p>Requests run on the store's own threads, at most {@link KubernetesLeaseOptions#inFlight} at a time, and never
+ * block the caller. The store does not close the client.
  */
 public final class KubernetesLeaseStore implements LeaseStore {
     /** Each try but the first follows somebody else's success, so this many are a storm that had better pass. */
@@ -118,7 +122,10 @@ public final class KubernetesLeaseStore implements LeaseStore {
         return isAnswered && !closed;
     }
 
-    /** The name of the object in which a lease is kept: the lease's own if Kubernetes allows it, else a readable one with a hash. */
+    /**
+     * The name of a lease's object: the lease's own name if it is a valid object name, and otherwise a readable form
+     * with a hash.
+     */
     public static String objectName(LeaseName lease) {
         return ObjectNames.of(lease);
     }

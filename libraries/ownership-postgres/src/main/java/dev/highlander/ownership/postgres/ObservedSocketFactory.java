@@ -13,9 +13,10 @@ import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the driver's sockets and remembers the newest of each connection, because the driver doesn't tell its local address.
+ * A socket factory that records each connection's latest socket, because the JDBC driver does not expose its local
+ * address.
  *
- * <p>Public and with this constructor because the driver makes it by its name ({@code socketFactory}, {@code socketFactoryArg}).
+ * <p>It is public only because the driver instantiates it by name ({@code socketFactory}, {@code socketFactoryArg}).
  */
 public final class ObservedSocketFactory extends SocketFactory {
     private static final Map<String, Socket> NEWEST = new ConcurrentHashMap<>();
@@ -23,9 +24,9 @@ public final class ObservedSocketFactory extends SocketFactory {
     private final String label;
 
     /**
-     * For the driver.
+     * Called by the driver.
      *
-     * @param label under which the socket is remembered
+     * @param label the key under which the socket is recorded
      */
     public ObservedSocketFactory(String label) {
         this.label = label;

@@ -167,7 +167,7 @@ public final class PostgresLeaseStoreConfig {
         return queueLimit;
     }
 
-    /** Fit for logs: no secrets. */
+    /** Describes the settings without secrets. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(location()).append(schema == null ? "" : " schema=" + schema);
@@ -200,22 +200,22 @@ public final class PostgresLeaseStoreConfig {
             this.dataSource = dataSource;
         }
 
-        /** The password, if it is not in the URL; goes before the URL's. */
+        /** The password, which overrides any in the URL. */
         public Builder password(String value) {
             password = value;
             return this;
         }
 
         /**
-         * The schema that the tables are in: 1 to 40 small letters, digits and underscores. By default {@code public} if they are there
-         * already, and otherwise what {@code search_path} says.
+         * The schema of the tables: 1 to 40 lowercase letters, digits and underscores. The default is {@code public} if
+         * they already exist there, and otherwise follows {@code search_path}.
          */
         public Builder schema(String value) {
             schema = value;
             return this;
         }
 
-        /** What the column {@code cluster_name} shows; empty by default. */
+        /** The value of the {@code cluster_name} column; empty by default. */
         public Builder clusterName(String value) {
             clusterName = value;
             return this;
@@ -271,8 +271,8 @@ public final class PostgresLeaseStoreConfig {
         }
 
         /**
-         * Whether the death of a process ends its leases at once, where the server can tell; true by default. Without it, time alone
-         * ends them.
+         * Whether a dead process's leases end as soon as the server detects its disconnection; true by default.
+         * Otherwise they end only by expiry.
          */
         public Builder sessionWatch(boolean value) {
             sessionWatch = value;
@@ -300,7 +300,9 @@ public final class PostgresLeaseStoreConfig {
             return this;
         }
 
-        /** How many steps may wait for a connection before more are refused: 1 to 10,000,000, 100,000 by default. */
+        /**
+         * How many requests may wait for a connection before more are rejected: 1 to 10,000,000, 100,000 by default.
+         */
         public Builder queueLimit(int value) {
             queueLimit = value;
             return this;

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Map.Entry;
 
 /**
- * A database as PostgreSQL's users write it, or as JDBC's do.
+ * A parsed libpq connection string or JDBC URL.
  *
  * @param hosts one or more {@code host[:port]}, separated by commas
  * @param database the database's name
@@ -31,12 +31,12 @@ public record PostgresUrl(String hosts, String database, Map<String, String> pro
         }
     }
 
-    /** What the driver takes; properties are given to it apart. */
+    /** The JDBC URL without the properties, which are passed to the driver separately. */
     public String jdbcUrl() {
         return new ConnectionString(hosts, database, properties).jdbcUrl();
     }
 
-    /** Fit for logs: no password. */
+    /** Describes the database without its password. */
     @Override
     public String toString() {
         return new ConnectionString(hosts, database, properties).toString();

@@ -77,11 +77,11 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
     }
 
     /**
-     * Makes a store and begins to connect; it needs not be reachable yet. Requests wait for the end of the first attempt.
+     * Creates a store and connects in the background, so Redis need not be reachable yet. Requests wait for the first
+     * connection attempt.
      *
-     * @param config which Redis
-     * @param time clock and timers for the store's own timeouts, not for leases; outlives the store
-     * @throws IllegalArgumentException if a certificate's file cannot be read
+     * @param time the clock for the store's timeouts, not for leases; must outlive the store
+     * @throws IllegalArgumentException if a certificate file cannot be read
      */
     public static RedisLeaseStore open(RedisLeaseStoreConfig config, TimeSource time) {
         RedisLeaseStore store = new RedisLeaseStore(config, time);
@@ -100,15 +100,15 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
         return gatherer.submit(List.copyOf(batch)).result();
     }
 
-    /** {@inheritDoc} An expiry wakes nobody: the elector polls. */
+    /** {@inheritDoc} An expiry causes no notification, so electors also poll. */
     @Override
     public Subscription changes(Collection<LeaseName> leases, Consumer<LeaseName> listener) {
         return wakeUps.changes(leases, listener);
     }
 
     /**
-     * Whether there is a connection and the last request was answered, for people and probes. With a cluster it says that some of it
-     * answers.
+     * Whether the store is connected and its last request got a response, for health checks. With Redis Cluster, this
+     * means that at least one node responds.
      */
     public boolean isConnected() {
         StatefulConnection<String, String> connection = link.now();
@@ -116,14 +116,14 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
     }
 
     /**
-     * What the server says of itself ({@code INFO}), by field; in a cluster, any one node. Fails if it cannot be reached or the user may
-     * not ask.
+     * The fields of the server's {@code INFO}, from any one node in a cluster. Fails if the server is unreachable or
+     * the user lacks permission.
      */
     public CompletionStage<Map<String, String>> serverInfo() {
         return link.current().thenCompose(servers::info).thenApply(ServerAdvice::read);
     }
 
-    /** For the check at a program's start; no API. */
+    /** Used by the startup check. Not part of the API. */
     @Override
     public CompletionStage<Optional<LeaseName>> nameOnAnotherNode(LeaseName prefix) {
         if (!(servers instanceof OneServer)) {

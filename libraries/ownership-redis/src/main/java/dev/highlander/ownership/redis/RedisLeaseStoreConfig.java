@@ -14,12 +14,16 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which Redis, how to reach it, and how its keys are named. Immutable; {@link #toString} shows no secret.
+ * The connection and key settings of a {@link RedisLeaseStore}. Immutable; {@link #toString} shows no secret. The URI
+ * has one of these forms:
+ * <ul>
+ * <li>{@code redis://[user:password@]host[:port][/database]}
+ * <li>{@code redis-sentinel://[user:password@]host[:port][,host[:port]…][/database]#master}
+ * <li>{@code redis-cluster://[user:password@]host[:port][,host[:port]…]}
+ * </ul>
  *
- * <p>URIs: {@code redis://[user:password@]host[:port][/database]}, {@code rediss://…} over TLS;
- * {@code redis-sentinel://[user:password@]host[:port][,host[:port]…][/database]#master};
- * {@code redis-cluster://[user:password@]host[:port][,host[:port]…]}; the latter two over TLS as {@code rediss-sentinel},
- * {@code rediss-cluster}. A user without password cannot be told; {@code password@} alone is the default user's.
+ * <p>For TLS, use the scheme {@code rediss}, {@code rediss-sentinel} or {@code rediss-cluster}. A URI cannot name a
+ * user without a password, because {@code password@} alone is the default user's password.
  */
 public final class RedisLeaseStoreConfig {
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9._:/-]{0,100}");
@@ -317,7 +321,10 @@ public final class RedisLeaseStoreConfig {
             return this;
         }
 
-        /** The client's certificate and whom it trusts, from initialised factories. PEM files that are also given take precedence. */
+        /**
+         * The client certificate and trusted CAs, from initialised factories. PEM files that are also given take
+         * precedence.
+         */
         public Builder tls(KeyManagerFactory keys, TrustManagerFactory trust) {
             keyManagers = keys;
             trustManagers = trust;

@@ -1,4 +1,4 @@
-/** Leases in Redis: scripts, the server's clock, wake-ups by publish/subscribe. */
+/** Leases in Redis: {@link dev.highlander.ownership.redis.RedisLeaseStore}. */
 @NullMarked
 @Supported
 package dev.highlander.ownership.redis;

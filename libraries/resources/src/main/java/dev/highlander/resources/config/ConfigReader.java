@@ -32,17 +32,17 @@ public final class ConfigReader {
     }
 
     /**
-     * The same with the file's text at hand.
+     * Like {@link #load}, with the file's text already read.
      *
      * @param name the file's name, for messages
-     * @throws InvalidConfigException with every problem, if there is one
+     * @throws InvalidConfigException with all problems, if there are any
      */
     public static LoadedConfig read(String name, String text, ConfigSources sources) throws InvalidConfigException {
         return assemble(Optional.of(name), Optional.of(text.getBytes(StandardCharsets.UTF_8)), Optional.empty(),
                 sources, new Problems());
     }
 
-    /** What tells one content of a file from another; empty if it is no regular file that can be read. */
+    /** A digest of a file's content; empty unless it is a readable regular file. */
     public static String digest(Path file) {
         return Files.isRegularFile(file) ? content(file, new Problems()).map(Digests::of).orElse("") : "";
     }

@@ -16,7 +16,6 @@ public record GuardConfig(boolean byDefault, List<String> fencingDrivers, List<S
     /** Nothing is set. */
     public static final GuardConfig NONE = new GuardConfig(false, List.of(), List.of());
 
-    /** Copies the lists. */
     public GuardConfig {
         fencingDrivers = List.copyOf(fencingDrivers);
         architectures = List.copyOf(architectures);

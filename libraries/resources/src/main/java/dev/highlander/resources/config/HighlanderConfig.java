@@ -8,28 +8,30 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Everything a controller is told. Read by {@link ConfigReader}; prints without secrets.
+ * A controller's configuration, as read by {@link ConfigReader}. Its {@code toString} shows no secrets.
  *
- * @param id who this controller is among those of its tenant; a label value
- * @param tenant which group of controllers it belongs to; a label value
- * @param port the console's port; 0 for any that is free
- * @param console where the console listens, and to whom it answers
- * @param namespace namespace of workloads that name none
- * @param storageType where ownership is kept
- * @param redis where Redis is, if ownership is kept there
- * @param databaseUrl present if ownership is kept in a database
- * @param raft with whom it is agreed upon, if by Raft
- * @param cluster which cluster is looked after
- * @param logging what is logged
- * @param leader how ownership is timed
+ * @param id this controller's identity within its tenant; a label value
+ * @param tenant the group of controllers to which it belongs; a label value
+ * @param port the console's port; 0 for any free port
+ * @param console the console's address and authentication
+ * @param namespace the default namespace of workloads
+ * @param storageType the lease store
+ * @param redis the settings of a Redis lease store
+ * @param databaseUrl present for a SQL lease store
+ * @param raft the settings of a Raft lease store
+ * @param cluster the managed cluster
+ * @param logging the log level and format
+ * @param leader the timing of leader election
  * @param metrics where metrics are served
- * @param workloads what is to run; no two have the same key
- * @param workloadsComplete whether they come from a file that has a {@code workloads} section and does not look cut off
+ * @param workloads the declared workloads, with unique keys
+ * @param workloadsComplete whether they come from a file that has a {@code workloads} section and does not look
+ *     truncated
  * @param prune whether workloads that a complete file no longer lists are removed
- * @param allNamespaces whether custom resources without a tenant label are served in every namespace, not only in {@code namespace}
+ * @param allNamespaces whether custom resources without a tenant label are served in every namespace, not only in
+ *     {@code namespace}
  * @param remainsFollower whether this controller never tries to lead
- * @param guard what applies to all guards
- * @param notifications who is told of failures
+ * @param guard the settings for all guards
+ * @param notifications the receivers of failure notifications
  */
 public record HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
         StorageType storageType,
@@ -69,22 +71,22 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
     }
 
     /**
-     * Where the console listens, and to whom it answers.
+     * The console's listen address, TLS and authentication.
      *
-     * @param bind an IP address; a loopback one unless somebody is named who may come in
-     * @param readTokens the file of the tokens that may look
-     * @param operateTokens the file of the tokens that may look and change something
-     * @param tlsDir the folder with {@code tls.crt} and {@code tls.key}; without it the console speaks plain HTTP
-     * @param clientCa the file with the authorities whose certificates let somebody in; only with {@code tlsDir}
-     * @param openMetrics whether everybody may read the metrics
+     * @param bind an IP address, which must be a loopback address unless authentication is configured
+     * @param readTokens the file of read-only bearer tokens
+     * @param operateTokens the file of bearer tokens that may also make changes
+     * @param tlsDir the directory with {@code tls.crt} and {@code tls.key}; without it the console serves plain HTTP
+     * @param clientCa the file of CAs that are trusted for client certificates; requires {@code tlsDir}
+     * @param openMetrics whether metrics are served without authentication
      */
     public record Console(String bind, Optional<Path> readTokens, Optional<Path> operateTokens, Optional<Path> tlsDir,
             Optional<Path> clientCa, boolean openMetrics) {
-        /** Loopback, where whoever reaches it may do everything. */
+        /** Listens on loopback, without authentication. */
         public static final Console LOOPBACK = new Console("127.0.0.1", Optional.empty(), Optional.empty(),
                 Optional.empty(), Optional.empty(), false);
 
-        /** Whether anybody is named who may come in; else all who reach it may. */
+        /** Whether authentication is configured. */
         public boolean guarded() {
             return readTokens.isPresent() || operateTokens.isPresent() || clientCa.isPresent();
         }
@@ -113,31 +115,32 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
     }
 
     /**
-     * The nodes that agree by Raft.
+     * The settings of the Raft lease store.
      *
-     * @param members all that begin together, each {@code id=host:port}, one of the ids is this controller's; or only {@code dns:SERVICE:PORT}
+     * @param members the initial members as {@code id=host:port}, including this controller, or a single
+     *     {@code dns:SERVICE:PORT}
      * @param bind the address to listen on; empty for all
-     * @param dataDir where the log is kept; in memory if left out
-     * @param tlsDir the folder with {@code ca.crt}, {@code tls.crt} and {@code tls.key}
-     * @param insecure whether they talk in plain text
-     * @param expected how many nodes DNS must name before they begin a group; 1 to 99
-     * @param removalGrace how long a node that DNS names no more stays a member
+     * @param dataDir the log's directory; in memory by default
+     * @param tlsDir the directory with {@code ca.crt}, {@code tls.crt} and {@code tls.key}
+     * @param insecure whether the nodes use plain text
+     * @param expected how many nodes DNS must list before the group is bootstrapped; 1 to 99
+     * @param removalGrace how long a node stays a member after it disappears from DNS
      */
     public record Raft(List<String> members, String bind, Optional<Path> dataDir, Optional<Path> tlsDir,
             boolean insecure, int expected, Duration removalGrace) {
-        /** Copies the list. */
         public Raft {
             members = List.copyOf(members);
         }
     }
 
     /**
-     * The cluster that is looked after.
+     * The cluster that the controller manages.
      *
-     * @param kubeconfig how to reach it; by the service account of the pod if left out
-     * @param lossPolicy what becomes of its workloads when its controllers are silent and another cluster takes over
-     * @param lossTimeout how long it may be silent, if it is replaced then
-     * @param guardImage the image that supplies its guarded pods with agent and gate; the controller's own if left out
+     * @param kubeconfig its kubeconfig; by default the pod's service account is used
+     * @param lossPolicy what happens to its workloads when its controllers are unreachable and another cluster takes
+     *     over
+     * @param lossTimeout how long it may be unreachable before its workloads are replaced
+     * @param guardImage the image that supplies the guard's agent and gate; the controller's own by default
      * @param guardAcrossClusters whether its guarded pods also hold a lease in the store
      */
     public record Cluster(String name, Optional<Path> kubeconfig, NodeLossPolicy lossPolicy, Duration lossTimeout,
@@ -148,14 +151,14 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
         }
     }
 
-    /** What is logged, and how. */
+    /** The log level and format. */
     public record Logging(LogLevel level, LogFormat format) {}
 
     /**
-     * How ownership is timed.
+     * The timing of leader election.
      *
-     * @param lockTtl how long a lost owner keeps others waiting; over {@code renewInterval}
-     * @param renewInterval how often the owner renews
+     * @param lockTtl the TTL of the leader's lease, which must exceed {@code renewInterval}
+     * @param renewInterval how often the leader renews it
      */
     public record Leader(Duration lockTtl, Duration renewInterval) {}
 

@@ -1,6 +1,6 @@
 package dev.highlander.resources.config;
 
-/** What a line of the log looks like. */
+/** The log's output format. */
 public enum LogFormat {
     /** For people. */
     text,

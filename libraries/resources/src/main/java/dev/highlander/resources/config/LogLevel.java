@@ -1,6 +1,6 @@
 package dev.highlander.resources.config;
 
-/** How much is logged. */
+/** The log level. */
 public enum LogLevel {
     /** Everything. */
     debug,

@@ -15,7 +15,6 @@ public record NotificationConfig(
     public static final NotificationConfig NONE = new NotificationConfig(Optional.empty(), Duration.ofMinutes(5),
             List.of());
 
-    /** Copies the list. */
     public NotificationConfig {
         receivers = List.copyOf(receivers);
     }

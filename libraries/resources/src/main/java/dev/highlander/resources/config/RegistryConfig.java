@@ -19,7 +19,6 @@ public record RegistryConfig(List<String> allowed, Optional<Path> authFile, Opti
     public static final RegistryConfig NONE = new RegistryConfig(List.of(), Optional.empty(), Optional.empty(),
             List.of(), List.of());
 
-    /** Copies the lists. */
     public RegistryConfig {
         allowed = List.copyOf(allowed);
         mirrors = List.copyOf(mirrors);

@@ -1,9 +1,9 @@
 package dev.highlander.resources.config;
 
 /**
- * A text that must not be seen: it prints as stars, so that it can stand in records that are logged.
+ * A secret string that prints as asterisks, so that records containing it can be logged.
  *
- * @param reveal the text itself; empty if there is none
+ * @param reveal the secret's value; empty if there is none
  */
 public record Secret(String reveal) {
     /** No secret. */

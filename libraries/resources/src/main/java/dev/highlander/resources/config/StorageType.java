@@ -1,16 +1,16 @@
 package dev.highlander.resources.config;
 
-/** Where ownership is kept. */
+/** The kinds of lease store. */
 public enum StorageType {
     /** A Redis server. */
     REDIS("redis"),
-    /** A PostgreSQL database. */
+    /** A PostgreSQL or MySQL database. */
     DATABASE("db"),
-    /** The controllers among themselves. */
+    /** A Raft group of the controllers. */
     RAFT("raft"),
     /** A Lease object of the cluster. */
     LEASE("lease"),
-    /** This process alone: for trying out and for a cluster of one. */
+    /** This process's memory, for trials and single-controller setups. */
     MEMORY("memory");
 
     private final String text;

@@ -1,9 +1,9 @@
 /**
- * How a controller is configured: one file, the environment and flags become one {@link dev.highlander.resources.config.HighlanderConfig}.
+ * Builds a controller's {@link dev.highlander.resources.config.HighlanderConfig} from flags, environment variables, a
+ * file and defaults, in that order of precedence.
  *
- * <p>In: a file's text, environment variables, flags, the host's name. Out: the configuration with its workloads and warnings, or every
- * problem with the place where it stands. A flag wins over the environment, that over the file, that over the default. Passwords are
- * kept as {@link dev.highlander.resources.config.Secret}s, which nothing prints.
+ * <p>An invalid configuration is reported with the location of every problem. Passwords are held as
+ * {@link dev.highlander.resources.config.Secret}s, which are never printed.
  */
 @NullMarked
 package dev.highlander.resources.config;

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One thing that can be said of a workload, in the form that {@code kubectl wait --for=condition=…} understands.
+ * A status condition of a workload, as used by {@code kubectl wait --for=condition=…}.
  *
- * @param type what is said: one of the constants of this class
- * @param status whether it is so
- * @param reason why, in one word for programs
- * @param message why, for people; may be empty
- * @param lastTransitionTime since when {@code status} is what it is, as RFC 3339 in UTC
- * @param observedGeneration the generation of the resource of which it is said; 0 where generations mean nothing
+ * @param type one of the constants of this class
+ * @param status whether the condition holds
+ * @param reason a machine-readable reason, in one word
+ * @param message a human-readable explanation; may be empty
+ * @param lastTransitionTime when {@code status} last changed, as RFC 3339 in UTC
+ * @param observedGeneration the resource generation that it describes; 0 if not applicable
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Condition(
@@ -25,11 +25,11 @@ public record Condition(
         @Field(doc = "When the status last changed.", presence = Field.Presence.REQUIRED) String lastTransitionTime,
         @Field(doc = "The generation that the condition refers to.", min = 0, max = Long.MAX_VALUE) long observedGeneration) {
 
-    /** Its spec is sound and this controller looks after it. */
+    /** The spec is valid, and this controller manages the workload. */
     public static final String ACCEPTED = "Accepted";
-    /** It runs. */
+    /** The workload is running. */
     public static final String ACTIVE = "Active";
-    /** It runs as wanted and is ready. */
+    /** The workload matches its spec and is ready. */
     public static final String HEALTHY = "Healthy";
     /** Its spec is rolled out. With the next two, this is the convention of kstatus, which Helm and Flux follow. */
     public static final String READY = "Ready";
@@ -64,13 +64,13 @@ public record Condition(
         return new Condition(type, status, reason, message, since, generation);
     }
 
-    /** Whether something is so. */
+    /** The status of a condition. */
     public enum Status {
-        /** It is. */
+        /** The condition holds. */
         True,
-        /** It is not. */
+        /** The condition does not hold. */
         False,
-        /** Nobody can tell. */
+        /** The controller cannot tell. */
         Unknown;
 
         /** The status of a known fact. */

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The custom resources of the house: names, types, definitions. */
+/** The names, Java types and CRDs of Highlander's custom resources. */
 public final class CustomResources {
     /** Their group. */
     public static final String GROUP = "highlander.plexobject.io";
@@ -18,13 +18,13 @@ public final class CustomResources {
 
     private CustomResources() {}
 
-    /** All definitions to install in a cluster, which say the same as the files of {@code deploy/crds}. */
+    /** All CRDs, equivalent to the files in {@code deploy/crds}. */
     public static List<GenericKubernetesResource> definitions() {
         return Stream.of(GROUP, ShardNames.GROUP).flatMap(group -> definitions(group).stream()).toList();
     }
 
     /**
-     * Those of one API group.
+     * The CRDs of one API group.
      *
      * @param group {@link #GROUP} or {@link ShardNames#GROUP}
      */

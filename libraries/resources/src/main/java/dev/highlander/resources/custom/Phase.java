@@ -1,26 +1,26 @@
 package dev.highlander.resources.custom;
 
-/** Where a workload stands, in one word. */
+/** A workload's lifecycle phase. */
 public enum Phase {
-    /** Wanted, and not running yet. */
+    /** Not running yet. */
     Pending,
-    /** Waiting for its time, as a cron job does. */
+    /** A cron job that is waiting for its next scheduled time. */
     Scheduled,
-    /** Running as it is wanted. */
+    /** Running with its current spec. */
     Running,
-    /** Running, or ending, in a form that is no longer wanted; the next form starts when this one is gone for certain. */
+    /** An outdated pod is running or terminating. Its replacement starts once it is confirmed gone. */
     Replacing,
     /** Failed, and waiting for the next try. */
     BackingOff,
-    /** Not ready within the time that it was given, and still tried. */
+    /** Not ready within its timeout. The controller keeps trying. */
     Stalled,
     /** Stopped for now, because its spec says so. */
     Suspended,
     /** Has done its work and is not started again. */
     Completed,
-    /** Failed, and given up. */
+    /** Failed, and no longer retried. */
     Failed,
-    /** Cannot be run as it is written, or not here; the conditions say why. */
+    /** The spec is invalid or cannot run in this cluster. The conditions give the reason. */
     Refused,
     /** Being removed. */
     Stopping,

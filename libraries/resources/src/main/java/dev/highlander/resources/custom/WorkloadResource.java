@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A workload written as a custom resource. The spec stays the JSON it was written as: {@link #read} turns it into a {@link Workload} by
- * the path that config files take, so that nothing is understood in two ways.
+ * A workload's custom resource. The spec is kept as raw JSON, and {@link #read} converts it to a {@link Workload} with
+ * the same code that reads config files.
  */
 public abstract sealed class WorkloadResource extends CustomResource<ObjectNode, WorkloadStatus> implements Namespaced
         permits WorkloadProcess, WorkloadCronJob, WorkloadService, WorkloadPersistent {
@@ -33,10 +33,10 @@ public abstract sealed class WorkloadResource extends CustomResource<ObjectNode,
     }
 
     /**
-     * The workload that this resource wants.
+     * Parses and validates the spec.
      *
-     * @param problems where faults go that the API server's schema cannot find
-     * @return nothing if there are faults
+     * @param problems collects the errors that the CRD's schema cannot detect
+     * @return empty if the spec is invalid
      */
     public Optional<Workload> read(Problems problems) {
         JsonNode spec = getSpec() == null ? JsonNodeFactory.instance.objectNode() : getSpec();

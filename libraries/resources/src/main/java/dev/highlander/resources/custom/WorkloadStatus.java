@@ -9,23 +9,24 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the controller says of a workload.
+ * A workload's status, as reported by the controller.
  *
- * @param active whether it runs
- * @param healthy whether it runs as it is wanted and is ready
- * @param phase where it stands, in one word
- * @param observedGeneration the generation of the resource that this status speaks of
- * @param conditions the same with reasons, for programs
- * @param lastError what last went wrong, for people; empty if nothing did
- * @param lastTransitionTime when {@code active} or {@code healthy} last changed, as RFC 3339 in UTC; empty before the first time
+ * @param active whether it is running
+ * @param healthy whether it matches its spec and is ready
+ * @param phase its lifecycle phase
+ * @param observedGeneration the resource generation that this status describes
+ * @param conditions its status conditions
+ * @param lastError the latest error message; empty if there is none
+ * @param lastTransitionTime when {@code active} or {@code healthy} last changed, as RFC 3339 in UTC; empty before the
+ *     first change
  * @param podName the pod of a process; empty for other kinds
- * @param restarts how many times it was started again, in place or as a new pod
- * @param failuresInRow how many pods failed one after the other up to now
- * @param replicas pods of a service or persistent set
- * @param readyReplicas those of them that are ready
- * @param selector selects those pods, in the form that the scale subresource hands out
- * @param activeJobs runs of a cron job that have not ended
- * @param lastScheduleTime when a cron job last began to run, as RFC 3339; empty if it never did
+ * @param restarts the number of container restarts and pod replacements
+ * @param failuresInRow the number of consecutive failed pods
+ * @param replicas the number of pods of a service or persistent set
+ * @param readyReplicas how many of them are ready
+ * @param selector their label selector, for the scale subresource
+ * @param activeJobs the number of a cron job's active runs
+ * @param lastScheduleTime when a cron job last started a run, as RFC 3339; empty if it never has
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -47,7 +48,7 @@ public record WorkloadStatus(
         @Field(doc = "When a cron job's last run started.") String lastScheduleTime,
         @Field(doc = "For a guarded workload: the state of its lease.") GuardStatus guard) {
 
-    /** What is said of a workload of which nothing is known. */
+    /** The status of a workload that has not been observed. */
     public static final WorkloadStatus UNKNOWN = new WorkloadStatus(false, false, Phase.Pending, 0, List.of(), "", "",
             "", 0, 0, 0, 0, "", 0, "");
 
@@ -72,7 +73,7 @@ public record WorkloadStatus(
                 failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime, GuardStatus.NONE);
     }
 
-    /** The same with what its guard says. */
+    /** A copy with the guard's status. */
     public WorkloadStatus with(GuardStatus other) {
         return new WorkloadStatus(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime,
                 podName, restarts, failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime,

@@ -1,8 +1,7 @@
 /**
- * Workloads as custom resources: their definitions, made from the same records that read them, and their typed form with a status.
- *
- * <p>In: the records of {@link dev.highlander.resources}. Out: {@link dev.highlander.resources.custom.CustomResources#definitions()} to
- * install, {@link dev.highlander.resources.custom.WorkloadResource} for clients, and the files under {@code deploy/crds}.
+ * The custom resources of workloads. {@link dev.highlander.resources.custom.WorkloadResource} is their typed form for
+ * clients. {@link dev.highlander.resources.custom.CustomResources#definitions()} generates the CRDs, including the
+ * files in {@code deploy/crds}, from the records in {@link dev.highlander.resources}.
  */
 @NullMarked
 package dev.highlander.resources.custom;

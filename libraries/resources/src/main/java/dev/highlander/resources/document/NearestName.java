@@ -5,15 +5,16 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds the name that was probably meant by one that nobody knows. */
+/** Suggests a known name for a misspelled one. */
 public final class NearestName {
     private NearestName() {}
 
     /**
-     * The known name nearest to a written one, not counting case, dashes and underscores: a few slips of the finger away (one for short
-     * names, up to a quarter of the letters for long ones), or the shortest that it begins or that begins it.
+     * The known name closest to the given one, ignoring case, dashes and underscores. That is one within a small edit
+     * distance (1 for short names, up to a quarter of the length for long ones), or else the shortest where one name is
+     * a prefix of the other.
      *
-     * @return nothing if no name is near enough to be a likely slip
+     * @return empty if no name is close enough
      */
     public static Optional<String> of(String written, Collection<String> known) {
         String plain = plain(written);

@@ -4,14 +4,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One thing that is wrong with a document, told so that its writer can mend it without reading our code.
+ * A validation error or warning, with enough detail for the document's author to fix it.
  *
- * @param severity whether the document can be used all the same
- * @param at where
- * @param path which field, from the top: {@code workloads.processes[0].image}; empty for the document as a whole
- * @param value what was found, shortened; empty where there was nothing or where it must not be shown
- * @param expected what should have been there
- * @param hint what was probably meant
+ * @param severity whether the document is still usable
+ * @param at the source location
+ * @param path the field path, such as {@code workloads.processes[0].image}; empty for the whole document
+ * @param value the actual value, abbreviated; empty if it is missing or secret
+ * @param expected a description of valid values
+ * @param hint a suggested correction
  */
 public record Problem(Severity severity, Location at, String path, Optional<String> value, String expected,
         Optional<String> hint) {
@@ -21,9 +21,9 @@ public record Problem(Severity severity, Location at, String path, Optional<Stri
 
     /** Whether a document with this problem is refused. */
     public enum Severity {
-        /** Refused. */
+        /** The document is rejected. */
         ERROR,
-        /** Used, but not as the writer may think. */
+        /** The document is accepted, but may not do what its author intended. */
         WARNING
     }
 
@@ -44,7 +44,7 @@ public record Problem(Severity severity, Location at, String path, Optional<Stri
         return new Problem(Severity.ERROR, at, path, Optional.empty(), expected, Optional.empty());
     }
 
-    /** A field that is used otherwise than its writer may think. */
+    /** Creates a warning about a field. */
     public static Problem warning(Location at, String path, String what) {
         return new Problem(Severity.WARNING, at, path, Optional.empty(), what, Optional.empty());
     }

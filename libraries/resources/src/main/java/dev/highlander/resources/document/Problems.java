@@ -4,9 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects what is wrong with a document, so that its writer hears of everything at once.
- *
- * <p>Bounded: past {@value #LIMIT} problems the rest is counted, not kept. Belongs to one thread.
+ * Collects a document's validation problems, so that all are reported at once. Beyond {@value #LIMIT} problems, it only
+ * counts them. Not thread-safe.
  */
 public final class Problems {
     private static final int LIMIT = 200;
@@ -15,7 +14,7 @@ public final class Problems {
     private int left;
     private boolean errors;
 
-    /** Notes one. */
+    /** Adds a problem. */
     public void add(Problem problem) {
         errors |= problem.severity() == Problem.Severity.ERROR;
         if (found.size() < LIMIT) {

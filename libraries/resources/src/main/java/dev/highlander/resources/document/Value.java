@@ -26,7 +26,7 @@ public sealed interface Value {
                 : Optional.empty();
     }
 
-    /** What a scalar is by its look: {@code 8080} is an integer, {@code "8080"} a string. */
+    /** A scalar's inferred YAML type: {@code 8080} is an integer, and {@code "8080"} a string. */
     enum Look {
         TEXT, INTEGER, DECIMAL, BOOLEAN, NOTHING
     }

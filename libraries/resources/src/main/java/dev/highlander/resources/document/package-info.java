@@ -1,9 +1,9 @@
 /**
- * Documents as people write them: a tree of values that remembers where each one stood, and the problems found in it.
+ * Parses YAML files and custom resources' JSON into {@link dev.highlander.resources.document.Value} trees that keep
+ * each value's {@link dev.highlander.resources.document.Location}.
  *
- * <p>In: YAML text of a file, or the JSON tree of a custom resource. Out: {@link dev.highlander.resources.document.Value} trees with
- * {@link dev.highlander.resources.document.Location}s, and {@link dev.highlander.resources.document.Problem}s that a person can act
- * on. Hostile input (alias bombs, deep nesting, huge files) ends in a problem, never in an error of the machine.
+ * <p>Errors are reported as {@link dev.highlander.resources.document.Problem}s. That includes hostile input such as
+ * alias bombs, deep nesting and huge files, which never exhausts the stack or the heap.
  */
 @NullMarked
 package dev.highlander.resources.document;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Near what a pod runs, and far from what. */
+/** A pod's node affinity, pod affinity and pod anti-affinity, as in Kubernetes. */
 public record Affinity(
         @Field(doc = "Which nodes it runs on.") Optional<ToNodes> nodeAffinity,
         @Field(doc = "Which pods it runs beside.") Optional<ToPods> podAffinity,
@@ -14,21 +14,21 @@ public record Affinity(
 
     private static final int MOST = 100;
 
-    /** Nodes that are demanded and nodes that are preferred. */
+    /** Required and preferred node affinity (Kubernetes' {@code NodeAffinity}). */
     public record ToNodes(
             @Field(doc = "Required node selector terms.") Optional<NodeTerms> requiredDuringSchedulingIgnoredDuringExecution,
             @Field(doc = "Preferred node selector terms.", max = MOST) List<WeightedNodes> preferredDuringSchedulingIgnoredDuringExecution) {}
 
-    /** Terms of which one must hold. */
+    /** Node selector terms, of which one must match ({@code NodeSelector}). */
     public record NodeTerms(
             @Field(doc = "Terms of which one must hold.", presence = Field.Presence.REQUIRED, max = MOST) List<NodeTerm> nodeSelectorTerms) {}
 
-    /** What must all be so of a node. */
+    /** Requirements that a node must all meet ({@code NodeSelectorTerm}). */
     public record NodeTerm(
             @Field(doc = "Requirements on the node's labels.", max = MOST) List<NodeDemand> matchExpressions,
             @Field(doc = "Requirements on the node's fields (metadata.name).", max = MOST) List<NodeDemand> matchFields) {}
 
-    /** A demand on a label or field of a node. */
+    /** A requirement on a node's label or field ({@code NodeSelectorRequirement}). */
     public record NodeDemand(
             @Field(doc = "Name of the label.", presence = Field.Presence.REQUIRED, format = Format.LABEL_NAME) String key,
             @Field(doc = "How it is compared.", presence = Field.Presence.REQUIRED) NodeOperator operator,
@@ -50,34 +50,34 @@ public record Affinity(
         Lt
     }
 
-    /** Nodes that are preferred. */
+    /** A weighted node preference ({@code PreferredSchedulingTerm}). */
     public record WeightedNodes(
             @Field(doc = "How much they are preferred.", presence = Field.Presence.REQUIRED, min = 1, max = MOST) int weight,
             @Field(doc = "Which nodes.", presence = Field.Presence.REQUIRED) NodeTerm preference) {}
 
-    /** Pods that are demanded beside it, or not, and those that are preferred so. */
+    /** Required and preferred pod affinity or anti-affinity ({@code PodAffinity}, {@code PodAntiAffinity}). */
     public record ToPods(
             @Field(doc = "Required pod affinity terms.", max = MOST) List<PodTerm> requiredDuringSchedulingIgnoredDuringExecution,
             @Field(doc = "Preferred pod affinity terms.", max = MOST) List<WeightedPods> preferredDuringSchedulingIgnoredDuringExecution) {}
 
-    /** Pods, and what it means to be beside them. */
+    /** A set of pods, and the topology key that defines co-location ({@code PodAffinityTerm}). */
     public record PodTerm(
             @Field(doc = "Which pods; none by default.") Optional<Selector> labelSelector,
             @Field(doc = "The node label that defines the topology domain, such as kubernetes.io/hostname.", presence = Field.Presence.REQUIRED, format = Format.LABEL_NAME) String topologyKey,
             @Field(doc = "Namespaces of the pods; the workload's own by default.", format = Format.NAME, max = MOST) List<String> namespaces,
             @Field(doc = "Namespaces of the pods, by their labels.") Optional<Selector> namespaceSelector) {}
 
-    /** Pods that are preferred beside it, or elsewhere. */
+    /** A weighted pod affinity term ({@code WeightedPodAffinityTerm}). */
     public record WeightedPods(
             @Field(doc = "How much it is preferred.", presence = Field.Presence.REQUIRED, min = 1, max = MOST) int weight,
             @Field(doc = "Which pods.", presence = Field.Presence.REQUIRED) PodTerm podAffinityTerm) {}
 
-    /** Objects by their labels; all if it demands nothing. */
+    /** A label selector. An empty one matches everything. */
     public record Selector(
             @Field(doc = "Labels that must match.", names = Format.LABEL_NAME, format = Format.LABEL_VALUE) Map<String, String> matchLabels,
             @Field(doc = "Additional label requirements.", max = MOST) List<Demand> matchExpressions) {}
 
-    /** A demand on a label. */
+    /** A requirement on a label ({@code LabelSelectorRequirement}). */
     public record Demand(
             @Field(doc = "Name of the label.", presence = Field.Presence.REQUIRED, format = Format.LABEL_NAME) String key,
             @Field(doc = "How it is compared.", presence = Field.Presence.REQUIRED) Operator operator,

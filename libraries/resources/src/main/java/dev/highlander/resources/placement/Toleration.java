@@ -5,12 +5,12 @@ import dev.highlander.resources.schema.Format;
 import java.util.Optional;
 
 /**
- * A taint of a node that does not keep pods away.
+ * A toleration of node taints, as in Kubernetes.
  *
- * @param key all taints if left out, which demands {@code Exists}
- * @param operator {@code Equal} if left out
- * @param effect all effects if left out
- * @param tolerationSeconds how long it is tolerated; for ever if left out. Only for {@code NoExecute}
+ * @param key the taint's key; omit it, with the operator {@code Exists}, to match all taints
+ * @param operator {@code Equal} by default
+ * @param effect all effects by default
+ * @param tolerationSeconds how long a {@code NoExecute} taint is tolerated; forever by default
  */
 public record Toleration(
         @Field(doc = "Key of the taint; all taints by default.", format = Format.LABEL_NAME) Optional<String> key,
@@ -29,11 +29,11 @@ public record Toleration(
 
     /** What a taint does to pods that do not tolerate it. */
     public enum Effect {
-        /** They are not put there. */
+        /** The pods are not scheduled on the node. */
         NoSchedule,
-        /** They are put there last. */
+        /** The scheduler avoids the node if it can. */
         PreferNoSchedule,
-        /** They are not put there, and end if they are there. */
+        /** The pods are not scheduled on the node, and are evicted from it. */
         NoExecute
     }
 }

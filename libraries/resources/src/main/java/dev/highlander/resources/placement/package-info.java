@@ -1,7 +1,6 @@
 /**
- * Where pods may run and where they had better run, in Kubernetes' words and shape: what stands in a Deployment can be copied.
- *
- * <p>In: documents, read by {@link dev.highlander.resources.schema.Binder}. Out: records that the renderer writes back as they were.
+ * Affinity and tolerations with the same fields as in Kubernetes, so that they can be copied from a Deployment.
+ * {@link dev.highlander.resources.schema.Binder} reads them, and they are rendered into pods unchanged.
  */
 @NullMarked
 package dev.highlander.resources.placement;

@@ -19,18 +19,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads records from {@link Value} trees, and finds everything that is wrong on the way.
+ * Binds {@link Value} trees to records, and collects all validation errors.
  *
- * <p>A faulty value is reported and then treated as left out, so that one fault hides no other. Stateless but for the problems.
+ * <p>An invalid value is reported and then treated as absent, so that one error does not hide others.
  */
 public final class Binder {
     private final Dialect dialect;
     private final Problems problems;
 
     /**
-     * A reader of one kind of document.
+     * Creates a binder for one kind of document.
      *
-     * @param problems where faults go
+     * @param problems collects validation errors
      */
     public Binder(Dialect dialect, Problems problems) {
         this.dialect = dialect;
@@ -74,7 +74,7 @@ public final class Binder {
         return unknown;
     }
 
-    /** The problem of a name that nobody knows, with the nearest one that somebody does. */
+    /** Creates the error for an unknown name, suggesting the closest known one. */
     public static Problem unknownName(Location at, String path, String name, List<String> known) {
         Optional<String> hint = NearestName.hint(name, known);
         String expected = hint.isPresent()

@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** What a component of a record accepts when it is written in a document. */
+/** The schema and validation rules of a record component. */
 @Retention(RetentionPolicy.RUNTIME)
 // On the field as well, only because checkers of imports look for annotations there.
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})
@@ -40,7 +40,10 @@ public @interface Field {
     /** In a list of records: the component by which elements are told apart; no two may have the same. */
     String listKey() default "";
 
-    /** Whether it means anything in a custom resource, whose name and namespace stand elsewhere. */
+    /**
+     * Whether the field exists in a custom resource's spec. The name and namespace, for example, are in its metadata
+     * instead.
+     */
     boolean inCustomResource() default true;
 
     /** Where a field must be present. */

@@ -7,14 +7,15 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * What a text must look like. The pattern and the length are enforced by API servers as well, the rest only here.
+ * The formats of string fields. API servers also enforce the pattern and the length; the other checks run only in
+ * Highlander.
  *
- * <p>Patterns are written without groups that backtrack into each other, so a hostile text costs linear time.
+ * <p>The patterns avoid ambiguous backtracking, so matching takes linear time even on hostile input.
  */
 public enum Format {
-    /** Anything, up to what a script or a variable may reasonably hold. */
+    /** Any string, up to a length that suits a script or an environment variable. */
     TEXT("", 65_536, "expected a text of at most 65536 characters"),
-    /** Something, but not nothing. */
+    /** A non-empty string. */
     FILLED("", 65_536, "expected a text that is not empty", text -> !text.isBlank()),
     /** An image reference. */
     IMAGE("^[^\\s]+$", 1024, "expected an image reference such as `busybox:1.36`"),
@@ -34,20 +35,20 @@ public enum Format {
     /** An environment variable's name as Kubernetes allows it. */
     VARIABLE("^[-._a-zA-Z][-._a-zA-Z0-9]*$", 1024,
             "expected a variable name: letters, digits, `_`, `-` and `.`, not beginning with a digit"),
-    /** An amount of a resource. */
+    /** A Kubernetes resource quantity. */
     QUANTITY("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$", 32,
             "expected a quantity such as `250m`, `0.5`, `64Mi` or `1Gi`"),
-    /** What a shard's keys are told apart by. */
+    /** The rule that derives an object's shard key. */
     SHARD_KEY("^(uid|namespace|name|namespace/name|label:[A-Za-z0-9][-A-Za-z0-9_./]*|path:(\\.[A-Za-z0-9_-]+)+)$", 512,
             "expected `uid`, `namespace`, `name`, `namespace/name`, `label:NAME` or `path:.spec.customer`"),
-    /** An address to send to. */
+    /** An HTTP or HTTPS URL. */
     HTTP_URL("^https?://[^\\s/]+[^\\s]*$", 2048, "expected a URL such as `http://receiver.default/keys`"),
     /** An API group and version. */
     API_VERSION("^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?v[a-z0-9]+$", 300,
             "expected an API version such as `v1` or `apps/v1`"),
     /** A kind of object. */
     KIND("^[A-Z][A-Za-z0-9]*$", 63, "expected a kind such as `ConfigMap`"),
-    /** A span of time in Go's notation, which the Go controller's files use. */
+    /** A duration in Go's notation. */
     DURATION("^([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$", 32, "expected a duration such as `30s`, `5m` or `1h30m`",
             text -> Spans.parse(text).isPresent()),
     /** Five fields of cron, one of its macros, or an interval. */
@@ -57,7 +58,7 @@ public enum Format {
     /** A time zone of the IANA database. */
     TIME_ZONE("^[A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+)*$", 64, "expected a time zone such as `Europe/Berlin` or `Etc/UTC`",
             text -> ZoneId.getAvailableZoneIds().contains(text)),
-    /** A path from the root. */
+    /** An absolute file path. */
     ABSOLUTE_PATH("^/[^:\\x00]*$", 1024, "expected an absolute path without `:`",
             text -> !("/" + text + "/").contains("/../")),
     /** The path part of a URL. */
@@ -96,7 +97,7 @@ public enum Format {
                 && further.test(text);
     }
 
-    /** What to say to somebody who wrote something else. */
+    /** Describes valid values, for error messages. */
     public String expected() {
         return expected;
     }

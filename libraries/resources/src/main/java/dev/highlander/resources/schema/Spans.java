@@ -4,13 +4,13 @@ import dev.highlander.cron.internal.GoDuration;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Spans of time as configuration files write them: {@code 30s}, {@code 1h30m}, {@code 1.5s}. */
+/** Parses and formats durations in Go's notation: {@code 30s}, {@code 1h30m}, {@code 1.5s}. */
 public final class Spans {
     private static final Duration LONGEST = Duration.ofDays(365);
 
     private Spans() {}
 
-    /** The span that a text means; nothing if it is not of this notation or longer than a year. */
+    /** Parses a duration; empty if it is malformed or longer than a year. */
     public static Optional<Duration> parse(String text) {
         // As the CRDs require, it has no sign and always a unit.
         return text.matches("[0-9].+")
@@ -18,7 +18,7 @@ public final class Spans {
                 : Optional.empty();
     }
 
-    /** The shortest way to write a span in the same notation: {@code 1m30s}. */
+    /** Formats a duration in its shortest form, such as {@code 1m30s}. */
     public static String format(Duration span) {
         if (span.isZero()) {
             return "0s";

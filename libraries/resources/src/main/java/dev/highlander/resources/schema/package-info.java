@@ -1,9 +1,7 @@
 /**
- * Records as the one description of what may be written: a component's {@link dev.highlander.resources.schema.Field} says what it
- * accepts, and from that follow both the reading of documents ({@link dev.highlander.resources.schema.Binder}) and the schema that
- * an API server enforces ({@link dev.highlander.resources.schema.JsonSchema}).
- *
- * <p>In: record types and {@link dev.highlander.resources.document.Value} trees. Out: records, problems, schemas. Knows no workload.
+ * Derives both parsing and CRD schemas from records. Each component's {@link dev.highlander.resources.schema.Field}
+ * annotation drives the validation in {@link dev.highlander.resources.schema.Binder} and the OpenAPI schema from
+ * {@link dev.highlander.resources.schema.JsonSchema}. The package is independent of the workload types.
  */
 @NullMarked
 package dev.highlander.resources.schema;

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import dev.highlander.resources.schema.Field;
 
 /**
- * Neighbouring positions of the ring, whose positions are the unsigned numbers of 32 bits.
+ * A contiguous range of the hash ring, whose positions are unsigned 32-bit integers.
  *
- * @param start the first
- * @param end the last
+ * @param start the first position
+ * @param end the last position, inclusive
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record HashRange(

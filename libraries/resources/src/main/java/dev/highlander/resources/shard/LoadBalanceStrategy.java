@@ -1,18 +1,21 @@
 package dev.highlander.resources.shard;
 
-/** By which rule keys are given to shards. */
+/** The strategy for assigning keys to shards. */
 public enum LoadBalanceStrategy {
-    /** A ring with virtual nodes: who comes or goes moves only the keys that it gains or had. */
+    /** Consistent hashing with virtual nodes. Only the keys of a joining or leaving shard move. */
     CONSISTENT_HASH("consistent-hash"),
-    /** The same ring, and no shard gets more than {@code maxLoadFactor} times the mean; keys stay where they are while the bounds allow. */
+    /**
+     * Consistent hashing with bounded loads: no shard gets more than {@code maxLoadFactor} times the mean. Keys stay in
+     * place while the bounds allow.
+     */
     BOUNDED_HASH("bounded-hash"),
-    /** Equal numbers for all, dealt in turn. */
+    /** An equal share for each shard. */
     ROUND_ROBIN("round-robin"),
-    /** From the shard with the highest load to that with the lowest. */
+    /** Moves keys from the most loaded shard to the least loaded one. */
     LEAST_LOADED("least-loaded"),
-    /** In proportion to what each shard says it can do. */
+    /** Shares in proportion to each shard's reported capacity. */
     WEIGHTED("weighted"),
-    /** The same amount for each zone, then for each shard in it. */
+    /** An equal share for each zone, divided equally among its shards. */
     ZONE_AWARE("zone-aware");
 
     private final String text;

@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What is divided among workers, and how. The spec stays the JSON it was written as; {@link #read} understands it. */
+/**
+ * The custom resource that defines which objects are sharded among workers, and how. The spec is kept as raw JSON,
+ * which {@link #read} parses.
+ */
 @Group(ShardNames.GROUP)
 @Version(ShardNames.VERSION)
 @Kind("ShardConfig")
@@ -31,10 +34,10 @@ public final class ShardConfig extends CustomResource<ObjectNode, ShardConfigSta
     private static final long serialVersionUID = 1;
 
     /**
-     * What this wants.
+     * Parses and validates the spec.
      *
-     * @param problems where faults go, also those that the API server's schema cannot find
-     * @return nothing if there are faults
+     * @param problems collects all errors, including those that the CRD's schema cannot detect
+     * @return empty if the spec is invalid
      */
     public Optional<ShardConfigSpec> read(Problems problems) {
         JsonNode spec = getSpec() == null ? JsonNodeFactory.instance.objectNode() : getSpec();

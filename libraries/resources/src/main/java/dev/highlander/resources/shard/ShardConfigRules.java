@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Rules that bind several fields of a ShardConfig together. The first ones an API server checks, too, by {@link #RULES}. */
+/**
+ * Cross-field validation of a ShardConfig. The API server also enforces some of it, through the CEL rules in
+ * {@link #RULES}.
+ */
 public final class ShardConfigRules {
     /** Below this, what a busy processor or a slow API server does would look like the death of a worker. */
     static final Duration SHORTEST_HEALTH_CHECK = Duration.ofSeconds(1);
@@ -48,7 +51,10 @@ public final class ShardConfigRules {
                             + HEADROOM + ")",
                     "costPolicy.targetLoad must be above scaleDownThreshold, and at least 0.05 below scaleUpThreshold"));
 
-    /** A rule for an API server over {@code self} and {@code oldSelf}: two workers with two ideas of a key's place could both own it. */
+    /**
+     * The CEL transition rule that makes {@code keyBy} immutable. Two workers with different values could both own the
+     * same object.
+     */
     public static final Rule KEY_BY_STAYS = new Rule("self == oldSelf",
             "cannot be changed, or keys would have two places for a while; make another ShardConfig");
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is divided among how many workers, by which rule, and what they do with it. */
+/** A ShardConfig's spec: the sharded objects, the number of workers, the assignment strategy and the processor. */
 public record ShardConfigSpec(
         @Field(doc = "The minimum number of workers.", min = 1, max = ShardConfigSpec.MOST_SHARDS, byDefault = "1") int minShards,
         @Field(doc = "The maximum number of workers.", min = 1, max = ShardConfigSpec.MOST_SHARDS, byDefault = "10") int maxShards,
@@ -50,7 +50,7 @@ public record ShardConfigSpec(
                 metric, zones, Optional.empty());
     }
 
-    /** How full workers are to be. */
+    /** The target utilization of workers. */
     public record CostPolicy(
             @Field(doc = "The manager keeps the fewest workers whose mean load is at most this; above scaleDownThreshold, and at least 0.05 below scaleUpThreshold.", presence = Field.Presence.REQUIRED, min = 0, max = 1) double targetLoad) {}
 
@@ -66,7 +66,7 @@ public record ShardConfigSpec(
             @Field(doc = "Selects namespaces: the config's own if unset, all if empty.") Optional<Affinity.Selector> namespaceSelector,
             @Field(doc = "Selects objects by label; all by default.") Optional<Affinity.Selector> labelSelector) {}
 
-    /** What a worker does with an object: one of these. */
+    /** The processor that a worker runs for each object. Only one kind may be set. */
     public record Processing(
             @Field(doc = "Runs a command for each object, with the object as JSON on standard input.") Optional<Exec> exec,
             @Field(doc = "Sends each object as JSON to a URL.") Optional<Http> http,
@@ -85,15 +85,15 @@ public record ShardConfigSpec(
         }
     }
 
-    /** A command. */
+    /** A processor that runs a command. */
     public record Exec(
             @Field(doc = "The command and its arguments.", presence = Field.Presence.REQUIRED, max = 100) List<String> command) {}
 
-    /** A receiver of requests. */
+    /** A processor that calls an HTTP endpoint. */
     public record Http(
             @Field(doc = "The URL; each object is the body of a POST.", presence = Field.Presence.REQUIRED, format = Format.HTTP_URL) String url) {}
 
-    /** Code. */
+    /** A processor implemented in Java. */
     public record Java(
             @Field(doc = "The class's full name.", presence = Field.Presence.REQUIRED, format = Format.FILLED) String type) {}
 
@@ -116,17 +116,17 @@ public record ShardConfigSpec(
         }
     }
 
-    /** How keys change hands. */
+    /** The settings for moving keys between shards. */
     public record Migration(
             @Field(doc = "How many shards may hand over keys concurrently.", min = 1, max = ShardConfigSpec.MOST_SHARDS, byDefault = "10") int maxConcurrent,
             @Field(doc = "The timeout after which a stalled move is cancelled.", byDefault = "30s") Duration timeout,
             @Field(doc = "Whether the processor's state moves with the keys.", byDefault = "false") boolean statePreserving) {
 
-        /** What holds when nothing is said. */
+        /** The default settings. */
         public static final Migration DEFAULT = new Migration(10, Duration.ofSeconds(30), false);
     }
 
-    /** A figure from Prometheus. */
+    /** A Prometheus metric for scaling. */
     public record Metric(
             @Field(doc = "The URL of Prometheus.", presence = Field.Presence.REQUIRED, format = Format.HTTP_URL) String url,
             @Field(doc = "A PromQL query that returns one number.", presence = Field.Presence.REQUIRED, format = Format.FILLED) String query,

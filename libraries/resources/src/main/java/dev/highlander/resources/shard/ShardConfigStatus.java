@@ -10,18 +10,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the manager says of a ShardConfig.
+ * A ShardConfig's status, as reported by the shard manager.
  *
- * @param term how many managers have taken it over so far; raised by a new manager before it does anything else
- * @param observedGeneration the generation that this speaks of
- * @param shards workers that own keys or may get some
- * @param desiredShards workers that there are to be
- * @param load their mean load, 0 to 1
- * @param moving ranges that are changing hands
- * @param lastScaleTime when the number wanted last changed, as RFC 3339 in UTC; null if it never did
- * @param conditions the same with reasons, for programs
- * @param deadLetterCount of all shards
- * @param oldestWaiting of all shards; null if no object waits
+ * @param term the manager's term, which each new manager increments before any other write
+ * @param observedGeneration the generation that this status describes
+ * @param shards the number of workers that own keys or can receive them
+ * @param desiredShards the desired number of workers
+ * @param load their mean load, from 0 to 1
+ * @param moving the number of ranges being moved
+ * @param lastScaleTime when the desired number last changed, as RFC 3339 in UTC; null if it never has
+ * @param conditions the status conditions
+ * @param deadLetterCount the dead letters of all shards
+ * @param oldestWaiting the longest-waiting object of all shards; null if none waits
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -37,7 +37,7 @@ public record ShardConfigStatus(
         @Field(doc = "The number of objects that have used up their attempts.", min = 0) int deadLetterCount,
         @Field(doc = "The object that has been queued, in flight or between attempts for longest.") @Nullable WaitingObject oldestWaiting) {
 
-    /** What is said of a config that no manager has seen. */
+    /** The status of a config that no manager has observed. */
     public static final ShardConfigStatus UNKNOWN = new ShardConfigStatus(0, 0, 0, 0, 0, 0, null, List.of());
 
     // What an API server hands back may lack anything.

@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One shard: what it owns, and what its worker says. */
+/** The custom resource of one shard. Its spec holds the assigned ranges, and its status the worker's reports. */
 @Group(ShardNames.GROUP)
 @Version(ShardNames.VERSION)
 @Kind("ShardInstance")
@@ -44,7 +44,7 @@ public final class ShardInstance extends CustomResource<ShardInstanceSpec, Shard
         return other;
     }
 
-    /** Whether a user wants it to own nothing. */
+    /** Whether a user has asked to drain the shard. */
     @JsonIgnore
     public boolean isDrainAsked() {
         return getMetadata().getLabels() != null

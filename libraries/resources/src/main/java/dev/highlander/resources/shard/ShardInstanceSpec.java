@@ -9,17 +9,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a shard owns. Written by the manager alone, but for the first version, which is a worker's and owns nothing.
+ * A shard's assignment. A worker creates it empty, and after that only the manager writes it.
  *
- * @param shardId the shard's name, which is its object's
+ * @param shardId the shard's name, which is also the object's name
  * @param config the ShardConfig to which it belongs
- * @param epoch raised with every change of this; higher than any epoch under which anybody else owned any of its positions
- * @param holder token of the process that may act for the shard; empty if none may
+ * @param epoch increases with every change, and exceeds the epochs of all previous owners of its ranges
+ * @param holder the token of the process that may act for the shard; empty if none may
  * @param hashRange the first of its ranges; null if it owns nothing
- * @param hashRanges its positions, in order and without gaps that could be closed
- * @param leaving what its worker must let go of
- * @param arriving what its worker may expect
- * @param recovering owned or leaving positions whose earlier worker died; the mark moves with them until a worker reports them recovered
+ * @param hashRanges its ranges, sorted, with adjacent ones merged
+ * @param leaving the ranges that its worker must release
+ * @param arriving the ranges that its worker is about to receive
+ * @param recovering owned or leaving positions whose earlier worker died; the mark moves with them until a worker
+ *     reports them recovered
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -34,7 +35,7 @@ public record ShardInstanceSpec(
         @Field(doc = "Ranges that are moving to this shard.", max = ShardConfigSpec.MOST_SHARDS) List<Arriving> arriving,
         @Field(doc = "Ranges whose earlier worker died. Their tasks are recorded, to find an object that kills workers.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> recovering) {
 
-    /** Even if every other slot of the ring were a shard's, it would have no more. */
+    /** The maximum number of ranges, enough for a shard that owns every second slot. */
     public static final int MOST_RANGES = 8192;
 
     // What an API server hands back may lack anything.
@@ -66,12 +67,12 @@ public record ShardInstanceSpec(
     }
 
     /**
-     * Positions on their way out.
+     * Ranges that are moving to another shard.
      *
      * @param to the shard that will own them
-     * @param epoch the shard's epoch since which they are no longer its own
-     * @param since when that was, as RFC 3339 in UTC; for people and for no decision
-     * @param hashRanges which
+     * @param epoch this shard's first epoch without them
+     * @param since when the move began, as RFC 3339 in UTC; for display only
+     * @param hashRanges the ranges
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Leaving(
@@ -87,11 +88,11 @@ public record ShardInstanceSpec(
     }
 
     /**
-     * Positions on their way in.
+     * Ranges that are moving to this shard.
      *
-     * @param from the shard that owns them still
-     * @param epoch the expecting shard's epoch since which it has been told
-     * @param hashRanges which
+     * @param from the shard that still owns them
+     * @param epoch this shard's epoch in which the move was announced
+     * @param hashRanges the ranges
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Arriving(

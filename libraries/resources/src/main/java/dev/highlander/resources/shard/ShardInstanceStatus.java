@@ -14,28 +14,28 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a worker says of its shard.
+ * A shard's status, as reported by its worker.
  *
- * @param phase where it stands
- * @param epoch the worker acts on nothing that the spec of this epoch, or of an earlier one, took away
- * @param holder the process that says all this; null if it has ended
- * @param candidate another process that would act for the shard; null if there is none
- * @param heartbeat counts the worker's reports; a report that stays away for {@code leaseMillis} means that it acts no more
+ * @param phase its lifecycle phase
+ * @param epoch the worker has released all ranges that specs up to this epoch removed
+ * @param holder the reporting process; null if it has exited
+ * @param candidate another process that is ready to take the shard over; null if there is none
+ * @param heartbeat a counter of reports; if it is unchanged for {@code leaseMillis}, the worker has stopped acting
  * @param leaseMillis how long after a report the worker may act, in milliseconds
- * @param lastHeartbeat when it reported, by its own clock, as RFC 3339 in UTC; for people and for no decision
- * @param load part of its capacity that is in use, 0 to 1
- * @param capacity keys it can have in work at once
- * @param queueDepth keys that wait
- * @param keys keys of the shard
- * @param assignedResources some of them, as {@code kind/namespace/name}
- * @param processed keys done since the process began
- * @param failed tries that failed since then
- * @param deadLetters objects that have used up their attempts; the latest
- * @param conditions what else can be said
- * @param deadLetterCount all dead letters, of which {@code deadLetters} is a sample
- * @param oldestWaiting null if no object waits
+ * @param lastHeartbeat the report's time by the worker's clock, as RFC 3339 in UTC; for display only
+ * @param load the fraction of its capacity in use, from 0 to 1
+ * @param capacity the number of keys that it can process concurrently
+ * @param queueDepth the number of queued keys
+ * @param keys the number of keys in the shard
+ * @param assignedResources a sample of them, as {@code kind/namespace/name}
+ * @param processed the keys processed since the process started
+ * @param failed the failed attempts since then
+ * @param deadLetters the latest objects that have exhausted their attempts
+ * @param conditions the status conditions
+ * @param deadLetterCount the total number of dead letters, of which {@code deadLetters} is a sample
+ * @param oldestWaiting the longest-waiting object; null if none waits
  * @param readError why the worker cannot read its objects; empty if it can
- * @param release null unless tasks in flight keep {@code epoch} back
+ * @param release null unless tasks in flight hold {@code epoch} back
  * @param recovered the part of the spec's {@code recovering} that the manager may remove
  * @param retries the responses to the retry requests among the shard's annotations
  */
@@ -65,10 +65,10 @@ public record ShardInstanceStatus(
         @Field(doc = "The ranges of spec.recovering whose objects have been processed again.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> recovered,
         @Field(doc = "The worker's responses to `highlander shards retry`.") List<RetryResult> retries) {
 
-    /** How many keys are named at most. */
+    /** The maximum size of the sample of keys. */
     public static final int SAMPLE = 20;
 
-    /** What is said of a shard whose worker has not spoken. */
+    /** The status of a shard whose worker has not reported yet. */
     public static final ShardInstanceStatus SILENT = new ShardInstanceStatus(ShardPhase.Pending, 0, null, null, 0, 0,
             null, 0, 0, 0, 0, List.of(), 0, 0, List.of(), List.of());
 
@@ -114,7 +114,9 @@ public record ShardInstanceStatus(
         }
     }
 
-    /** Of all that the specs up to {@code epoch} took away, the worker acts only on {@code busy}. */
+    /**
+     * A partial release: of the ranges that specs up to {@code epoch} removed, the worker still uses only {@code busy}.
+     */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record PartialRelease(
             @Field(doc = "The epoch up to which the worker has released all ranges but the busy ones.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
@@ -132,13 +134,13 @@ public record ShardInstanceStatus(
             @Field(doc = "How many dead letters were queued again.", min = 0) int queued) {}
 
     /**
-     * A process that acts for a shard, or would.
+     * A worker process that holds a shard, or is a candidate for it.
      *
-     * @param token its own, made at its start; no two processes have the same
-     * @param pod its pod's name; empty outside of pods
-     * @param podUid its pod's uid; empty outside of pods. Of one pod's container no two processes live at once
-     * @param zone the zone where it runs; empty if unknown
-     * @param state whether it stays
+     * @param token a unique id, generated at its start
+     * @param pod its pod's name; empty outside a pod
+     * @param podUid its pod's UID; empty outside a pod
+     * @param zone its zone; empty if unknown
+     * @param state its lifecycle state
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -157,18 +159,21 @@ public record ShardInstanceStatus(
             state = Objects.requireNonNullElse(state, State.Acting);
         }
 
-        /** Whether the other is of the same pod, so that not both live: of one pod's container no two processes do at once. */
+        /**
+         * Whether both processes belong to the same pod. If so, only one can be alive, since a container never runs
+         * twice at once.
+         */
         public boolean isOfSamePod(WorkerProcess other) {
             return !podUid.isEmpty() && podUid.equals(other.podUid);
         }
 
-        /** Whether a process stays. */
+        /** A worker process's lifecycle state. */
         public enum State {
-            /** It does. */
+            /** Running normally. */
             Acting,
-            /** It ends as soon as it owns nothing. */
+            /** Exits once its keys have moved. */
             Stopping,
-            /** It has ended: its last word. */
+            /** Has stopped. This is its final report. */
             Ended
         }
     }

@@ -1,17 +1,17 @@
 package dev.highlander.resources.shard;
 
-/** Where a shard stands, in one word. */
+/** A shard's lifecycle phase. */
 public enum ShardPhase {
-    /** Has joined, and may not act yet. */
+    /** Joined, but not yet allowed to process keys. */
     Pending,
-    /** Acts. */
+    /** Processing its keys. */
     Running,
-    /** Gives all its keys away. */
+    /** Handing over all its keys. */
     Draining,
-    /** Acts, and gives some keys away or is getting some. */
+    /** Processing keys while some move in or out. */
     Migrating,
-    /** Its worker is about to end. */
+    /** Its worker is shutting down. */
     Terminating,
-    /** Its worker has not been heard of for too long; its keys go to others. */
+    /** Its worker's lease has expired, and its keys are being reassigned. */
     Failed
 }

@@ -1,8 +1,7 @@
 /**
- * Keys that are divided among workers, as custom resources: {@link dev.highlander.resources.shard.ShardConfig} says what is divided and how,
- * {@link dev.highlander.resources.shard.ShardInstance} says what one worker owns.
- *
- * <p>In: the fields of {@code docs/shards/shards.md}. Out: typed objects for clients, and the definitions under {@code deploy/crds}.
+ * The custom resources for sharding. A {@link dev.highlander.resources.shard.ShardConfig} defines what is sharded and
+ * how, and a {@link dev.highlander.resources.shard.ShardInstance} records one worker's assignment.
+ * {@code docs/shards/shards.md} describes their fields.
  */
 @NullMarked
 package dev.highlander.resources.shard;
