@@ -12,6 +12,6 @@ public record EnvSource(
 
     /** A ConfigMap or Secret in the workload's namespace. */
     public record Reference(
-            @Field(doc = "Its name.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String name,
+            @Field(doc = "The name of the ConfigMap or Secret.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String name,
             @Field(doc = "Whether the pod starts even if it does not exist.") Optional<Boolean> optional) {}
 }

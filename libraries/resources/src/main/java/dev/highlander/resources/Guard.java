@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /** Makes a workload hold a lease itself, and stop before that can expire elsewhere. */
 public record Guard(
-        @Field(doc = "How soon another pod takes over from a lost node.", byDefault = "15s", format = Format.DURATION) Duration leaseDuration,
-        @Field(doc = "Pods of a process or service that wait to take over.", byDefault = "0", min = 0, max = Guard.MOST_STANDBYS) int standbys,
+        @Field(doc = "The lease duration, which determines how soon another pod takes over from a lost node.", byDefault = "15s", format = Format.DURATION) Duration leaseDuration,
+        @Field(doc = "The number of standby pods that wait to take over a process or service.", byDefault = "0", min = 0, max = Guard.MOST_STANDBYS) int standbys,
         @Field(doc = "For how long witnesses on other nodes keep the program running without the API server; 15m unless set, and `0s` for no witnesses.", format = Format.DURATION) Optional<Duration> outageTolerance,
         @Field(doc = "CPU and memory of the agent. By default it has a CPU limit only if another container has, and keeps a pod Guaranteed.") Optional<ResourceAmounts> resources,
         @Field(doc = "Set to false to leave the workload unguarded, also where the controller's `guard.default` is on.") Optional<Boolean> enabled,

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** A volume of its own for each replica of a persistent set. */
 public record PersistentVolume(
-        @Field(doc = "Its name.", presence = Field.Presence.REQUIRED, format = Format.NAME) String name,
+        @Field(doc = "The volume's name.", presence = Field.Presence.REQUIRED, format = Format.NAME) String name,
         @Field(doc = "The mount path in the container.", presence = Field.Presence.REQUIRED, format = Format.ABSOLUTE_PATH) String mountPath,
         @Field(doc = "The StorageClass; the cluster's default one if unset.", format = Format.SUBDOMAIN) Optional<String> storageClassName,
-        @Field(doc = "Its size, such as 10Gi.", presence = Field.Presence.REQUIRED, format = Format.QUANTITY) String size) {}
+        @Field(doc = "The volume's size, such as 10Gi.", presence = Field.Presence.REQUIRED, format = Format.QUANTITY) String size) {}

@@ -10,6 +10,6 @@ import java.util.Optional;
  * @param servicePort the port of the Service in front of it; the container's own if left out
  */
 public record Port(
-        @Field(doc = "Its name.", presence = Field.Presence.REQUIRED, format = Format.PORT_NAME) String name,
+        @Field(doc = "The port's name.", presence = Field.Presence.REQUIRED, format = Format.PORT_NAME) String name,
         @Field(doc = "Port that the container listens on.", presence = Field.Presence.REQUIRED, min = 1, max = 65535) int containerPort,
         @Field(doc = "Port of the Service; the container's own by default.", min = 1, max = 65535) Optional<Integer> servicePort) {}

@@ -5,4 +5,4 @@ import dev.highlander.resources.schema.Format;
 
 /** An image pull Secret in the workload's namespace. */
 public record PullSecret(
-        @Field(doc = "Its name.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String name) {}
+        @Field(doc = "The Secret's name.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String name) {}

@@ -8,8 +8,8 @@ import java.util.Optional;
 /** A container's security context, as in Kubernetes. Omitted fields take the defaults of the image and the cluster. */
 public record SecurityContext(
         @Field(doc = "Whether the container is privileged.") Optional<Boolean> privileged,
-        @Field(doc = "User id it runs as.", min = 0) Optional<Long> runAsUser,
-        @Field(doc = "Group id it runs as.", min = 0) Optional<Long> runAsGroup,
+        @Field(doc = "The UID that the container runs as.", min = 0) Optional<Long> runAsUser,
+        @Field(doc = "The GID that the container runs as.", min = 0) Optional<Long> runAsGroup,
         @Field(doc = "Whether the container must run as a user other than root.") Optional<Boolean> runAsNonRoot,
         @Field(doc = "Whether the root file system is read-only.") Optional<Boolean> readOnlyRootFilesystem,
         @Field(doc = "Whether a process can gain more privileges than its parent.") Optional<Boolean> allowPrivilegeEscalation,
@@ -24,7 +24,7 @@ public record SecurityContext(
     /** The seccomp profile, which restricts a container's system calls. */
     public record SeccompProfile(
             @Field(doc = "RuntimeDefault, Unconfined or Localhost.", presence = Field.Presence.REQUIRED) Type type,
-            @Field(doc = "The file on the node, for Localhost.", format = Format.FILLED) Optional<String> localhostProfile) {
+            @Field(doc = "The path of the profile on the node, for the type Localhost.", format = Format.FILLED) Optional<String> localhostProfile) {
 
         /** Where the profile is from. */
         public enum Type {

@@ -8,14 +8,14 @@ import java.util.Optional;
 
 /** A container that runs beside the main one. */
 public record Sidecar(
-        @Field(doc = "Its name.", presence = Field.Presence.REQUIRED, format = Format.NAME) String name,
-        @Field(doc = "Its image.", presence = Field.Presence.REQUIRED, format = Format.IMAGE) String image,
+        @Field(doc = "The sidecar's container name.", presence = Field.Presence.REQUIRED, format = Format.NAME) String name,
+        @Field(doc = "The sidecar's image.", presence = Field.Presence.REQUIRED, format = Format.IMAGE) String image,
         @Field(doc = "Its command; the image's entry point by default.", max = 1000) List<String> command,
         @Field(doc = "The command's arguments.", max = 1000) List<String> args,
         @Field(doc = "Environment variables.", names = Format.VARIABLE) Map<String, String> env,
-        @Field(doc = "CPU and memory.") ResourceAmounts resources,
+        @Field(doc = "The sidecar's CPU and memory requests and limits.") ResourceAmounts resources,
         @Field(doc = "The pod's volumes that it mounts.", max = 100, listKey = "mountPath") List<Mount> volumeMounts,
-        @Field(doc = "Its security context.") Optional<SecurityContext> securityContext) {
+        @Field(doc = "The sidecar's security context.") Optional<SecurityContext> securityContext) {
 
     /**
      * A sidecar's volume mount.

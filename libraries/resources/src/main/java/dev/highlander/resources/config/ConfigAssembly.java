@@ -156,7 +156,7 @@ final class ConfigAssembly {
         });
         written(Setting.CONSOLE_CLIENT_CA).filter(ignored -> console.tlsDir().isEmpty())
                 .ifPresent(it -> problems.add(Problem.error(it.at(), Setting.CONSOLE_CLIENT_CA.key(), it.text(),
-                        "expected console.tlsDir, too: certificates are shown within TLS only")));
+                        "expected console.tlsDir, too: client certificates require TLS")));
         return console;
     }
 
@@ -242,7 +242,7 @@ final class ConfigAssembly {
                     "expected less than the lock's time to live, which is " + Spans.format(ttl))));
         } else if (interval.compareTo(ttl.multipliedBy(2).dividedBy(5)) > 0) {
             written.ifPresent(
-                    it -> problems.add(Problem.warning(it.at(), "", "one lost answer would end the ownership; "
+                    it -> problems.add(Problem.warning(it.at(), "", "one failed renewal would end the ownership; "
                             + "renewed every " + third.toMillis() + "ms instead, a third of the time to live")));
             interval = third;
         }

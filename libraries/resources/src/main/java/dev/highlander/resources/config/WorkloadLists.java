@@ -59,7 +59,7 @@ final class WorkloadLists {
             }
             default ->
                 problems.add(Problem.error(list.at(), path, list.describe(),
-                        "expected a list of workloads, each behind `- `"));
+                        "expected a list of workloads, each starting with `- `"));
         }
     }
 

@@ -12,7 +12,7 @@ import dev.highlander.resources.schema.Field;
 public record Attempt(
         @Field(doc = "The uid of its pod, and the number of restarts in that pod before it.") String id,
         @Field(doc = "The name of its pod.") String pod,
-        @Field(doc = "The main container, or the init container beyond which it did not get.") String container,
+        @Field(doc = "The main container, or the init container in which the attempt ended.") String container,
         @Field(doc = "When it started.") String startedAt,
         @Field(doc = "When it ended, if that is known.") String finishedAt,
         @Field(doc = "Its outcome.") RunResult result,

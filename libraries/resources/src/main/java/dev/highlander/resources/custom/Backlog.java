@@ -35,14 +35,14 @@ public record Backlog(
             @Field(doc = "How many times there are.") int count,
             @Field(doc = "The schedule that gives the times between them.") String expression,
             @Field(doc = "Its time zone.") String timeZone,
-            @Field(doc = "Whether they are owed by catchUpPolicy, not by a backfill.") boolean catchUp) {}
+            @Field(doc = "Whether these times come from catchUpPolicy rather than from a backfill.") boolean catchUp) {}
 
     /** A time that has a Job. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Started(
             @Field(doc = "The scheduled time.") String time,
             @Field(doc = "The name of its first Job.") String job,
-            @Field(doc = "The schedule that the time is of.") String expression,
+            @Field(doc = "The schedule to which the time belongs.") String expression,
             @Field(doc = "Its time zone.") String timeZone,
             @Field(doc = "Whether it was cancelled, so that no further Job starts for it.") boolean cancelled) {}
 

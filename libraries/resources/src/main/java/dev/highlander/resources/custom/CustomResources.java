@@ -56,7 +56,7 @@ public final class CustomResources {
                 files.put("shardconfigs.yaml", ShardDefinitions::config);
                 files.put("shardinstances.yaml", ShardDefinitions::instance);
             }
-            default -> throw new IllegalArgumentException("`" + group + "` is not a group of ours");
+            default -> throw new IllegalArgumentException("`" + group + "` is not one of Highlander's API groups");
         }
         return files;
     }

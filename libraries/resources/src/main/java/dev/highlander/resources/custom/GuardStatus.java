@@ -13,7 +13,7 @@ public record GuardStatus(
         @Field(doc = "The pod that holds the lease; for a persistent set, a comma-separated list.") String holder,
         @Field(doc = "The fencing token that the holder sees as HIGHLANDER_EPOCH; of a persistent set the highest.", min = 0, max = Long.MAX_VALUE) long epoch,
         @Field(doc = "The number of standby pods.", min = 0) int standbys,
-        @Field(doc = "When the lease last changed hands.") String lastFailoverTime,
+        @Field(doc = "When the lease's holder last changed.") String lastFailoverTime,
         @Field(doc = "Why: released, switchover, drill, expired, vanished, renewal-failed (the gate stopped the program because the lease could not be renewed) or crashed (the container was killed).") String lastFailoverCause,
         @Field(doc = "From the old holder's release or last renewal to the new holder's grant, by the two nodes' clocks.", min = 0, max = Long.MAX_VALUE) long lastFailoverGapMillis,
         @Field(doc = "The pods that still have the Bash gate of version 0.2.0.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> outdatedPods,
@@ -26,7 +26,7 @@ public record GuardStatus(
         @Field(doc = "The other containers that run without the lease, such as those that a webhook adds.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unguardedContainers,
         @Field(doc = "What the guard does not provide for this workload, and what to do.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings,
         @Field(doc = "From the old holder's release or last renewal until the new holder was ready, such as `6 min 21 s`. Absent until then, and if no controller saw it.") @JsonInclude(JsonInclude.Include.NON_EMPTY) String lastFailoverOutage,
-        @Field(doc = "The same in milliseconds.", min = 0, max = Long.MAX_VALUE) @JsonInclude(JsonInclude.Include.NON_DEFAULT) long lastFailoverOutageMillis) {
+        @Field(doc = "The last failover's outage in milliseconds.", min = 0, max = Long.MAX_VALUE) @JsonInclude(JsonInclude.Include.NON_DEFAULT) long lastFailoverOutageMillis) {
     /** Of a workload without a guard. */
     public static final GuardStatus NONE = new GuardStatus("", 0, 0, "", "", 0);
 

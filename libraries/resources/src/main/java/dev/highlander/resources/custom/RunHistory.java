@@ -17,7 +17,7 @@ public record RunHistory(
         @Field(doc = "The last exit of the main container whose log was saved.") Exit lastExit,
         @Field(doc = "The last 100 ranges of a cron job's scheduled times whose runs all succeeded, each as FIRST/LAST ZONE SCHEDULE.") List<String> succeeded,
         @Field(doc = "Who ran the workload, oldest first. Only in a record whose name begins with timeline.") List<Period> timeline,
-        @Field(doc = "From when on the timeline leaves nothing out.") String timelineSince,
+        @Field(doc = "The time since which the timeline is complete.") String timelineSince,
         @Field(doc = "The past times that a cron job has yet to run, and how those before them ended.") Backlog backlog,
         @Field(doc = "The failures of a process that count against maxRestarts.") Failures failures,
         @Field(doc = "A cron job's last 100 runs, oldest first. Only in a record whose name begins with runs.") List<RecordedRun> runs) {
@@ -243,7 +243,7 @@ public record RunHistory(
             @Field(doc = "ONGOING, ENDED, or UNCONFIRMED if nobody reported its end.") String state,
             @Field(doc = "DIRECT if it followed straight on the period before, MISSED if others may lie between, or UNRELATED.") String predecessor,
             @Field(doc = "Why it ended, in one word.") String reason,
-            @Field(doc = "The same in a sentence.") String message) {
+            @Field(doc = "Why it ended, as a human-readable message.") String message) {
 
         /** Stored objects omit empty fields. */
         public Period {

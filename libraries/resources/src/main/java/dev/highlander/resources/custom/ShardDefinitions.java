@@ -69,7 +69,7 @@ final class ShardDefinitions {
                         "When its worker last reported.")
                 .column("Age", "date", ".metadata.creationTimestamp", Shown.EVERYWHERE, "When it joined.")
                 .column("Pod", "string", ".status.holder.pod", Shown.WIDE, "Its worker.")
-                .column("Zone", "string", ".status.holder.zone", Shown.WIDE, "Where that is.")
+                .column("Zone", "string", ".status.holder.zone", Shown.WIDE, "The zone of its worker.")
                 .column("Processed", "integer", ".status.processed", Shown.WIDE,
                         "Keys processed since the worker started.")
                 .column("Failed", "integer", ".status.failed", Shown.WIDE, "Failed attempts since the worker started.");

@@ -63,7 +63,7 @@ final class WorkloadDefinitions {
     }
 
     private static void columns(WorkloadKind kind, DefinitionWriter to) {
-        to.column("Active", "boolean", ".status.active", Shown.EVERYWHERE, "Whether it runs.")
+        to.column("Active", "boolean", ".status.active", Shown.EVERYWHERE, "Whether the workload is running.")
                 .column("Healthy", "boolean", ".status.healthy", Shown.EVERYWHERE,
                         "Whether it is in its desired state and ready.")
                 .column("Age", "date", ".metadata.creationTimestamp", Shown.EVERYWHERE,
@@ -73,13 +73,13 @@ final class WorkloadDefinitions {
             case PROCESS -> to.column("Pod", "string", ".status.podName", Shown.WIDE, "Its pod.")
                     .column("Restarts", "integer", ".status.restarts", Shown.WIDE,
                             "The number of restarts.");
-            case CRON_JOB -> to.column("Schedule", "string", ".spec.schedule", Shown.WIDE, "When it runs.")
+            case CRON_JOB -> to.column("Schedule", "string", ".spec.schedule", Shown.WIDE, "The cron schedule.")
                     .column("Last", "date", ".status.lastScheduleTime", Shown.WIDE, "When the last run started.");
             case SERVICE, PERSISTENT ->
                 to.column("Replicas", "integer", ".spec.replicas", Shown.WIDE, "The desired number of pods.")
-                        .column("Ready", "integer", ".status.readyReplicas", Shown.WIDE, "How many are ready.");
+                        .column("Ready", "integer", ".status.readyReplicas", Shown.WIDE, "The number of ready pods.");
         }
-        to.column("Image", "string", ".spec.image", Shown.WIDE, "What it runs.")
+        to.column("Image", "string", ".spec.image", Shown.WIDE, "The image of the main container.")
                 .column("Error", "string", ".status.lastError", Shown.WIDE, "The last error.")
                 .column("Reason", "string", ".status.conditions[?(@.type==\"Healthy\")].reason", Shown.WIDE,
                         "Why it is healthy or not.")

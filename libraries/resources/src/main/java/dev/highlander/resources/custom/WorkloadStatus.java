@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record WorkloadStatus(
-        @Field(doc = "Whether it runs.") boolean active,
-        @Field(doc = "Whether it is in its desired state and ready.") boolean healthy,
+        @Field(doc = "Whether the workload is running.") boolean active,
+        @Field(doc = "Whether the workload is in its desired state and ready.") boolean healthy,
         @Field(doc = "The workload's phase.") Phase phase,
         @Field(doc = "The generation that this status refers to.", min = 0, max = Long.MAX_VALUE) long observedGeneration,
         @Field(doc = "The workload's conditions.", listKey = "type") List<Condition> conditions,
@@ -41,10 +41,10 @@ public record WorkloadStatus(
         @Field(doc = "The pod of a process.") String podName,
         @Field(doc = "The number of restarts.", min = 0) int restarts,
         @Field(doc = "The number of consecutive pod failures.", min = 0) int failuresInRow,
-        @Field(doc = "Pods of a service or persistent set.", min = 0) int replicas,
+        @Field(doc = "The number of pods of a service or persistent set.", min = 0) int replicas,
         @Field(doc = "The number of ready pods.", min = 0) int readyReplicas,
         @Field(doc = "The label selector of those pods.") String selector,
-        @Field(doc = "Runs of a cron job that have not ended.", min = 0) int activeJobs,
+        @Field(doc = "The number of a cron job's active runs.", min = 0) int activeJobs,
         @Field(doc = "When a cron job's last run started.") String lastScheduleTime,
         @Field(doc = "For a guarded workload: the state of its lease.") GuardStatus guard) {
 

@@ -120,7 +120,7 @@ final class TreeGrower {
         int most = manifest ? MOST_VALUES * YamlDocument.MANIFEST_FACTOR : MOST_VALUES;
         if (values > most) {
             problems.add(Problem.missing(counted.value.at(), "",
-                    "expected at most " + most + " values, aliases counted out"));
+                    "expected at most " + most + " values after expanding aliases"));
             return false;
         }
         anchor.ifPresent(name -> anchors.put(name, counted));

@@ -8,9 +8,9 @@ import java.util.Optional;
 
 /** A pod's node affinity, pod affinity and pod anti-affinity, as in Kubernetes. */
 public record Affinity(
-        @Field(doc = "Which nodes it runs on.") Optional<ToNodes> nodeAffinity,
-        @Field(doc = "Which pods it runs beside.") Optional<ToPods> podAffinity,
-        @Field(doc = "Which pods it does not run beside.") Optional<ToPods> podAntiAffinity) {
+        @Field(doc = "Node affinity: the nodes on which the pods may or should run.") Optional<ToNodes> nodeAffinity,
+        @Field(doc = "Pod affinity: the pods to be co-located with.") Optional<ToPods> podAffinity,
+        @Field(doc = "Pod anti-affinity: the pods not to be co-located with.") Optional<ToPods> podAntiAffinity) {
 
     private static final int MOST = 100;
 
@@ -21,7 +21,7 @@ public record Affinity(
 
     /** Node selector terms, of which one must match ({@code NodeSelector}). */
     public record NodeTerms(
-            @Field(doc = "Terms of which one must hold.", presence = Field.Presence.REQUIRED, max = MOST) List<NodeTerm> nodeSelectorTerms) {}
+            @Field(doc = "Node selector terms, of which at least one must match.", presence = Field.Presence.REQUIRED, max = MOST) List<NodeTerm> nodeSelectorTerms) {}
 
     /** Requirements that a node must all meet ({@code NodeSelectorTerm}). */
     public record NodeTerm(
@@ -30,9 +30,9 @@ public record Affinity(
 
     /** A requirement on a node's label or field ({@code NodeSelectorRequirement}). */
     public record NodeDemand(
-            @Field(doc = "Name of the label.", presence = Field.Presence.REQUIRED, format = Format.LABEL_NAME) String key,
-            @Field(doc = "How it is compared.", presence = Field.Presence.REQUIRED) NodeOperator operator,
-            @Field(doc = "What it is compared with.", max = MOST) List<String> values) {}
+            @Field(doc = "The label key.", presence = Field.Presence.REQUIRED, format = Format.LABEL_NAME) String key,
+            @Field(doc = "The operator that relates the key to the values.", presence = Field.Presence.REQUIRED) NodeOperator operator,
+            @Field(doc = "The values for the operator.", max = MOST) List<String> values) {}
 
     /** How a node's label is compared. */
     public enum NodeOperator {
@@ -52,8 +52,8 @@ public record Affinity(
 
     /** A weighted node preference ({@code PreferredSchedulingTerm}). */
     public record WeightedNodes(
-            @Field(doc = "How much they are preferred.", presence = Field.Presence.REQUIRED, min = 1, max = MOST) int weight,
-            @Field(doc = "Which nodes.", presence = Field.Presence.REQUIRED) NodeTerm preference) {}
+            @Field(doc = "The weight of this preference.", presence = Field.Presence.REQUIRED, min = 1, max = MOST) int weight,
+            @Field(doc = "The node selector term that preferred nodes match.", presence = Field.Presence.REQUIRED) NodeTerm preference) {}
 
     /** Required and preferred pod affinity or anti-affinity ({@code PodAffinity}, {@code PodAntiAffinity}). */
     public record ToPods(
@@ -62,15 +62,15 @@ public record Affinity(
 
     /** A set of pods, and the topology key that defines co-location ({@code PodAffinityTerm}). */
     public record PodTerm(
-            @Field(doc = "Which pods; none by default.") Optional<Selector> labelSelector,
+            @Field(doc = "Selects the pods by label; none by default.") Optional<Selector> labelSelector,
             @Field(doc = "The node label that defines the topology domain, such as kubernetes.io/hostname.", presence = Field.Presence.REQUIRED, format = Format.LABEL_NAME) String topologyKey,
             @Field(doc = "Namespaces of the pods; the workload's own by default.", format = Format.NAME, max = MOST) List<String> namespaces,
-            @Field(doc = "Namespaces of the pods, by their labels.") Optional<Selector> namespaceSelector) {}
+            @Field(doc = "Selects the pods' namespaces by label.") Optional<Selector> namespaceSelector) {}
 
     /** A weighted pod affinity term ({@code WeightedPodAffinityTerm}). */
     public record WeightedPods(
-            @Field(doc = "How much it is preferred.", presence = Field.Presence.REQUIRED, min = 1, max = MOST) int weight,
-            @Field(doc = "Which pods.", presence = Field.Presence.REQUIRED) PodTerm podAffinityTerm) {}
+            @Field(doc = "The weight of this preference.", presence = Field.Presence.REQUIRED, min = 1, max = MOST) int weight,
+            @Field(doc = "The pod affinity term to which the weight applies.", presence = Field.Presence.REQUIRED) PodTerm podAffinityTerm) {}
 
     /** A label selector. An empty one matches everything. */
     public record Selector(
@@ -79,9 +79,9 @@ public record Affinity(
 
     /** A requirement on a label ({@code LabelSelectorRequirement}). */
     public record Demand(
-            @Field(doc = "Name of the label.", presence = Field.Presence.REQUIRED, format = Format.LABEL_NAME) String key,
-            @Field(doc = "How it is compared.", presence = Field.Presence.REQUIRED) Operator operator,
-            @Field(doc = "What it is compared with.", format = Format.LABEL_VALUE, max = MOST) List<String> values) {}
+            @Field(doc = "The label key.", presence = Field.Presence.REQUIRED, format = Format.LABEL_NAME) String key,
+            @Field(doc = "The operator that relates the key to the values.", presence = Field.Presence.REQUIRED) Operator operator,
+            @Field(doc = "The values for the operator.", format = Format.LABEL_VALUE, max = MOST) List<String> values) {}
 
     /** How a label is compared. */
     public enum Operator {

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record Toleration(
         @Field(doc = "Key of the taint; all taints by default.", format = Format.LABEL_NAME) Optional<String> key,
-        @Field(doc = "Whether the taint's value counts (Equal) or not (Exists).") Optional<Operator> operator,
+        @Field(doc = "Equal matches the taint's value; Exists matches any value.") Optional<Operator> operator,
         @Field(doc = "Value of the taint.", format = Format.LABEL_VALUE) Optional<String> value,
         @Field(doc = "Effect of the taint; all effects by default.") Optional<Effect> effect,
         @Field(doc = "How long a NoExecute taint is tolerated; unlimited by default.", min = 0, max = Integer.MAX_VALUE) Optional<Long> tolerationSeconds) {

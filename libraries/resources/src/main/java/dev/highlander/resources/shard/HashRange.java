@@ -11,8 +11,8 @@ import dev.highlander.resources.schema.Field;
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record HashRange(
-        @Field(doc = "The first position.", presence = Field.Presence.REQUIRED, min = 0, max = HashRange.LAST) long start,
-        @Field(doc = "The last position.", presence = Field.Presence.REQUIRED, min = 0, max = HashRange.LAST) long end) {
+        @Field(doc = "The range's first position on the hash ring.", presence = Field.Presence.REQUIRED, min = 0, max = HashRange.LAST) long start,
+        @Field(doc = "The range's last position on the hash ring, inclusive.", presence = Field.Presence.REQUIRED, min = 0, max = HashRange.LAST) long end) {
 
     /** The ring's last position. */
     public static final long LAST = 0xFFFF_FFFFL;

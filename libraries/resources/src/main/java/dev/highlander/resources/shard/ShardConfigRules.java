@@ -56,7 +56,7 @@ public final class ShardConfigRules {
      * same object.
      */
     public static final Rule KEY_BY_STAYS = new Rule("self == oldSelf",
-            "cannot be changed, or keys would have two places for a while; make another ShardConfig");
+            "cannot be changed, because a key could briefly have two owners; create another ShardConfig");
 
     private ShardConfigRules() {}
 

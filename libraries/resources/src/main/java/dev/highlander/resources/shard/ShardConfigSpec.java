@@ -20,7 +20,7 @@ public record ShardConfigSpec(
         @Field(doc = "The resource requests and limits of a worker's container.") Optional<Size> resources,
         @Field(doc = "Which objects are sharded; if empty, the workers find their keys themselves.", max = 20) List<Selection> sharded,
         @Field(doc = "An object's shard key: uid, namespace, name, namespace/name, label:NAME or path:.a.b. Immutable.", format = Format.SHARD_KEY, byDefault = "uid") String keyBy,
-        @Field(doc = "What is done with each object.") Optional<Processing> processor,
+        @Field(doc = "The processor that workers run for each object.") Optional<Processing> processor,
         @Field(doc = "How the workers are deployed; the manager's defaults if unset.") Optional<Workers> workers,
         @Field(doc = "Virtual nodes on the ring for each shard, for the hashing strategies.", min = 1, max = 1000, byDefault = "100") int virtualNodes,
         @Field(doc = "The largest allowed share as a multiple of the mean, for bounded-hash.", min = 1, max = 10, byDefault = "1.25") double maxLoadFactor,
@@ -104,7 +104,7 @@ public record ShardConfigSpec(
     /** The pods of the workers. */
     public record Workers(
             @Field(doc = "Whether the manager creates and deletes the workers; otherwise you start them, and they join automatically.", byDefault = "true") boolean managed,
-            @Field(doc = "Their image.", format = Format.IMAGE) Optional<String> image,
+            @Field(doc = "The workers' image.", format = Format.IMAGE) Optional<String> image,
             @Field(doc = "The workers' command, which must run `highlander shards worker`.", max = 100) List<String> command,
             @Field(doc = "The workers' service account; if unset, the manager creates one with only the permissions that they need.", format = Format.SUBDOMAIN) Optional<String> serviceAccountName,
             @Field(doc = "A whole PodTemplateSpec. The other fields are merged over it; the worker is the container named worker, else the first.") Optional<PodTemplateSpec> template) {

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 public record ShardInstanceSpec(
         @Field(doc = "The shard's name.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String shardId,
         @Field(doc = "The ShardConfig to which it belongs.", format = Format.SUBDOMAIN) String config,
-        @Field(doc = "Grows with every change of what the shard owns.", min = 0, max = Long.MAX_VALUE) long epoch,
+        @Field(doc = "The fencing token, which increases with every change of the shard's assignment.", min = 0, max = Long.MAX_VALUE) long epoch,
         @Field(doc = "The process that may act for the shard.") String holder,
-        @Field(doc = "The first of its ranges.") @Nullable HashRange hashRange,
-        @Field(doc = "The positions of the ring whose keys it owns.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges,
+        @Field(doc = "The first of the shard's hash ranges.") @Nullable HashRange hashRange,
+        @Field(doc = "The hash ranges that the shard owns.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges,
         @Field(doc = "Ranges that its worker must release.", max = ShardConfigSpec.MOST_SHARDS) List<Leaving> leaving,
         @Field(doc = "Ranges that are moving to this shard.", max = ShardConfigSpec.MOST_SHARDS) List<Arriving> arriving,
         @Field(doc = "Ranges whose earlier worker died. Their tasks are recorded, to find an object that kills workers.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> recovering) {
@@ -77,9 +77,9 @@ public record ShardInstanceSpec(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Leaving(
             @Field(doc = "The shard that will own them.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String to,
-            @Field(doc = "Since which epoch they are no longer the shard's own.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
+            @Field(doc = "The shard's first epoch without these ranges.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
             @Field(doc = "When the move began.") String since,
-            @Field(doc = "The positions.", presence = Field.Presence.REQUIRED, max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges) {
+            @Field(doc = "The hash ranges that are moving.", presence = Field.Presence.REQUIRED, max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges) {
 
         public Leaving {
             since = Objects.requireNonNullElse(since, "");
@@ -97,8 +97,8 @@ public record ShardInstanceSpec(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Arriving(
             @Field(doc = "The shard that still owns them.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String from,
-            @Field(doc = "Since which epoch they are expected.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
-            @Field(doc = "The positions.", presence = Field.Presence.REQUIRED, max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges) {
+            @Field(doc = "The shard's epoch in which the move was announced.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
+            @Field(doc = "The hash ranges that are moving.", presence = Field.Presence.REQUIRED, max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges) {
 
         public Arriving {
             hashRanges = List.copyOf(Objects.requireNonNullElse(hashRanges, List.of()));

@@ -48,11 +48,11 @@ public record ShardInstanceStatus(
         @Field(doc = "Another process that waits to take over.") @Nullable WorkerProcess candidate,
         @Field(doc = "A counter of the worker's heartbeats.", min = 0, max = Long.MAX_VALUE) long heartbeat,
         @Field(doc = "How long after a report the worker may act, in milliseconds.", min = 0, max = Long.MAX_VALUE) long leaseMillis,
-        @Field(doc = "When it last reported.") @Nullable String lastHeartbeat,
-        @Field(doc = "Part of its capacity that is in use, 0 to 1.", min = 0, max = 1) double load,
+        @Field(doc = "The time of the worker's last heartbeat.") @Nullable String lastHeartbeat,
+        @Field(doc = "The fraction of the worker's capacity in use, 0 to 1.", min = 0, max = 1) double load,
         @Field(doc = "How many keys it can process concurrently.", min = 0) int capacity,
-        @Field(doc = "Keys in the shard's work queue.", min = 0) int queueDepth,
-        @Field(doc = "Keys that the shard owns.", min = 0) int keys,
+        @Field(doc = "The number of keys in the shard's work queue.", min = 0) int queueDepth,
+        @Field(doc = "The number of keys that the shard owns.", min = 0) int keys,
         @Field(doc = "A sample of its keys.", max = ShardInstanceStatus.SAMPLE) List<String> assignedResources,
         @Field(doc = "Keys processed since the process started.", min = 0, max = Long.MAX_VALUE) long processed,
         @Field(doc = "Failed attempts since the process started.", min = 0, max = Long.MAX_VALUE) long failed,
@@ -146,7 +146,7 @@ public record ShardInstanceStatus(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record WorkerProcess(
             @Field(doc = "A unique token, generated when the process starts.", presence = Field.Presence.REQUIRED, format = Format.FILLED) String token,
-            @Field(doc = "Its pod.") String pod,
+            @Field(doc = "The name of the process's pod.") String pod,
             @Field(doc = "Its pod's uid.") String podUid,
             @Field(doc = "The zone where it runs.") String zone,
             @Field(doc = "Whether the worker is staying or leaving.") State state) {
@@ -188,7 +188,7 @@ public record ShardInstanceStatus(
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record DeadLetter(
-            @Field(doc = "Which key.", presence = Field.Presence.REQUIRED) String key,
+            @Field(doc = "The object, as kind/namespace/name.", presence = Field.Presence.REQUIRED) String key,
             @Field(doc = "The number of attempts.", min = 0) int attempts,
             @Field(doc = "The last error.") String reason,
             @Field(doc = "When the retries ended.") String since) {

@@ -297,7 +297,7 @@ class ConfigReaderTest {
         assertThat(loaded.config().leader()).isEqualTo(
                 new HighlanderConfig.Leader(Duration.ofMillis(600), Duration.ofMillis(200)));
         assertThat(loaded.warnings()).extracting(Object::toString).containsExactly(
-                "environment variable HIGHLANDER_LEADER_RENEW_INTERVAL: warning: one lost answer would end the ownership; "
+                "environment variable HIGHLANDER_LEADER_RENEW_INTERVAL: warning: one failed renewal would end the ownership; "
                         + "renewed every 200ms instead, a third of the time to live");
     }
 

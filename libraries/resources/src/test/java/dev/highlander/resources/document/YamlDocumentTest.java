@@ -34,7 +34,7 @@ class YamlDocumentTest {
         }
         assertThat(read(bomb.toString())).isEmpty();
         assertThat(problems.list()).singleElement().asString()
-                .contains("expected at most 200000 values, aliases counted out");
+                .contains("expected at most 200000 values after expanding aliases");
     }
 
     @Test
