@@ -57,8 +57,8 @@ final class OperatorConfig {
             }
             throw new IllegalStateException("ShardConfig " + identity.namespace() + "/" + identity.config()
                     + (e.getCode() == MISSING
-                            ? " cannot be: the cluster does not know the kind; install deploy/crds/shardconfigs.yaml and shardinstances.yaml"
-                            : " can neither be found nor made: " + e.getMessage() + "; see deploy/operators/rbac.yaml"),
+                            ? " cannot be created: its CRD is not installed; install deploy/crds/shardconfigs.yaml and shardinstances.yaml"
+                            : " cannot be read or created: " + e.getMessage() + "; see deploy/operators/rbac.yaml"),
                     e);
         }
     }

@@ -142,7 +142,7 @@ public final class BatchingLeaseStore implements LeaseStore {
                 refused += batch.size();
                 return new LeaseStoreException("batching lease store: " + queue.waiting() + " steps wait, "
                         + batch.size() + " more refused, expected at most " + limits.waiting()
-                        + ": the store is too slow or away");
+                        + ": the store is too slow or unreachable");
             }
             long now = time.nanos();
             for (LeaseRequest request : batch) {

@@ -115,7 +115,7 @@ public final class LeaseLock implements AutoCloseable {
         }
         throw new LeaseStoreException("lease " + config.lease() + ": could not be taken: "
                 + (reason == null
-                        ? "the store or the fence did not answer in time, or the ownerships were closed"
+                        ? "the store or the fence did not answer in time, or the lease manager was closed"
                         : reason));
     }
 

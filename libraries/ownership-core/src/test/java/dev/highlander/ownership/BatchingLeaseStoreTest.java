@@ -196,7 +196,7 @@ class BatchingLeaseStoreTest {
         store.read(lease(2));
 
         assertFails(store.submit(List.of(new LeaseRequest.Read(lease(3)), new LeaseRequest.Read(lease(4)))),
-                "2 steps wait, 2 more refused, expected at most 3: the store is too slow or away");
+                "2 steps wait, 2 more refused, expected at most 3: the store is too slow or unreachable");
         assertThat(store.counts().refused()).isEqualTo(2);
         CompletionStage<Lease> last = store.read(lease(5));
         slow.answer(0);

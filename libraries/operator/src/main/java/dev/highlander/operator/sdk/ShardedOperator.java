@@ -64,7 +64,7 @@ public final class ShardedOperator extends Operator {
                         .withCloseClientOnStop(false).build();
                 if (theirs.getLeaderElectionConfiguration().isPresent()) {
                     throw new IllegalArgumentException(
-                            "a leader election is configured; expected none, for all replicas of a sharded operator act");
+                            "a leader election is configured; expected none, because all replicas of a sharded operator are active");
                 }
                 overrider.withMetrics(OwnedWork.around(theirs.getMetrics(), sdk, shards.assignment()));
             });

@@ -117,7 +117,7 @@ final class LeaseApi {
                     + (next.isEmpty() ? "" : "&continue=" + encode(next));
             HttpResponse<byte[]> answer = send("list", target(only), request(page), timeout);
             if (answer.code() == 410) {
-                throw new ExpiredException("the list took longer than the server remembers");
+                throw new ExpiredException("the list's continue token expired");
             }
             if (answer.code() != 200) {
                 throw refusal("list", target(only), answer.code(), answer.body());
@@ -147,9 +147,9 @@ final class LeaseApi {
                 return object;
             }
         } catch (IOException e) {
-            throw new LeaseStoreException(attempt(verb, name) + ": the answer is not JSON: " + e.getMessage(), e);
+            throw new LeaseStoreException(attempt(verb, name) + ": the response is not JSON: " + e.getMessage(), e);
         }
-        throw new LeaseStoreException(attempt(verb, name) + ": the answer is no JSON object");
+        throw new LeaseStoreException(attempt(verb, name) + ": the response is not a JSON object");
     }
 
     /** Why a request was refused, and what to do about it. */

@@ -129,7 +129,7 @@ final class LeaseWatch implements AutoCloseable {
         resourceVersion = null;
         gap = gap || isGranted || !isListed;
         if (failures == 0) {
-            LOG.warn("event=lease-watch-lost detail=\"{}\" expected=\"wake-ups by polling until it is back\"",
+            LOG.warn("event=lease-watch-lost detail=\"{}\" expected=\"candidates poll until the watch is restored\"",
                     failure.getMessage());
         } else {
             LOG.debug("event=lease-watch-still-lost", failure);

@@ -137,13 +137,13 @@ final class Schema {
         String schema = database.schema();
         if (sql != null && "42501".equals(sql.getSQLState())) {
             return new LeaseStoreException("PostgreSQL at " + database.config().location()
-                    + ": make the tables of leases in schema "
+                    + ": create the lease tables in schema "
                     + schema + ": " + String.valueOf(sql.getMessage()).lines().findFirst().orElse("")
                     + "; the tables or functions are missing or incomplete and this role may not create them. Start the store once as a role"
                     + " that may (create on schema " + schema
                     + ", owner of an existing table leader_locks), then grant this one usage on the schema and select, insert,"
                     + " update and delete on leader_locks, leader_epochs and leader_sessions", found);
         }
-        return database.failure("look for the tables of leases in schema " + schema, found);
+        return database.failure("look up the lease tables in schema " + schema, found);
     }
 }

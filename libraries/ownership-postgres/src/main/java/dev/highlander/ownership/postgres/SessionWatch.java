@@ -89,7 +89,7 @@ final class SessionWatch {
             } else if (!toldOfLimit) {
                 toldOfLimit = true;
                 log.info(
-                        "store=postgres event=watch-limit watched={} effect=\"leases of further processes end by time alone\"",
+                        "store=postgres event=watch-limit watched={} effect=\"leases of further processes end only by expiry\"",
                         watchers.size());
             }
         } finally {
@@ -230,7 +230,7 @@ final class SessionWatch {
             if (over.getCount() > 0 && !reported) {
                 reported = true;
                 log.warn("store=postgres event=watch-failed session={} reason=\"{}\" effect=\"until it works again,"
-                        + " that process's leases end by time alone\"", session,
+                        + " that process's leases end only by expiry\"", session,
                         database.failure("watch a session", failure).getMessage());
             }
         }

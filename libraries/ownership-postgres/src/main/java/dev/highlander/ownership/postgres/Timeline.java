@@ -98,7 +98,7 @@ final class Timeline {
         if (server != null && !hasTables(connection)) {
             schema.invalidate();
             throw new SQLException(
-                    "the server has restarted without the tables of leases; the next request creates them", "42P01");
+                    "the server has restarted without the lease tables; the next request creates them", "42P01");
         }
         if (query(connection, "select current_setting('fsync')").equals("off")) {
             log.warn("store=postgres database={} event=unsafe-setting fsync=off expected=on"

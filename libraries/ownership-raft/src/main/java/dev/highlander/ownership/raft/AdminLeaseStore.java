@@ -44,7 +44,7 @@ final class AdminLeaseStore implements LeaseStore {
         if (reply instanceof Reply.Leases(List<LeaseAnswer> answers)) {
             return answers;
         }
-        throw new IllegalStateException("reply to steps on leases: " + reply);
+        throw new IllegalStateException("unexpected reply to lease requests:  " + reply);
     }
 
     @Override

@@ -67,7 +67,7 @@ final class EnvironmentSettings {
     private RaftConfig.Builder members() {
         String named = value(ID).isPresent() ? ID : HOSTNAME;
         String id = value(named).orElseThrow(() -> new IllegalArgumentException(
-                ID + ": missing, and so is " + HOSTNAME + "; expected this node's name, in a pod the pod's"));
+                ID + ": missing, and so is " + HOSTNAME + "; expected this node's name, such as its pod's name"));
         String members = value(MEMBERS)
                 .orElseThrow(() -> new IllegalArgumentException(MEMBERS + ": missing, " + EXPECTED_MEMBERS));
         int expected = value(EXPECTED).map(EnvironmentSettings::count).orElse(USUALLY_EXPECTED);

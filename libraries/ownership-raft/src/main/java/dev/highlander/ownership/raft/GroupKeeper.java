@@ -191,7 +191,7 @@ final class GroupKeeper implements AutoCloseable {
             switch (decide(named, reports)) {
                 case Admission.Step.Begin(List<RaftMember> members) -> {
                     if (!mayBeCounted(reports, age) && isTimeToBegin(reports)) {
-                        found(new Origin(group, members), "begins members=" + members);
+                        found(new Origin(group, members), "bootstraps members=" + members);
                     }
                 }
                 case Admission.Step.Leave ignored -> {
@@ -402,9 +402,9 @@ final class GroupKeeper implements AutoCloseable {
         out = heard;
         heard = false;
         LOG.warn("group={} event=raft-removed node={} log={} next=\"{}\"", group, config.id(), aside,
-                out ? "takes no part until it is started again" : "joins again");
+                out ? "stays out of the group until it is restarted" : "joins again");
         if (out) {
-            waiting = "this node was taken out of the group; it joins again when it is started again";
+            waiting = "this node was removed from the group; restart it to rejoin";
         }
     }
 

@@ -269,7 +269,7 @@ final class GroupMachine extends BaseStateMachine {
     private void requireAdopted(int version) {
         String why = look((state, ignored) -> version <= state.version()
                 ? ""
-                : "the group uses version " + state.version() + " until all members read more: " + state.announced());
+                : "the group uses version " + state.version() + " until all members support a newer one: " + state.announced());
         if (!why.isEmpty()) {
             throw new IllegalArgumentException("command of version " + version + ": " + why);
         }

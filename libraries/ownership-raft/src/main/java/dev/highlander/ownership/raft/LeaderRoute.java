@@ -102,7 +102,7 @@ final class LeaderRoute implements AutoCloseable {
     private CompletableFuture<RaftClientReply> follow(RaftClientRequest request, int hops, long deadline) {
         if (time.nanos() - deadline >= 0) {
             // The caller has timed out, and the leader's retry cache may no longer detect a duplicate.
-            return CompletableFuture.failedFuture(new TimeoutException("not sent on to " + request.getServerId()));
+            return CompletableFuture.failedFuture(new TimeoutException("timed out before forwarding to " + request.getServerId()));
         }
         return send(request).thenCompose(reply -> {
             boolean changing = reply.getNotLeaderException() != null || reply.getLeaderNotReadyException() != null
@@ -167,7 +167,7 @@ final class LeaderRoute implements AutoCloseable {
         @Override
         public void onCompleted() {
             if (!reply.isDone()) {
-                reply.completeExceptionally(new IOException("the leader ended the call without an answer"));
+                reply.completeExceptionally(new IOException("the leader closed the call without a response"));
             }
         }
     }

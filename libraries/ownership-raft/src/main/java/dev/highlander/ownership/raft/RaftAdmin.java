@@ -311,7 +311,7 @@ public final class RaftAdmin implements AutoCloseable {
         List<Thread> threads = new ArrayList<>();
         for (RaftPeer peer : peers) {
             threads.add(Thread.ofVirtual().name("raft-ask-" + peer.getId()).start(() -> {
-                Answer answer = ask(Objects.requireNonNull(asking, "nobody is known"), peer);
+                Answer answer = ask(Objects.requireNonNull(asking, "no seed members"), peer);
                 synchronized (answers) {
                     answers.put(answer.id(), answer);
                 }
@@ -444,7 +444,7 @@ public final class RaftAdmin implements AutoCloseable {
     private static String told(Answer answer) {
         return answer.id() + switch (answer.report()) {
             case GroupReport.Unknown(String reason) -> " does not answer: " + reason;
-            case GroupReport.None ignored -> " has no log of it";
+            case GroupReport.None ignored -> " has no log of this group";
             case GroupReport.Part part -> " follows " + (part.leader() == null ? "nobody" : part.leader());
         };
     }

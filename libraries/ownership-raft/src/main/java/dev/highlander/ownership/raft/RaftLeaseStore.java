@@ -43,7 +43,7 @@ public final class RaftLeaseStore implements LeaseStore {
             if (reply instanceof Reply.Leases(List<LeaseAnswer> answers)) {
                 return answers;
             }
-            throw new IllegalStateException("reply to steps on leases: " + reply);
+            throw new IllegalStateException("unexpected reply to lease requests:  " + reply);
         });
     }
 

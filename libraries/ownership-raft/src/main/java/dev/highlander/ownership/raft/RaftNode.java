@@ -360,7 +360,7 @@ public final class RaftNode implements AutoCloseable {
         GroupMachine machine = machines.get(id);
         if (machine == null) {
             throw new IllegalStateException("raft group " + id.getUuid()
-                    + " has a log here, but no name in the configuration; expected all groups that were there before");
+                    + " has a log on this node but is not configured; add it to the configured groups");
         }
         return machine;
     }

@@ -474,7 +474,7 @@ public final class RaftReplica {
         RaftServer.Division division = division();
         return division == null
                 ? "no leader"
-                : "no leader; more than half of its voters must be there to elect one: " + division.getRaftConf()
+                : "no leader; an election needs a majority of these voters: " + division.getRaftConf()
                         .getAllPeers(RaftPeerRole.FOLLOWER).stream().map(peer -> peer.getId().toString()).sorted()
                         .collect(Collectors.joining(", "));
     }

@@ -83,7 +83,7 @@ class EnvironmentSettingsTest {
         "HIGHLANDER_RAFT_MEMBERS||HIGHLANDER_RAFT_MEMBERS: missing, expected id=host:port",
         "HIGHLANDER_RAFT_MEMBERS|a:1|raft member 'a:1', expected id=host:port",
         "HIGHLANDER_RAFT_MEMBERS|b=host:1|HIGHLANDER_RAFT_MEMBERS='b=host:1' with HOSTNAME='a': raft id 'a': expected one",
-        "HIGHLANDER_RAFT_MEMBERS|dns:service:1|expected the name of a stateful set's pod, like my-operator-0",
+        "HIGHLANDER_RAFT_MEMBERS|dns:service:1|expected the name of a StatefulSet's pod, like my-operator-0",
         "HIGHLANDER_RAFT_MEMBERS|dns:service|raft members 'dns:service', expected dns:SERVICE:PORT",
         "HIGHLANDER_ID|d|HIGHLANDER_ID='d': raft id 'd': expected one of the members",
         "HOSTNAME||HIGHLANDER_ID: missing, and so is HOSTNAME; expected this node's name",

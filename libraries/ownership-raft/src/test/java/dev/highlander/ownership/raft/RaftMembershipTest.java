@@ -174,7 +174,7 @@ class RaftMembershipTest {
             try (RaftAdmin admin = group.admin(time)) {
                 admin.remove(out);
             }
-            TestGroup.await(out + " has learnt it", () -> group.node(out).waitingFor("default").contains("taken out")
+            TestGroup.await(out + " has learnt it", () -> group.node(out).waitingFor("default").contains("was removed")
                     ? out
                     : null);
             assertThat(voters(group.leader())).hasSize(3).doesNotContain(out);

@@ -88,7 +88,7 @@ class RaftNodeTest {
                 RaftReplica paused = new RaftReplica("default", node.server(), machine, TTL, late, time);
 
                 assertThatThrownBy(() -> get(paused.map().put("key", "value"))).as("after its timeout")
-                        .hasMessageContaining("not sent on");
+                        .hasMessageContaining("timed out before forwarding");
             }
         }
     }

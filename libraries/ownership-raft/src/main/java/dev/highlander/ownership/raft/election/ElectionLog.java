@@ -74,7 +74,7 @@ public final class ElectionLog {
         } catch (SocketTimeoutException e) {
             return "unreachable: no response for " + LOOK_MILLIS + " ms";
         } catch (IOException e) {
-            return "out of reach: " + e.getMessage();
+            return "unreachable: " + e.getMessage();
         }
     }
 }

@@ -79,7 +79,7 @@ public final class PromptChannels {
     public Channel to(RaftPeerId leader) throws IOException {
         ManagedChannel channel = channel(leader);
         if (lost.contains(leader) && channel.getState(false) != ConnectivityState.READY) {
-            throw new IOException("its leader " + leader + " is gone, and no other elected yet");
+            throw new IOException("the connection to leader " + leader + " is lost, and no new leader is elected yet");
         }
         return channel;
     }
@@ -115,7 +115,7 @@ public final class PromptChannels {
             return MethodHandles.privateLookupIn(client, MethodHandles.lookup()).findVarHandle(client, "channel",
                     ManagedChannel.class);
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("Ratis keeps its connections elsewhere; expected ratis-grpc 3.3", e);
+            throw new LinkageError("cannot access Ratis' gRPC channels; expected ratis-grpc 3.3", e);
         }
     }
 }

@@ -155,7 +155,7 @@ public final class PromptElections {
                 }
             } catch (IOException e) {
                 // This node is not, or no longer, in the group.
-                LOG.trace("group {} is not there", group, e);
+                LOG.trace("raft group {} is not open on this node", group, e);
             }
         }
         return led;
@@ -214,7 +214,7 @@ public final class PromptElections {
                 }
             }));
             case WAIT ->
-                LOG.debug("raft group {}: another has more than {}, or too few answer: {}", division, own, ends);
+                LOG.debug("raft group {}: not campaigning, since a peer's log is ahead of {} or no quorum responded: {}", division, own, ends);
         }
     }
 

@@ -91,8 +91,8 @@ public final class Admission {
         missing.remove(self);
         for (Map.Entry<String, GroupReport> report : reports.entrySet()) {
             if (report.getValue() instanceof GroupReport.Part part && !part.voters().equals(founding.ids())) {
-                return new Step.Wait(report.getKey() + " begins a group of " + new TreeSet<>(part.voters())
-                        + ", this node would of " + founding.ids()
+                return new Step.Wait(report.getKey() + " is bootstrapping a group of " + new TreeSet<>(part.voters())
+                        + ", but this node is configured for " + founding.ids()
                         + "; expected the same members in both configurations");
             }
             if (!(report.getValue() instanceof GroupReport.Unknown)) {
@@ -111,19 +111,19 @@ public final class Admission {
         if (group.voters().contains(self)) {
             if (group.voters().size() <= 2) {
                 return new Step.Wait("this node's log is lost, and the group of " + new TreeSet<>(group.voters())
-                        + " can't agree without it; see 'highlander raft recover'");
+                        + " has no quorum without it; see 'highlander raft recover'");
             }
             return new Step.Leave();
         }
         long heard = group.voters().stream().filter(voter -> reports.get(voter) instanceof GroupReport.Part).count();
         if (heard * 2 <= group.voters().size()) {
             return new Step.Wait("only " + heard + " of the voters " + new TreeSet<>(group.voters())
-                    + " answer, expected more than half of them");
+                    + " responded, expected a majority");
         }
         boolean counted = group.voters().stream().map(reports::get)
                 .anyMatch(report -> report instanceof GroupReport.Part part && part.voters().contains(self));
         if (counted) {
-            return new Step.Wait("the voters do not agree yet that this node is none of them");
+            return new Step.Wait("some voters still list this node as a voter");
         }
         return new Step.Join(group.listeners().contains(self));
     }
@@ -141,7 +141,7 @@ public final class Admission {
         reports.forEach((id, report) -> states.add(id + switch (report) {
             case GroupReport.Unknown(String reason) -> " does not answer, " + reason;
             case GroupReport.None ignored -> " has no log";
-            case GroupReport.Part part -> part.isFresh() ? " begins" : " is in term " + part.term();
+            case GroupReport.Part part -> part.isFresh() ? " is bootstrapping" : " is in term " + part.term();
         }));
         return states.isEmpty() ? "no other member is known" : String.join("; ", states);
     }

@@ -54,7 +54,7 @@ public final class DnsMembers implements Discovery {
         Matcher ordinal = ORDINAL.matcher(self);
         if (!ordinal.matches()) {
             throw new IllegalArgumentException("raft id '" + self
-                    + "': expected the name of a stateful set's pod, like my-operator-0, as the members are found by DNS");
+                    + "': expected the name of a StatefulSet's pod, like my-operator-0, because members are discovered through DNS");
         }
         if (expected < 1) {
             throw new IllegalArgumentException("raft: " + expected + " nodes expected, expected at least 1");
@@ -105,14 +105,14 @@ public final class DnsMembers implements Discovery {
     @Override
     public Founding founding(String self, List<RaftMember> named) {
         if (!self.equals(name + "-0")) {
-            return new Founding.Denied("no group exists, and " + name + "-0 is to begin it");
+            return new Founding.Denied("no group exists, and " + name + "-0 must bootstrap it");
         }
         TreeSet<String> ids = named.stream().map(RaftMember::id).collect(Collectors.toCollection(TreeSet::new));
         Optional<RaftMember> own = named.stream().filter(member -> member.id().equals(self)).findFirst();
         if (ids.size() < expected || own.isEmpty()) {
             return new Founding.Denied(
-                    "to begin a group DNS must name " + expected + " pods of " + service
-                            + " (raft.expected), this one among them; it names "
+                    "to bootstrap a group, DNS must list " + expected + " pods of " + service
+                            + " (raft.expected), including this one; it lists "
                             + (ids.isEmpty() ? "none" : String.join(", ", ids)));
         }
         return new Founding.Allowed(ids, List.of(own.get()));

@@ -231,7 +231,7 @@ public final class CommandCodec {
                     Wire.duration(in));
             case READ -> new LeaseRequest.Read(lease);
             case ADVANCE -> new LeaseRequest.Advance(lease, Wire.epoch(in));
-            default -> throw Wire.unknown("step on a lease", kind);
+            default -> throw Wire.unknown("lease request", kind);
         };
     }
 }

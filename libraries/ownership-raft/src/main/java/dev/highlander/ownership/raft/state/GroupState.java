@@ -184,7 +184,7 @@ public final class GroupState {
         if (leases.apply(new LeaseRequest.Read(name), now) instanceof LeaseAnswer.State(Lease lease)) {
             return lease;
         }
-        throw new IllegalStateException("lease " + name + ": a read that does not answer with its state");
+        throw new IllegalStateException("lease " + name + ": a read did not return the lease's state");
     }
 
     private Reply put(Command.Put put, Stamp stamp) {

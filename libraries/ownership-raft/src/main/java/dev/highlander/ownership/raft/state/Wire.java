@@ -174,7 +174,7 @@ final class Wire {
 
     private static int size(int size) throws IOException {
         if (size < 0 || size > MOST) {
-            throw new IOException("a length of " + size);
+            throw new IOException("invalid length " + size);
         }
         return size;
     }

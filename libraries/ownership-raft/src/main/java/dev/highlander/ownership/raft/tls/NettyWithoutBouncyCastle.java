@@ -21,7 +21,7 @@ final class NettyWithoutBouncyCastle {
     /** Must be called before the first connection. Idempotent. */
     static void choose() {
         try {
-            Throwable reason = new UnsupportedOperationException("not looked for: connections are made by the JDK");
+            Throwable reason = new UnsupportedOperationException("disabled: Raft uses the JDK's TLS provider");
             for (String name : REASONS) {
                 field(name).set(null, reason);
             }

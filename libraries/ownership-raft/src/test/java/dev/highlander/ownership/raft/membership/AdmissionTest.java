@@ -48,7 +48,7 @@ class AdmissionTest {
 
         assertThat(decide("a", TOGETHER, Map.of("b", fresh, "c", NONE)))
                 .isInstanceOfSatisfying(Admission.Step.Wait.class, wait -> assertThat(wait.reason())
-                        .contains("b begins a group of [b, c, d], this node would of [a, b, c]"));
+                        .contains("b is bootstrapping a group of [b, c, d], but this node is configured for [a, b, c]"));
     }
 
     @Test
@@ -110,13 +110,13 @@ class AdmissionTest {
         GroupReport newer = part(5, null, Set.of("a", "c", "d"), Set.of(), 30);
         assertThat(decide("a", TOGETHER, Map.of("b", old, "c", newer, "d", GONE)))
                 .isInstanceOfSatisfying(Admission.Step.Wait.class,
-                        wait -> assertThat(wait.reason()).contains("do not agree yet"));
+                        wait -> assertThat(wait.reason()).contains("still list this node"));
     }
 
     @Test
     void whoMayNotBeginWaitsForTheOneThatMay() {
-        assertThat(decide("b-1", new Founding.Denied("b-0 is to begin it"), Map.of("b-0", NONE)))
-                .isEqualTo(new Admission.Step.Wait("b-0 is to begin it; b-0 has no log"));
+        assertThat(decide("b-1", new Founding.Denied("b-0 must bootstrap it"), Map.of("b-0", NONE)))
+                .isEqualTo(new Admission.Step.Wait("b-0 must bootstrap it; b-0 has no log"));
     }
 
     @Test

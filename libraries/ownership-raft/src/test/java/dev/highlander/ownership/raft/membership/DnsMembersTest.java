@@ -46,7 +46,7 @@ class DnsMembersTest {
 
         assertThat(members.founding("my-operator-1", List.of(first, second)))
                 .isInstanceOfSatisfying(Founding.Denied.class,
-                        denied -> assertThat(denied.reason()).contains("my-operator-0 is to begin it"));
+                        denied -> assertThat(denied.reason()).contains("my-operator-0 must bootstrap it"));
         assertThat(members.founding("my-operator-0", List.of(first))).isInstanceOfSatisfying(Founding.Denied.class,
                 denied -> assertThat(denied.reason()).contains("must name 2 pods").contains("raft.expected"));
         assertThat(members.founding("my-operator-0", List.of(second, members.self("my-operator-2"))))
