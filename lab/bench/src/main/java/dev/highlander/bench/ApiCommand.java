@@ -197,12 +197,12 @@ public final class ApiCommand implements Callable<Integer> {
         if (server == null) {
             if (kubeconfig != null || token != null || authority != null) {
                 throw arguments.wrong(
-                        "--kubeconfig, --token and --ca say how to get into another server; name it with --server URL");
+                        "--kubeconfig, --token and --ca are credentials for an external server; name it with --server URL");
             }
             return whole ? new ServerUnderTest.Whole(flags("up")) : new ServerUnderTest.Ours(flags("ours"));
         }
         if (whole) {
-            throw arguments.wrong("--whole is about our own server, and --server names another; give one of them");
+            throw arguments.wrong("--whole starts a server, and --server names an existing one; give one of them");
         }
         if ((kubeconfig == null) == (token == null) || (authority != null && token == null)) {
             throw arguments.wrong("--server " + server

@@ -87,7 +87,7 @@ public final class ClusterCommand implements Callable<Integer> {
         ClusterOptions options = new ClusterOptions(number("--nodes", nodes, 1000, 1), number("--pods", pods, 5000, 1),
                 number("--replicas", replicas, 1000, 0), number("--total", total, 10_000, 1), flags());
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "what the cluster logged is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "the cluster's log is", place -> {
             if (recordings != null) {
                 Files.createDirectories(recordings);
             }
@@ -115,7 +115,7 @@ public final class ClusterCommand implements Callable<Integer> {
             throw arguments.wrong("--growth needs Linux, where it reads the CPU time of threads");
         }
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "what the clusters logged is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "the clusters' logs are", place -> {
             if (recordings != null) {
                 Files.createDirectories(recordings);
             }

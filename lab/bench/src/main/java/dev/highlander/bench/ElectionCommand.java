@@ -104,7 +104,7 @@ public final class ElectionCommand implements Callable<Integer> {
         List<SpeedStore> chosen = stores(arguments);
         Path libraries = peers.find(arguments);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-election-", "what the processes logged is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-election-", "the logs are", place -> {
             SpeedRun run = new SpeedRun(options, libraries, place.folder(), place.time(), InstantSource.system(),
                     place.progress());
             place.soFar().accept(() -> report(run.report()));

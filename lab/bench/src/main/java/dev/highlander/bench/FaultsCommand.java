@@ -75,7 +75,7 @@ public final class FaultsCommand implements Callable<Integer> {
         FaultOptions options = options(arguments);
         List<StoreUnderTest> chosen = stores(arguments);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-faults-", "what contenders and witness logged is",
+        return new ReportedRun(spec, out).call("highlander-bench-faults-", "the logs are",
                 place -> {
                     FaultReport report = new FaultSuite(options, place.folder(), place.time(), InstantSource.system(),
                             place.progress()).run(chosen);

@@ -98,7 +98,7 @@ public final class JmhCommand implements Callable<Integer> {
         for (String expression : benchmarks) {
             try {
                 if (MicroBenchmarks.matching(List.of(expression)).isEmpty()) {
-                    throw wrong(expression + ": there is no such benchmark; --list tells which there are");
+                    throw wrong(expression + ": there is no such benchmark; --list shows them all");
                 }
             } catch (PatternSyntaxException e) {
                 throw wrong(expression + ": expected a regular expression, found: " + e.getDescription());

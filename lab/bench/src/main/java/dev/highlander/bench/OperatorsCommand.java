@@ -61,7 +61,7 @@ public final class OperatorsCommand implements Callable<Integer> {
         out.check(spec);
         OperatorsOptions options = new OperatorsOptions(arrangements, Duration.ofSeconds(span), objects, rate,
                 JvmFlags.inherited(true));
-        return new ReportedRun(spec, out).call("highlander-bench-operators-", "what the processes logged is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-operators-", "the logs are", place -> {
             OperatorsRun run = new OperatorsRun(options, place.folder(), place.time(), InstantSource.system(),
                     place.progress());
             place.soFar().accept(() -> report(run.report()));

@@ -60,7 +60,7 @@ public final class RaftCommand implements Callable<Integer> {
     @Nullable
     Integer writing;
 
-    @Option(names = "--clients", paramLabel = "N", split = ",", defaultValue = "1,64", description = "How many write at once. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--clients", paramLabel = "N", split = ",", defaultValue = "1,64", description = "The numbers of concurrent clients. Default: ${DEFAULT-VALUE}.")
     List<Integer> clients = List.of();
 
     @Option(names = "--value-bytes", paramLabel = "N", defaultValue = "100", description = "The size of each written value. Default: ${DEFAULT-VALUE}.")
@@ -85,7 +85,7 @@ public final class RaftCommand implements Callable<Integer> {
         RaftBenchOptions options = options(arguments);
         Path libraries = peers.find(arguments);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-raft-logs-", "what the processes logged is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-raft-logs-", "the logs are", place -> {
             RaftRun run = new RaftRun(options, libraries, place.folder(), place.time(), InstantSource.system(),
                     place.progress());
             place.soFar().accept(() -> report(run.report()));

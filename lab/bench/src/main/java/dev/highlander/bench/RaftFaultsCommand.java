@@ -82,7 +82,7 @@ public final class RaftFaultsCommand implements Callable<Integer> {
         }
         RaftFaultOptions options = options(arguments);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-raft-faults-", "histories and what nodes logged are",
+        return new ReportedRun(spec, out).call("highlander-bench-raft-faults-", "the histories and logs are",
                 place -> {
                     RaftFaultReport report = new RaftFaultSuite(options, place.folder(), place.time(),
                             InstantSource.system(), place.progress()).run();

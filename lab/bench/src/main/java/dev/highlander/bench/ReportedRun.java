@@ -120,7 +120,7 @@ final class ReportedRun {
 
     /** Prints the results so far, so that interrupting a long run does not lose them. */
     private void printInterrupted(Supplier<Report> soFar) {
-        tell("highlander: interrupted; this is what was measured until then");
+        tell("highlander: interrupted; these are the results so far");
         try {
             print(soFar.get());
         } catch (IOException e) {

@@ -63,7 +63,7 @@ public final class ShardFaultsCommand implements Callable<Integer> {
                 Duration.ofSeconds(lease), objects,
                 changes);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-shard-faults-", "what the processes logged is",
+        return new ReportedRun(spec, out).call("highlander-bench-shard-faults-", "the logs are",
                 place -> {
                     ShardFaultReport report = new ShardFaultSuite(options, place.folder(), place.time(),
                             place.progress()).run();

@@ -52,7 +52,7 @@ public final class ShardsCommand implements Callable<Integer> {
         int manyWorkers = number("--workers", workers, WORKERS, 2, WORKERS);
         int manyKeys = number("--keys", keys, KEYS, 100, MOST_KEYS);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-shards-", "nothing was logged", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-shards-", "the run's files are", place -> {
             ShardsRun run = new ShardsRun(manyWorkers, manyKeys, place.time(), InstantSource.system(),
                     place.progress());
             place.soFar().accept(() -> report(run.report()));

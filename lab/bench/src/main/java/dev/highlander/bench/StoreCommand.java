@@ -38,7 +38,7 @@ public final class StoreCommand implements Callable<Integer> {
     @Nullable
     Integer seconds;
 
-    @Option(names = "--clients", paramLabel = "N", split = ",", description = "How many write at once. Default: 1,16,64.")
+    @Option(names = "--clients", paramLabel = "N", split = ",", description = "The numbers of concurrent clients. Default: 1,16,64.")
     @Nullable
     List<Integer> clients;
 
@@ -67,14 +67,14 @@ public final class StoreCommand implements Callable<Integer> {
         arguments.within("--seconds", length, 1, LONGEST_SECONDS);
         arguments.within("--value-bytes", valueBytes, 1, LONGEST_VALUE);
         if (given.has(StoreKind.KUBERNETES)) {
-            throw arguments.wrong("--kubeconfig: a cluster is no store; expected --database-url or --redis-uri");
+            throw arguments.wrong("--kubeconfig: this benchmark does not use a cluster; expected --database-url or --redis-uri");
         }
         StoreBenchOptions options = new StoreBenchOptions(Duration.ofSeconds(length), chosen, valueBytes);
         Path libraries = peers.find(arguments);
         StoreAddress database = given.address(StoreKind.POSTGRES, arguments);
         StoreAddress redis = given.address(StoreKind.REDIS, arguments);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-store-logs-", "what the processes logged is",
+        return new ReportedRun(spec, out).call("highlander-bench-store-logs-", "the logs are",
                 place -> {
                     StoreRun run = new StoreRun(options, database, redis, libraries, place.folder(), place.time(),
                             InstantSource.system(), place.progress());

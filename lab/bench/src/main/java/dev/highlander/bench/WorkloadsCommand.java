@@ -64,7 +64,7 @@ public final class WorkloadsCommand implements Callable<Integer> {
         int workloads = new Arguments(spec).within("--count", count != null ? count : quick ? usual / 10 : usual, 1,
                 MOST);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-workloads-", "what the cluster logged is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-workloads-", "the cluster's log is", place -> {
             Supplier<ClusterReport> soFar;
             Measurement measurement;
             if (nodeLoss) {

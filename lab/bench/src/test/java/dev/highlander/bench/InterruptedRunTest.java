@@ -37,7 +37,7 @@ class InterruptedRunTest {
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(process.exitValue()).as("128 and the signal's number").isEqualTo(143);
             assertThat(Files.readAllLines(told))
-                    .contains("highlander: interrupted; this is what was measured until then")
+                    .contains("highlander: interrupted; these are the results so far")
                     .noneMatch(line -> line.contains("Exception") || line.startsWith("\tat ")
                             || line.contains("failed"));
         } finally {

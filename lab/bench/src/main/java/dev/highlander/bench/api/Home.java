@@ -33,7 +33,7 @@ public final class Home implements AutoCloseable {
         }
         if (reply.status() != 201) {
             throw new LoadException(
-                    "cannot make the namespace \"" + target.namespace() + "\" on " + target.endpoint() + ": "
+                    "cannot create the namespace \"" + target.namespace() + "\" on " + target.endpoint() + ": "
                             + reply.status() + " " + reply.start(),
                     null);
         }
@@ -56,7 +56,7 @@ public final class Home implements AutoCloseable {
         Target.Reply reply = target.ask(BodySink.NOTHING, "POST", target.collection("serviceaccounts"), Shape.ascii(
                 "{\"apiVersion\":\"v1\",\"kind\":\"ServiceAccount\",\"metadata\":{\"name\":\"default\"}}"));
         if (reply.status() != 201 && reply.status() != 409) {
-            throw new LoadException("the pods' service account can't be made: " + reply.status() + " " + reply.start(),
+            throw new LoadException("cannot create the default ServiceAccount: " + reply.status() + " " + reply.start(),
                     null);
         }
     }
@@ -78,7 +78,7 @@ public final class Home implements AutoCloseable {
             CountDownLatch passed = new CountDownLatch(1);
             target.time().after(PAUSE, passed::countDown);
             if (!passed.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IllegalStateException("the timer does not run");
+                throw new IllegalStateException("the timer did not fire");
             }
         }
     }

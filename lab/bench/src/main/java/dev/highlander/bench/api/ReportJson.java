@@ -29,7 +29,7 @@ public final class ReportJson {
         try {
             return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
+            throw new IllegalStateException("cannot serialize the report as JSON", e);
         }
     }
 

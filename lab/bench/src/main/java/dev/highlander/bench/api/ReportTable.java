@@ -30,8 +30,8 @@ public final class ReportTable {
         line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
                 machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / MEBI / 1024,
                 machine.system(), machine.java(), machine.load()));
-        line("Both servers and their clients share them. Latency is that of busy clients; figures are medians of the rounds.");
-        line("cpu: what the server itself took of a processor for a request.");
+        line("Both servers and their clients share this machine. Clients run in a closed loop; figures are medians of the rounds.");
+        line("cpu: the server's CPU time per request.");
         line("");
     }
 

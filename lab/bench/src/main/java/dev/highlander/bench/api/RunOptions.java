@@ -28,7 +28,7 @@ public record RunOptions(List<Phase> phases, int rounds, Duration warmUp, Durati
     public RunOptions {
         phases = phases.stream().distinct().sorted().toList();
         if (phases.isEmpty() || rounds < 1 || mostRequests < 1 || seeded < 1 || listed < 1 || watchers < 1) {
-            throw new IllegalArgumentException("a run of nothing: expected 1 or more of each");
+            throw new IllegalArgumentException("run options: expected at least one phase, and every count 1 or more");
         }
     }
 

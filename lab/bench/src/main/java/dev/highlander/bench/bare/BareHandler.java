@@ -56,7 +56,7 @@ final class BareHandler extends Handler.Abstract {
         if (request.getMethod().equals("POST")) {
             byte[] made = objects.create(path, body(request));
             if (made == null) {
-                status(response, 409, "there is one of that name");
+                status(response, 409, "already exists");
             } else {
                 send(response, 201, made);
             }

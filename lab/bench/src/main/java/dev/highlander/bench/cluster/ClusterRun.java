@@ -135,7 +135,7 @@ public final class ClusterRun {
 
     /** Measures the creation of pods that are never scheduled, as a baseline for the API server alone. */
     private double create(RunningServer server) throws LoadException, InterruptedException {
-        progress.accept("creating " + CREATED_ONLY + " pods that no scheduler looks at");
+        progress.accept("creating " + CREATED_ONLY + " pods without a scheduler");
         Target target = target(server, "unbound");
         try (Home _ = Home.make(target)) {
             create(target, "warm", CREATED_ONLY, "nobody");

@@ -57,7 +57,7 @@ final class Waits {
         CountDownLatch passed = new CountDownLatch(1);
         time.after(duration, passed::countDown);
         if (!passed.await(duration.plus(TIMEOUT).toSeconds(), TimeUnit.SECONDS)) {
-            throw new IllegalStateException("the timer does not run");
+            throw new IllegalStateException("the timer did not fire");
         }
     }
 }

@@ -71,7 +71,7 @@ public final class Arena implements AutoCloseable {
             this.name = name;
             if (plan.proxied()) {
                 InetSocketAddress socket = plan.store().socket().orElseThrow(() -> new IllegalArgumentException(
-                        plan.store() + ": expected a single server without encryption bound to its name"));
+                        plan.store() + ": expected a single server without TLS hostname verification"));
                 network = new FaultProxy(new InetSocketAddress(socket.getHostString(), socket.getPort()));
             } else {
                 network = null;
@@ -212,7 +212,7 @@ public final class Arena implements AutoCloseable {
                 return after.get();
             }
         }
-        throw new ElectionException("nobody has kept the ownership of " + lease() + " for two times to live", null);
+        throw new ElectionException("no contender held " + lease() + " for two TTLs", null);
     }
 
     /** The epoch of the last accepted write; {@link Epoch#NONE} before the first. */

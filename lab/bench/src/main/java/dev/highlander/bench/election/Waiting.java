@@ -45,7 +45,7 @@ public final class Waiting {
         CountDownLatch passed = new CountDownLatch(1);
         time.after(length, passed::countDown);
         if (!passed.await(length.plus(TIMER_LATE).toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new IllegalStateException("the timer does not run");
+            throw new IllegalStateException("the timer did not fire");
         }
     }
 }

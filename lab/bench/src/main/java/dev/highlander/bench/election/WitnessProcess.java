@@ -49,7 +49,7 @@ public final class WitnessProcess implements AutoCloseable {
         } catch (TimeoutException | ExecutionException e) {
             String last = child.lastWords();
             child.close();
-            throw new ElectionException("the witness told no port" + last, e);
+            throw new ElectionException("the witness did not report its port" + last, e);
         } catch (IOException | InterruptedException e) {
             child.close();
             throw e;

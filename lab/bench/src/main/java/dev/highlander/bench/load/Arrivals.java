@@ -64,7 +64,7 @@ public final class Arrivals implements AutoCloseable {
             while (count < wanted) {
                 IOException failed = failure.get();
                 if (failed != null || left <= 0) {
-                    throw new LoadException("%d of %d had come after %d s%s".formatted(count, wanted,
+                    throw new LoadException("%d of %d watch events arrived within %d s%s".formatted(count, wanted,
                             patience.toSeconds(), failed == null ? "" : ": " + failed.getMessage()), failed);
                 }
                 left = news.awaitNanos(left);

@@ -78,7 +78,7 @@ public final class KubeconfigFile {
             return endpoint(server != null ? server : new URI(String.valueOf(address)),
                     context(keys, content(cluster, "certificate-authority")), token);
         } catch (URISyntaxException e) {
-            throw unusable("server " + address + " is no address");
+            throw unusable("server " + address + " is not a valid URL");
         }
     }
 
@@ -122,7 +122,7 @@ public final class KubeconfigFile {
             }
             return path == null ? null : Files.readAllBytes(file.resolveSibling(path));
         } catch (IllegalArgumentException e) {
-            throw unusable(key + "-data is no base64");
+            throw unusable(key + "-data is not valid base64");
         }
     }
 

@@ -24,7 +24,7 @@ public final class Occurrences implements BodySink {
         this.text = text.getBytes(StandardCharsets.US_ASCII);
         this.listener = listener;
         if (this.text.length == 0) {
-            throw new IllegalArgumentException("nothing to look for");
+            throw new IllegalArgumentException("the search text is empty");
         }
         this.fallback = new int[this.text.length];
         for (int i = 1, shorter = 0; i < this.text.length; i++) {

@@ -14,7 +14,7 @@ final class Commits {
         return switch (store.commit(change).join()) {
             case Outcome.Committed(var event) -> event.revision();
             case Outcome.Conflict(var current) -> throw new IllegalStateException(
-                    "nobody else writes, and yet " + change.key() + " stands at " + current);
+                    "unexpected conflict: " + change.key() + " is at " + current);
         };
     }
 }

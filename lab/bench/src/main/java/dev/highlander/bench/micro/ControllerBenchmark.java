@@ -51,7 +51,7 @@ public class ControllerBenchmark {
         informers.watch(client, ConfigMap.class).inNamespace("default")
                 .feed(object -> new NamespacedName("default", object.getMetadata().getName()), woken::add).start();
         if (!informers.awaitSync(PATIENCE)) {
-            throw new IllegalStateException("the informer has no list after " + PATIENCE);
+            throw new IllegalStateException("the informer has not synced after " + PATIENCE);
         }
         take(woken);
     }

@@ -43,7 +43,7 @@ public record OperatorsReport(Instant began, Machine machine, String setting, Li
                 machine.java(), machine.load()));
         text.append(setting).append("\n\n");
         text.append(String.format(Locale.ROOT, "%-18s %-24s %8s %11s %12s %10s %10s%n", "replicas", "event", "done/s",
-                "median wait", "longest wait", "unanswered", "by two"));
+                "median wait", "longest wait", "pending", "overlaps"));
         for (Row row : rows) {
             text.append(String.format(Locale.ROOT, "%-18s %-24s %8.0f %9.2f s %10.2f s %10d %10d%n",
                     row.arrangement().text(), row.event(), row.perSecond(), row.waits().median() / MILLIS,
@@ -66,7 +66,7 @@ public record OperatorsReport(Instant began, Machine machine, String setting, Li
         try {
             return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
+            throw new IllegalStateException("cannot serialize the report as JSON", e);
         }
     }
 }

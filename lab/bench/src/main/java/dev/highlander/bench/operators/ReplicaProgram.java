@@ -125,7 +125,7 @@ public final class ReplicaProgram {
 
         void fill() throws InterruptedException {
             while (!informers.awaitSync(Duration.ofSeconds(10))) {
-                System.err.println("waits for its first list");
+                System.err.println("waiting for the informer to sync");
             }
         }
 

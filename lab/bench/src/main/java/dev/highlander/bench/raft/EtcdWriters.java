@@ -32,7 +32,7 @@ public final class EtcdWriters {
      * @throws NotAvailableException if jetcd is missing
      */
     public static String classPath(@Nullable Path folder) throws NotAvailableException, IOException {
-        String how = "build it by mvn package, or give --peers";
+        String how = "build it with mvn package, or give --peers";
         if (folder == null || !Files.isDirectory(folder)) {
             throw new NotAvailableException(
                     "no jetcd at " + (folder == null ? "lab/bench/peers/target/lib" : folder) + "; " + how);

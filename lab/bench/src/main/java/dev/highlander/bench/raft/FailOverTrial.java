@@ -104,7 +104,7 @@ final class FailOverTrial {
             throw new ElectionException(
                     "no write was accepted through both others within " + LONGEST.toSeconds() + " s of the kill", e);
         } catch (ExecutionException e) {
-            throw new IllegalStateException("answers are never exceptions", e);
+            throw new IllegalStateException("a node's response failed unexpectedly", e);
         }
         List<Long> accepted = new ArrayList<>();
         for (CompletableFuture<NodeAnswer> each : asked) {

@@ -117,7 +117,7 @@ public final class RaftRun {
                         .formatted(IdleRow.mebibytes(Files.size(cache.get()))));
                 return StartUpCache.use(plain, cache.get());
             }
-            miss("start-up cache", "this JVM made none; nodes start and elect without", false);
+            miss("start-up cache", "this JVM did not create one; the nodes run without it", false);
         } catch (ElectionException e) {
             miss("start-up cache", String.valueOf(e.getMessage()), true);
         }

@@ -39,14 +39,14 @@ public final class RaftTable {
         line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
                 machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
                 machine.system(), machine.java(), machine.load()));
-        line("%d nodes in processes of their own on the loopback address share them; seed %d."
+        line("%d nodes, each in its own process, share this machine over loopback; seed %d."
                 .formatted(RaftBenchOptions.NODES, report.options().seed()));
         line("");
     }
 
     private void failOvers(RaftReport report) {
         line("From kill -9 of the leader to the first write accepted by the next, in milliseconds; memory, mutual TLS");
-        line("parts, medians of each: until somebody stood for election, until somebody led, until the leader took commands");
+        line("stages (medians): until the first candidate, until a leader was elected, until it accepted commands");
         line("%-36s %5s %7s %7s %7s   %9s %8s %9s %6s".formatted("what", "runs", "p50", "p99", "max", "detection",
                 "election", "readiness", "terms+"));
         for (FailOverRow row : report.failOvers()) {
@@ -55,7 +55,7 @@ public final class RaftTable {
                     whole(row.part(FailOverRun::detection, 0.5)), whole(row.part(FailOverRun::election, 0.5)),
                     whole(row.part(FailOverRun::readiness, 0.5)), row.furtherTerms(), verdicts(row.aims())));
         }
-        line("terms+: kills after which it took more than one term");
+        line("terms+: failovers that took more than one term");
         line("");
     }
 
@@ -66,12 +66,12 @@ public final class RaftTable {
             line("%5d %7s %7s %7s %7d%s".formatted(row.gaps().size(), tenths(row.gap(0.5)), tenths(row.gap(0.99)),
                     tenths(row.gap(1)), row.failed(), verdicts(row.aims())));
         }
-        line("failed: transfers that led elsewhere or nowhere, and were tried again");
+        line("failed: transfers that did not reach their target, and were retried");
         line("");
     }
 
     private void idles(RaftReport report) {
-        line("A node that does nothing else, over %d s in which nobody writes; memory, mutual TLS"
+        line("An idle node, over %d s without writes; memory, mutual TLS"
                 .formatted(report.options().idle().toSeconds()));
         line("%-10s %10s %13s %9s %8s  %s".formatted("node", "cpu % core", "resident MiB", "peak MiB", "threads",
                 "after"));
@@ -84,9 +84,9 @@ public final class RaftTable {
     }
 
     private void writes(RaftReport report) {
-        line("Replicated writes of %d bytes, each answered once a majority has it; %.0f s each after as long a warm-up"
+        line("Replicated writes of %d bytes, acknowledged by a quorum; %.0f s each, after an equal warm-up"
                 .formatted(report.options().valueBytes(), report.options().writing().toMillis() / 1e3));
-        line("%-16s %-8s %-6s %-27s %7s %10s %9s %9s %9s %7s".formatted("what", "log", "talks", "clients are",
+        line("%-16s %-8s %-6s %-27s %7s %10s %9s %9s %9s %7s".formatted("what", "log", "link", "clients are",
                 "clients",
                 "writes/s", "p50 ms", "p99 ms", "max ms", "failed"));
         for (WriteRow row : report.writes()) {

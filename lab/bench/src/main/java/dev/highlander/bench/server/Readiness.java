@@ -52,7 +52,7 @@ final class Readiness {
         CountDownLatch passed = new CountDownLatch(1);
         time.after(PAUSE, passed::countDown);
         if (!passed.await(1, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("the timer does not run");
+            throw new IllegalStateException("the timer did not fire");
         }
     }
 }

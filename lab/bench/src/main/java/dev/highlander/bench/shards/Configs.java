@@ -44,6 +44,6 @@ final class Configs {
     /** Parses a config's spec. */
     static ShardConfigSpec spec(ShardConfig config) {
         return config.read(new Problems())
-                .orElseThrow(() -> new IllegalStateException("our own config cannot be read"));
+                .orElseThrow(() -> new IllegalStateException("the benchmark's ShardConfig is invalid"));
     }
 }

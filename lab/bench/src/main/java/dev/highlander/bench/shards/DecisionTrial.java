@@ -96,7 +96,7 @@ final class DecisionTrial {
         Situation situation = new Situation(config, Strategy.of(config), 1, TERM + workers, shards, true,
                 Instant.EPOCH);
         if (Orchestrator.next(situation).writes().isEmpty()) {
-            throw new IllegalStateException("a worker has joined and nothing is to move");
+            throw new IllegalStateException("a worker joined, but no move was planned");
         }
         return time.of(count -> {
             long writes = 0;

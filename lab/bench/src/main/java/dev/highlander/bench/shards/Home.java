@@ -67,7 +67,7 @@ final class Home implements AutoCloseable {
         long begin = time.nanos();
         while (!condition.getAsBoolean()) {
             if (time.since(begin).compareTo(PATIENCE) > 0) {
-                throw new TrialException(what + ": not so after " + PATIENCE.toSeconds() + " s");
+                throw new TrialException(what + ": still not true after " + PATIENCE.toSeconds() + " s");
             }
             pause(Duration.ofMillis(2));
         }
@@ -77,7 +77,7 @@ final class Home implements AutoCloseable {
         CountDownLatch passed = new CountDownLatch(1);
         time.after(span, passed::countDown);
         if (!passed.await(span.toSeconds() + 60, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("the timer does not run");
+            throw new IllegalStateException("the timer did not fire");
         }
     }
 

@@ -43,7 +43,7 @@ final class ManagerTrial {
             populate(home);
             Epochs epochs = new Epochs();
             informers.watch(home.client(), ShardInstance.class).handler(epochs).start();
-            home.await("informed", informers::synced);
+            home.await("the informers have synced", informers::synced);
             double before = heap();
             double[] rates = new double[MANAGERS];
             double[] cpu = new double[MANAGERS];
@@ -53,7 +53,7 @@ final class ManagerTrial {
                 Duration spent = ProcessorTime.ofAll();
                 long begin = time.nanos();
                 try (ShardManager _ = home.manage("manager-" + i)) {
-                    home.await("every worker has a word from its new manager", () -> epochs.writes.get() >= workers);
+                    home.await("the new manager has updated every worker", () -> epochs.writes.get() >= workers);
                     home.await("the ring is divided", () -> epochs.owned.get() == 1L << 32);
                     cpu[i] = ProcessorTime.ofAll().minus(spent).toNanos() / 1e3 / epochs.writes.get();
                     rates[i] = epochs.writes.get() / ((epochs.last - begin) / 1e9);

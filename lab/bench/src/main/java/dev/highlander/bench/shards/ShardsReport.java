@@ -24,10 +24,10 @@ public record ShardsReport(ClusterReport figures, List<PlacementTrial.Row> place
         StringBuilder text = new StringBuilder(figures.table());
         if (!placements.isEmpty()) {
             text.append(String.format(Locale.ROOT,
-                    "%nKeys on %,d workers. The least that must move is %.2f %% when one joins and %.2f %% when one goes. Look-ups among %,d.%n%n",
+                    "%nKeys on %,d workers. Ideally %.2f %% move when one joins and %.2f %% when one leaves. Look-ups use %,d workers.%n%n",
                     workers, 100.0 / (workers + 1), 100.0 / workers, many));
             text.append(String.format(Locale.ROOT, "%-20s %12s %10s %10s %11s %12s%n", "", "peak/mean", "joins",
-                    "goes", "look-up", "to begin"));
+                    "leaves", "look-up", "build"));
             for (PlacementTrial.Row row : placements) {
                 text.append(String.format(Locale.ROOT, "%-20s %12.3f %8.2f %% %8.2f %% %8.1f ns %9.0f µs%n",
                         row.algorithm().label(), row.peakToMean(), 100 * row.joined(), 100 * row.gone(),

@@ -53,7 +53,7 @@ public final class ShardsRun {
         synchronized (rows) {
             synchronized (placements) {
                 return new ShardsReport(new ClusterReport(began, machine,
-                        "API server, manager and workers in one process, which is this one; times of single steps are processor time.",
+                        "The API server, manager and workers run in this process; single operations are timed in CPU time.",
                         how, rows), placements, PLACED, workers);
             }
         }
@@ -61,7 +61,7 @@ public final class ShardsRun {
 
     /** Measures everything. */
     public ShardsReport run() throws TrialException, InterruptedException {
-        progress.accept("looking up, judging, deciding");
+        progress.accept("measuring look-ups, health checks and rebalancing");
         rows.addAll(new DecisionTrial(workers).run());
         PlacementTrial trial = new PlacementTrial(keys * SCALE, PLACED, workers);
         for (Algorithm algorithm : Algorithm.values()) {

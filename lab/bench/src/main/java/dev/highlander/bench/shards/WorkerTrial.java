@@ -171,7 +171,7 @@ final class WorkerTrial {
         AtomicLong lastSeen = new AtomicLong();
         try (KubernetesClient client = LocalClients.create(exchange -> {
             if (cut.get()) {
-                throw new IOException("the way to the API server is cut");
+                throw new IOException("partitioned from the API server");
             }
             home.cluster.handler().handle(exchange);
         }, new TrustedUser("three", List.of("system:masters", "system:authenticated")));

@@ -43,9 +43,9 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
                 machine.processors(),
                 machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
                 machine.system(), machine.java(), machine.disk(), machine.load()));
-        text.append("Values of %d bytes, durable before they are answered; %.1f s a row after as long a warm-up%n%n"
+        text.append("Values of %d bytes, durable before they are acknowledged; %.1f s per row, after an equal warm-up%n%n"
                 .formatted(options.valueBytes(), options.length().toMillis() / 1e3));
-        text.append("%-8s %-30s %7s %10s %9s %9s %9s %7s%n".formatted("what", "store", "clients", "a second", "p50 ms",
+        text.append("%-8s %-30s %7s %10s %9s %9s %9s %7s%n".formatted("what", "store", "clients", "ops/s", "p50 ms",
                 "p99 ms", "max ms", "failed"));
         for (String what : StoreExercise.kinds()) {
             for (StoreRow row : rows) {
@@ -57,7 +57,7 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
             }
         }
         text.append(
-                "%nwatch: from the question of a writer until a watcher has the change; in PostgreSQL, one on another server%n"
+                "%nwatch: from a write request until a watcher receives it; with PostgreSQL, through a second store instance%n"
                         .formatted());
         for (Missing each : missing) {
             text.append("%s: %s: %s%n".formatted(each.what(), each.failed() ? "FAILED" : "not run", each.why()));
@@ -85,7 +85,7 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
         try {
             return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
+            throw new IllegalStateException("cannot serialize the report as JSON", e);
         }
     }
 }

@@ -114,7 +114,7 @@ public final class StoreRun {
     private void found(String name, String what, int clients, WriteLoad.Figures figures) {
         rows.add(new StoreRow(name, what, clients, figures));
         progress.accept(
-                "%s: %s with %d: %,.0f a second, p50 %.2f ms".formatted(name, what, clients, figures.perSecond(),
+                "%s: %s with %d clients: %,.0f/s, p50 %.2f ms".formatted(name, what, clients, figures.perSecond(),
                         figures.p50() / 1e6));
     }
 

@@ -14,7 +14,7 @@ final class Meters {
         CountDownLatch passed = new CountDownLatch(1);
         time.after(span, passed::countDown);
         if (!passed.await(span.toSeconds() + 60, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("the timer does not run");
+            throw new IllegalStateException("the timer did not fire");
         }
     }
 

@@ -66,7 +66,7 @@ public final class WorkloadsRun {
     public ClusterReport report() {
         synchronized (rows) {
             return new ClusterReport(began, machine, String.format(Locale.ROOT,
-                    "%,d process workloads; the cluster with simulated nodes in one process, the controller in another, whose figures these are.",
+                    "%,d process workloads; the cluster with simulated nodes in one process, the measured controller in another.",
                     workloads), Map.of("workloads", workloads), rows);
         }
     }

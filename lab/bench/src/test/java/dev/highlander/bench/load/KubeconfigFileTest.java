@@ -56,7 +56,7 @@ class KubeconfigFileTest {
         "{token: secret} | {exec: {command: login}} | neither token nor client certificate",
         "'https://[::1]:7443' | 'http://a' | expected https", "'https://[::1]:7443' | 'https://a b' | no address",
         "{token: secret} | {client-certificate-data: '!', client-key-data: '!'} | cannot be used",
-        "{token: secret} | {client-certificate-data: x, client-key-data: AAAA} | client-certificate-data is no base64",
+        "{token: secret} | {client-certificate-data: x, client-key-data: AAAA} | client-certificate-data is not valid base64",
         "current-context: second | current-context: [ | not readable as YAML"})
     void whatCannotBeUsedIsNamed(String good, String bad, String told) {
         assertThatThrownBy(() -> read(GOOD.replace(good, bad))).isInstanceOf(IOException.class)

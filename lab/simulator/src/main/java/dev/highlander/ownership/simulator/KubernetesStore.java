@@ -194,7 +194,7 @@ final class KubernetesStore implements StoreModel {
     }
 
     private void pause(long duration) {
-        world.note(() -> "api      stands still for " + duration / 1_000_000 + " ms");
+        world.note(() -> "api      pauses for " + duration / 1_000_000 + " ms");
         world.count(Occurrence.STORE_PAUSES);
         machine.standStill(duration);
     }
@@ -246,7 +246,7 @@ final class KubernetesStore implements StoreModel {
     private void breakWatch() {
         if (!watching.isEmpty()) {
             KubernetesClient client = List.copyOf(watching).get((int) world.between(0, watching.size() - 1));
-            world.note(() -> "api      watch of " + client.machine().name() + " breaks off");
+            world.note(() -> "api      watch of " + client.machine().name() + " disconnects");
             world.count(Occurrence.WATCH_BREAKS);
             watching.remove(client);
             client.reconnect(world.between(0, stage.scenario().ttl() / 2));

@@ -116,7 +116,7 @@ final class MemoryStore implements StoreModel, LeaseServer {
     }
 
     private void pause(long duration) {
-        world.note(() -> "store    stands still for " + duration / 1_000_000 + " ms");
+        world.note(() -> "store    pauses for " + duration / 1_000_000 + " ms");
         world.count(Occurrence.STORE_PAUSES);
         machine.standStill(duration);
     }

@@ -89,13 +89,13 @@ final class Node {
     }
 
     void pause(long duration) {
-        world.note(() -> machine.name() + "   stands still for " + duration / 1_000_000 + " ms");
+        world.note(() -> machine.name() + "   pauses for " + duration / 1_000_000 + " ms");
         world.count(Occurrence.PAUSES);
         machine.standStill(duration);
     }
 
     void suspend(long duration) {
-        world.note(() -> machine.name() + "   is suspended, clock and all, for " + duration / 1_000_000 + " ms");
+        world.note(() -> machine.name() + "   is suspended, including its clock, for " + duration / 1_000_000 + " ms");
         world.count(Occurrence.SUSPENSIONS);
         machine.suspend(duration);
     }

@@ -90,7 +90,7 @@ final class RaftAgreement {
             // A leader whose votes arrive late need not have entries that were committed in a later term.
             if (terms.get((int) index - 1) < log.term() && log.entry(index) != agreed) {
                 witness.violated(Rule.COMMITTED_STAYS, id + " leads in term " + log.term() + " without " + agreed
-                        + ", which was agreed upon; it has " + log.entry(index));
+                        + ", which was committed; it has " + log.entry(index));
                 return;
             }
         }
@@ -107,14 +107,14 @@ final class RaftAgreement {
                 conf = next;
             }
         } else if (index > entries.size() || entries.get(index - 1) != entry) {
-            witness.violated(Rule.COMMITTED_STAYS, id + " takes " + entry + " for agreed upon, after "
+            witness.violated(Rule.COMMITTED_STAYS, id + " commits " + entry + " after "
                     + (index > entries.size() ? entries.size() + " entries" : entries.get(index - 1)));
         }
     }
 
     /** Reports that a node overwrote a committed entry. */
     void replaced(String id, RaftEntry before, RaftEntry after) {
-        witness.violated(Rule.COMMITTED_STAYS, id + " replaces " + before + ", which was agreed upon, by " + after);
+        witness.violated(Rule.COMMITTED_STAYS, id + " replaces " + before + ", which was committed, by " + after);
     }
 
     /** Checks that applying an entry has the same result on every node. */
@@ -156,8 +156,8 @@ final class RaftAgreement {
     void read(String id, long newest, @Nullable Long revision) {
         long seen = revision == null ? 0 : revision;
         if (seen < newest) {
-            witness.violated(Rule.READS_ARE_NEW, id + " read what was written at place " + seen
-                    + ", though what was written at " + newest + " had been told before it asked");
+            witness.violated(Rule.READS_ARE_NEW, id + " read revision " + seen
+                    + ", although revision " + newest + " was observed before the read started");
         }
         told(seen);
     }

@@ -122,7 +122,7 @@ final class RaftConnection implements StoreModel.Connection {
                 if (reply instanceof Reply.Leases(List<LeaseAnswer> answers)) {
                     return answers;
                 }
-                throw new IllegalStateException("reply to steps on leases: " + reply);
+                throw new IllegalStateException("unexpected reply to lease requests: " + reply);
             });
         }
 

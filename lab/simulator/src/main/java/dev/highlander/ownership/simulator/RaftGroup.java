@@ -71,8 +71,8 @@ final class RaftGroup implements StoreModel {
             members.add(new RaftMember("node-" + i, "node-" + i, NAMED_PORT));
         }
         world.note(() -> "group    of " + members.size() + ", elections after " + electionMin / 1_000_000 + " to "
-                + electionMax / 1_000_000 + " ms, patience " + requestTimeout / 1_000_000 + " ms, "
-                + (onDisk ? "on disk" : "in memory") + (forgets ? ", forgets" : ""));
+                + electionMax / 1_000_000 + " ms, request timeout " + requestTimeout / 1_000_000 + " ms, "
+                + (onDisk ? "on disk" : "in memory") + (forgets ? ", can lose logs" : ""));
     }
 
     /** A node's persistent state and its current process. */
@@ -283,7 +283,7 @@ final class RaftGroup implements StoreModel {
                                 && other.log.conf().votes(id))));
         boolean first = open.size() == 1 && !agreement.hasBegun();
         if (spared || first) {
-            world.note(() -> host.machine.name() + "   forgets its log");
+            world.note(() -> host.machine.name() + "   loses its log");
             world.count(Occurrence.LOGS_LOST);
             host.log.forget();
         }
@@ -403,7 +403,7 @@ final class RaftGroup implements StoreModel {
     }
 
     private void crashAll(long away, boolean forgetting) {
-        world.note(() -> "group    all go down" + (forgetting ? " and forget" : ""));
+        world.note(() -> "group    all go down" + (forgetting ? " and lose their logs" : ""));
         world.count(forgetting ? Occurrence.STORE_LOSSES : Occurrence.STORE_RESTARTS);
         nodes.forEach(this::crash);
         if (forgetting) {
@@ -446,7 +446,7 @@ final class RaftGroup implements StoreModel {
             }
         });
         boolean bothWays = world.chance(0.7);
-        world.note(() -> "group    " + here + " can't reach the others" + (bothWays ? ", nor they them" : "") + " for "
+        world.note(() -> "group    " + here + " can't reach the others" + (bothWays ? ", in both directions," : "") + " for "
                 + duration / 1_000_000 + " ms");
         world.count(Occurrence.PARTITIONS);
         for (RaftMember from : members) {

@@ -148,7 +148,7 @@ final class RaftKeeper {
     }
 
     private void takePart(RaftConf begun) {
-        world.note(() -> id + "   takes part, begun by " + begun.voters());
+        world.note(() -> id + "   starts with initial voters " + begun.voters());
         world.count(Occurrence.ADMISSIONS);
         host.began(begun);
         lonely = machine.nanos();
@@ -158,7 +158,7 @@ final class RaftKeeper {
     /** Leaves the group if the peers' reports show that this node has been removed. */
     private void reconsider(Map<String, GroupReport> reports) {
         if (host.log().isOpen() && decide(reports) instanceof Admission.Step.Join(boolean listed) && !listed) {
-            world.note(() -> id + "   was taken out");
+            world.note(() -> id + "   was removed");
             peer.leave();
             without.clear();
             out = heard;

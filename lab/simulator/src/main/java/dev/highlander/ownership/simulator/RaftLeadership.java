@@ -107,7 +107,7 @@ final class RaftLeadership {
             successor = null;
         }
         if (!log.conf().majority(this::isHeard)) {
-            world.note(() -> id + "   hears no majority");
+            world.note(() -> id + "   loses its quorum");
             peer.follow(term, null);
             return;
         }

@@ -120,7 +120,7 @@ final class RaftLog {
 
     void append(RaftEntry entry) {
         if (entry.index() != last() + 1) {
-            throw new IllegalStateException(entry + " after place " + last());
+            throw new IllegalStateException(entry + " after index " + last());
         }
         entries.add(entry);
     }

@@ -273,7 +273,7 @@ final class RaftPeer {
         long term = asksFirst ? log.term() + 1 : log.term();
         long lastTerm = log.lastTerm();
         long last = log.last();
-        world.note(() -> id + "   " + (asksFirst ? "would stand" : "stands") + " in term " + term + ", log ends at "
+        world.note(() -> id + "   " + (asksFirst ? "starts a pre-vote" : "campaigns") + " in term " + term + ", log ends at "
                 + lastTerm + "." + last);
         for (String other : conf.electors()) {
             if (!other.equals(id)) {
@@ -388,7 +388,7 @@ final class RaftPeer {
         if (over == null) {
             return;
         }
-        world.note(() -> id + "   leads no more in term " + over.term());
+        world.note(() -> id + "   steps down in term " + over.term());
         over.end(next);
         if (log.term() > over.term() && world.chance(0.2)) {
             // Model a race: a command accepted while this node led is timestamped only after the term has changed, and
@@ -467,7 +467,7 @@ final class RaftPeer {
         }
         follow(install.term, from.id);
         if (install.index > committed) {
-            world.note(() -> id + "   takes the state at " + install.index + " from " + from.id);
+            world.note(() -> id + "   installs the snapshot at " + install.index + " from " + from.id);
             world.count(Occurrence.STATES_SENT);
             log.install(install.index, install.termThere, install.conf, install.state);
             restore(install.state);

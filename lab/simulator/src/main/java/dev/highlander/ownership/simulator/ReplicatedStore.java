@@ -75,7 +75,7 @@ final class ReplicatedStore<R> implements StoreModel {
     }
 
     private void pause(long duration) {
-        note("stands still for " + duration / 1_000_000 + " ms", Occurrence.STORE_PAUSES);
+        note("pauses for " + duration / 1_000_000 + " ms", Occurrence.STORE_PAUSES);
         primary.machine().standStill(duration);
     }
 
@@ -162,7 +162,7 @@ final class ReplicatedStore<R> implements StoreModel {
     }
 
     private void stallReplica(long duration) {
-        note("replica stands still for " + duration / 1_000_000 + " ms", Occurrence.REPLICA_STALLS);
+        note("replica pauses for " + duration / 1_000_000 + " ms", Occurrence.REPLICA_STALLS);
         primary.stallReplica(duration);
     }
 
@@ -191,7 +191,7 @@ final class ReplicatedStore<R> implements StoreModel {
 
     private void sweep() {
         if (primary.machine().isUp() && rules.bindsSessions()) {
-            note("ends all sessions and goes on", Occurrence.SESSION_SWEEPS);
+            note("resets all sessions", Occurrence.SESSION_SWEEPS);
             primary.sweepSessions();
             reconnectAll();
         }

@@ -206,7 +206,7 @@ final class Witness {
         Dossier dossier = dossier(lease);
         List<Tenancy> owners = dossier.tenancies.stream().filter(each -> each.isOpen() && each.believes()).toList();
         if (owners.isEmpty()) {
-            violated(Violation.Rule.SOMEBODY_OWNS, lease + ": nobody owns it two times to live after the last fault");
+            violated(Violation.Rule.SOMEBODY_OWNS, lease + ": no owner two TTLs after the last fault");
         } else if (owners.stream().allMatch(owner -> dossier.highestOwned.isAfter(owner.ownership().epoch()))) {
             violated(Violation.Rule.SOMEBODY_OWNS, lease + ": " + owners + ", but the target has seen epoch "
                     + dossier.highestOwned + " and refuses everything");
@@ -245,7 +245,7 @@ final class Witness {
         for (Tenancy other : dossier.forgotten) {
             if (dossier.tenancies.contains(other) && !other.machine().clockStoodStill() && other.believes()) {
                 violated(Violation.Rule.FORGOTTEN_OWNER_IS_WAITED_OUT, tenancy.ownership().lease() + ": " + tenancy
-                        + " may act while " + other + ", whom the store forgot, still does");
+                        + " may act while " + other + ", whose lease the store lost, still does");
             }
         }
     }

@@ -5,13 +5,13 @@ public enum Fault {
     /** The owner is killed with SIGKILL. */
     KILL("kill", "kill -9 of the owner", Outcome.TAKEN_OVER, false),
     /** The owner is paused for longer than the TTL, and then resumed. */
-    STOP("stop", "owner stands still (SIGSTOP)", Outcome.TAKEN_OVER, false),
+    STOP("stop", "owner paused (SIGSTOP)", Outcome.TAKEN_OVER, false),
     /** All traffic between the owner and the store is dropped, leaving half-open connections. */
-    CUT("cut", "network silent, both ways", Outcome.TAKEN_OVER, true),
+    CUT("cut", "packets dropped, both ways", Outcome.TAKEN_OVER, true),
     /** The owner's requests are dropped. */
-    CUT_REQUESTS("cut-requests", "network silent, to the store", Outcome.TAKEN_OVER, true),
+    CUT_REQUESTS("cut-requests", "packets to the store dropped", Outcome.TAKEN_OVER, true),
     /** The store's responses are dropped, so the owner's writes take effect without its knowledge. */
-    CUT_ANSWERS("cut-answers", "network silent, from the store", Outcome.TAKEN_OVER, true),
+    CUT_ANSWERS("cut-answers", "packets from the store dropped", Outcome.TAKEN_OVER, true),
     /** The owner's connections break and new ones are refused. */
     SEVER("sever", "network severed", Outcome.TAKEN_OVER, true),
     /** Both contenders' connections are reset once. */
@@ -23,9 +23,9 @@ public enum Fault {
     /** The store is killed and started again with its data. */
     CRASH("crash", "store killed, restarted", Outcome.OWNED_AGAIN, false),
     /** The store is paused for longer than the TTL, with its connections open. */
-    PAUSE("pause", "store stands still (SIGSTOP)", Outcome.OWNED_AGAIN, false),
+    PAUSE("pause", "store paused (SIGSTOP)", Outcome.OWNED_AGAIN, false),
     /** Each message to or from the store is delayed by one TTL. */
-    SLOW("slow", "store slow, by the time to live", Outcome.OWNED_AGAIN, true),
+    SLOW("slow", "store delayed by one TTL", Outcome.OWNED_AGAIN, true),
     /** The store rejects writes for longer than the TTL. */
     FULL("full", "store can't write", Outcome.OWNED_AGAIN, false),
     /** The owner receives SIGTERM. */

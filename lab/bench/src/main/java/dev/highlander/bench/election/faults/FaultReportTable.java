@@ -31,12 +31,12 @@ public final class FaultReportTable {
         line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
                 machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
                 machine.system(), machine.java(), machine.load()));
-        line("Time to live %d ms, an effect every %d ms, %s, seed %d.".formatted(report.options().ttl().toMillis(),
+        line("TTL %d ms, a write (effect) every %d ms, %s, seed %d.".formatted(report.options().ttl().toMillis(),
                 FaultOptions.EFFECT_EVERY.toMillis(), report.options().fenced()
-                        ? "witness with a fence"
-                        : "witness without a fence: what time alone promises",
+                        ? "with fencing"
+                        : "without fencing (leases only)",
                 report.options().seed()));
-        line("double: effects done by two, must be 0; stale: refused by the fence; ms: time in which nobody acted.");
+        line("double: writes accepted from a replaced owner, must be 0; stale: rejected by the fence; ms: time without writes.");
         line("");
     }
 
@@ -82,10 +82,10 @@ public final class FaultReportTable {
 
     private static String verdict(FaultReport report) {
         return !report.isClean()
-                ? "A promise was BROKEN"
+                ? "A guarantee was VIOLATED"
                 : report.isComplete()
-                        ? "Every promise was kept"
-                        : "Every promise was kept where it was tried, which was not everywhere";
+                        ? "Every guarantee held"
+                        : "Every guarantee held, with some faults not run,";
     }
 
     private void row(String... cells) {

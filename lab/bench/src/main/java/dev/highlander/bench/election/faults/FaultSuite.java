@@ -79,7 +79,7 @@ public final class FaultSuite {
     private FaultRow run(Fault fault, StoreServer server) throws IOException, InterruptedException {
         String title = server.name() + ", " + fault.title();
         if (fault.proxied() && server.address().socket().isEmpty()) {
-            return notRun(fault, server.name(), "no proxy can stand before " + server.address());
+            return notRun(fault, server.name(), "cannot put a proxy in front of " + server.address());
         }
         List<FaultRun> runs = new ArrayList<>();
         // Each row has its own seed, so that it can be reproduced on its own.
@@ -122,7 +122,7 @@ public final class FaultSuite {
     }
 
     private FaultRow notRun(Fault fault, String store, @Nullable String why) {
-        return new FaultRow(fault, store, options.fenced(), List.of(), why == null ? "no reason told" : why);
+        return new FaultRow(fault, store, options.fenced(), List.of(), why == null ? "unknown reason" : why);
     }
 
     private static String firstLine(Exception e) {
@@ -131,7 +131,7 @@ public final class FaultSuite {
 
     private String told(String title, int number, FaultRun run) {
         return "%s, run %d of %d: %s, %,d double, %,d stale refused%s".formatted(title, number, options.runs(),
-                run.gap().map(gap -> "nobody acted for %,d ms".formatted(gap.toMillis())).orElse("nobody acts"),
+                run.gap().map(gap -> "no writes for %,d ms".formatted(gap.toMillis())).orElse("writes did not resume"),
                 run.tally().doubles(), run.tally().stale(), run.reachedOutcome() ? "" : ", OUTCOME MISSED");
     }
 }

@@ -96,7 +96,7 @@ final class FaultTrial {
             for (ContenderEvent event : seat.contender().events()) {
                 if (event.kind() == ContenderEvent.Kind.REGRESSED && event.nanos() - began >= 0) {
                     told++;
-                    violations.add("contender " + seat.name() + " tells: " + event.detail());
+                    violations.add("contender " + seat.name() + " reports: " + event.detail());
                 }
             }
         }
@@ -190,7 +190,7 @@ final class FaultTrial {
         if (fault == Fault.STOP && !Waiting.until(time, patience,
                 () -> owner.contender().hasTold(ContenderEvent.Kind.LOST, began))) {
             throw new ElectionException("contender " + owner.name()
-                    + " goes on after it stood still, and does not notice that it owns no more", null);
+                    + " did not notice the loss of its lease after it was resumed", null);
         }
         // If a brief fault causes a takeover, that shows only once the lease has expired.
         Duration rest = fault.outcome() == Fault.Outcome.KEPT

@@ -65,7 +65,7 @@ public final class PostgresServer extends OwnServer {
         Path passwordFile = Files.writeString(folder.path().resolve("password"), password);
         if (Programs.isRoot()) {
             Programs.User user = Programs.User.find("postgres", "nobody").orElseThrow(() -> new NotAvailableException(
-                    "PostgreSQL does not run for root, and there is no user postgres or nobody"));
+                    "PostgreSQL does not run as root, and there is no user postgres or nobody"));
             if (Programs.find("setpriv").isEmpty()) {
                 throw new NotAvailableException("no setpriv on the PATH; install the package util-linux");
             }

@@ -11,7 +11,7 @@ import dev.highlander.bench.election.StoreAddress;
 public record SomebodysServer(String name, StoreAddress address) implements StoreServer {
     private NotAvailableException notOurs(String what) {
         return new NotAvailableException("the server at " + address + " is not ours to " + what
-                + "; without an address one is started for the purpose");
+                + "; omit its address to use a temporary server");
     }
 
     @Override

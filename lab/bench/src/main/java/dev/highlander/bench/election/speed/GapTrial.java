@@ -91,7 +91,7 @@ final class GapTrial {
                 return arena.seat(after.get());
             }
         }
-        throw new ElectionException("nobody keeps the ownership of " + arena.lease(), null);
+        throw new ElectionException("no stable owner of " + arena.lease(), null);
     }
 
     private GapRun judge(Arena.Seat owner, Arena.Seat next, long began) throws ElectionException, InterruptedException {
@@ -140,7 +140,7 @@ final class GapTrial {
                         && first(next, ContenderEvent.Kind.GAINED, began).isPresent());
         if (!told) {
             throw new ElectionException("contenders " + owner.name() + " and " + next.name()
-                    + " do not tell of the hand-over that the witness saw", null);
+                    + " did not report the hand-over that the witness saw", null);
         }
         return Duration.ofNanos(first(next, ContenderEvent.Kind.GAINED, began).orElseThrow()
                 - first(owner, ContenderEvent.Kind.LOST, began).orElseThrow());
@@ -158,7 +158,7 @@ final class GapTrial {
                 owner.network().heal();
                 if (!Waiting.until(time, patience, () -> owner.contender().hasTold(ContenderEvent.Kind.LOST, began))) {
                     throw new ElectionException("contender " + owner.name()
-                            + " goes on after its partition, and does not notice that it owns no more", null);
+                            + " did not notice the loss of its lease after the partition", null);
                 }
                 // Wait for the client's reconnect backoff.
                 Waiting.pause(time, arena.ttl());

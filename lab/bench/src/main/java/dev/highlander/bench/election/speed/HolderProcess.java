@@ -61,7 +61,7 @@ final class HolderProcess implements AutoCloseable {
         }
         Holder.Count count = told.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         if (count == null) {
-            throw new ElectionException(child + " does not tell how it stands" + child.lastWords(), null);
+            throw new ElectionException(child + " did not report its counters" + child.lastWords(), null);
         }
         return count;
     }

@@ -92,7 +92,7 @@ final class LatencyTrial {
         }
         LeaseAnswer kept = timed(renew, () -> store.renew(lease, holder, epoch, ttl));
         if (!(kept instanceof LeaseAnswer.Renewed)) {
-            throw new ElectionException("renewal of " + lease + ": " + kept + ", expected that it stands", null);
+            throw new ElectionException("renewal of " + lease + ": " + kept + ", expected success", null);
         }
         timed(release, () -> store.release(lease, holder, epoch));
     }

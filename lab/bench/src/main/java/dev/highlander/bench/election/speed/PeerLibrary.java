@@ -64,7 +64,7 @@ public enum PeerLibrary {
      * @throws NotAvailableException if the library is missing
      */
     Contestant find(@Nullable Path folder) throws NotAvailableException, IOException {
-        String how = "build it by mvn package, or give --peers";
+        String how = "build it with mvn package, or give --peers";
         if (folder == null || !Files.isDirectory(folder)) {
             throw new NotAvailableException(
                     "no peers at " + (folder == null ? "lab/bench/peers/target/lib" : folder) + "; " + how);

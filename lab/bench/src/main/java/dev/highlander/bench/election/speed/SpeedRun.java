@@ -173,8 +173,8 @@ public final class SpeedRun {
         gaps.add(new GapRow(Part.SUCCESSION, server.name(), store.kind(), Contestant.OURS.name(), true,
                 options.heldTtl(), List.of(run),
                 "%,d leases of %d s".formatted(count, options.heldTtl().toSeconds())));
-        progress.accept("%s: %,d leases of a killed process taken over in %s".formatted(server.name(), count,
-                run.takeOver().map(gap -> "%.1f s".formatted(gap.toMillis() / 1e3)).orElse("vain")));
+        progress.accept("%s: %,d leases of a killed process %s".formatted(server.name(), count,
+                run.takeOver().map(gap -> "taken over in %.1f s".formatted(gap.toMillis() / 1e3)).orElse("not taken over")));
     }
 
     private CostTrial cost(String server, @Nullable StoreAddress address) {
@@ -210,7 +210,7 @@ public final class SpeedRun {
             throws IOException, InterruptedException {
         if (part == Part.PARTITION && server.address().socket().isEmpty()) {
             missing.add(
-                    new Missing(server.name(), part.title(), "no proxy can stand before " + server.address(), false));
+                    new Missing(server.name(), part.title(), "cannot put a proxy in front of " + server.address(), false));
             return;
         }
         List<Turns> all = contestants.stream().map(contestant -> new Turns(contestant, new ArrayList<>())).toList();

@@ -34,14 +34,14 @@ public final class SpeedTable {
         line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
                 machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
                 machine.system(), machine.java(), machine.load()));
-        line("Store, contenders and witness share them. Times to live: %d ms where owners change, %d ms where leases are held; seed %d."
+        line("The store, contenders and witness share this machine. TTL: %d ms for changes of owners, %d ms for held leases; seed %d."
                 .formatted(report.options().ttl().toMillis(), report.options().heldTtl().toMillis(),
                         report.options().seed()));
         line("");
     }
 
     private void latencies(SpeedReport report) {
-        line("One client, one step after the other; medians of %d rounds, max of all"
+        line("Latency of sequential requests by one client; medians of %d rounds, max of all"
                 .formatted(report.options().rounds()));
         line("%-24s %-10s %10s %9s %9s %9s".formatted("store", "step", "steps", "p50 ms", "p99 ms", "max ms"));
         for (LatencyRow row : report.latencies()) {
@@ -52,10 +52,10 @@ public final class SpeedTable {
     }
 
     private void gaps(SpeedReport report) {
-        line("Changes of owners, an effect every %d ms, in milliseconds"
+        line("Changes of owners, a write (effect) every %d ms, in milliseconds"
                 .formatted(SpeedOptions.EFFECT_EVERY.toMillis()));
-        line("to new: hand-over: from release to gain; else from the fault to the new owner's first effect");
-        line("our contenders have taken another lease %d times before, as one that has run for hours".formatted(
+        line("to new: for a hand-over, from release to acquisition; otherwise from the fault to the new owner's first effect");
+        line("Highlander's contenders first warm up the JIT with %d acquisitions of another lease".formatted(
                 SpeedOptions.WARM_UP));
         line("idle: from the old owner's last effect to the new one's first; double: effects of the old owner after that");
         line("%-24s %-20s %-16s %5s %9s %9s %9s %9s %9s %7s".formatted("what", "store", "by", "runs", "to new50",
@@ -80,7 +80,7 @@ public final class SpeedTable {
             report.gaps().stream()
                     .filter(row -> row.ours() && row.part() == peer.part() && row.store().equals(peer.store()))
                     .findFirst().ifPresent(ours -> ratio(peer, ours).ifPresent(ratio -> line(
-                            "%s, %s: %s takes %.1f times as long as ours to the new owner's p50".formatted(
+                            "%s, %s: %s takes %.1f times as long as Highlander to reach a new owner (p50)".formatted(
                                     peer.part().title(),
                                     peer.store(), peer.library(), ratio))));
         }
@@ -105,7 +105,7 @@ public final class SpeedTable {
     private void costs(SpeedReport report) {
         line("One process that holds leases; medians of %d rounds of %.0f s".formatted(report.options().rounds(),
                 report.options().window().toMillis() / 1e3));
-        line("batches: as the process counts its requests; requests and operations: as the store counts them");
+        line("batches: counted by the process; requests and operations: counted by the store");
         line("%-24s %9s %9s %11s %10s %11s %13s %8s".formatted("store", "leases", "held", "cpu % core", "batches/s",
                 "requests/s",
                 "operations/s", "changes"));

@@ -60,7 +60,7 @@ interface StoreMeter extends AutoCloseable {
             try (StatefulRedisConnection<String, String> connection = client.connect()) {
                 return parse(connection.sync().info("commandstats"));
             } catch (RedisException e) {
-                throw new ElectionException("redis does not tell its command counts: " + e.getMessage(), e);
+                throw new ElectionException("cannot read the command counts of redis: " + e.getMessage(), e);
             }
         }
 
@@ -104,7 +104,7 @@ interface StoreMeter extends AutoCloseable {
                 row.next();
                 return new Reading(row.getLong(1), row.getLong(2));
             } catch (SQLException e) {
-                throw new ElectionException("postgres does not tell its transaction counts: " + e.getMessage(), e);
+                throw new ElectionException("cannot read the transaction counts of postgres: " + e.getMessage(), e);
             }
         }
 
@@ -125,7 +125,7 @@ interface StoreMeter extends AutoCloseable {
             try {
                 return parse(String.valueOf(client.raw("/metrics")));
             } catch (KubernetesClientException e) {
-                throw new ElectionException("the API server does not tell its metrics: " + e.getMessage(), e);
+                throw new ElectionException("cannot read the API server's metrics: " + e.getMessage(), e);
             }
         }
 

@@ -47,7 +47,7 @@ final class Ledger {
 
     private Fence.Answer note(long nanos, Sighting.Kind kind, HolderId holder, Epoch epoch, long sequence) {
         if (history.size() >= MOST) {
-            throw new IllegalStateException("the witness remembers " + MOST + " things and no more");
+            throw new IllegalStateException("the witness's history is limited to " + MOST + " entries");
         }
         boolean accepted = !fenced || epoch.isAfter(highest) || (epoch.equals(highest) && holder.equals(newest));
         if (accepted && epoch.isAfter(highest)) {

@@ -309,7 +309,7 @@ final class FaultGroup implements AutoCloseable {
     NodeLife life(String id) {
         NodeLife life = running.get(id);
         if (life == null) {
-            throw new IllegalArgumentException("node " + id + " does not run; there run " + running.keySet());
+            throw new IllegalArgumentException("node " + id + " is not running; running: " + running.keySet());
         }
         return life;
     }
@@ -340,7 +340,7 @@ final class FaultGroup implements AutoCloseable {
             found[0] = settledOwner().orElse("");
             return !found[0].isEmpty();
         })) {
-            throw new ElectionException("no owner within " + PATIENCE.toSeconds() + " s whom all follow", null);
+            throw new ElectionException("the nodes did not agree on an owner within " + PATIENCE.toSeconds() + " s", null);
         }
         return found[0];
     }

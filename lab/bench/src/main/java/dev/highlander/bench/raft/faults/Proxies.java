@@ -99,7 +99,7 @@ final class Proxies implements NodeNetwork {
         try {
             return new InetSocketAddress(InetAddress.getByAddress(bytes), to.port());
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("four bytes are an address", e);
+            throw new IllegalStateException("invalid IPv4 address", e);
         }
     }
 

@@ -5,7 +5,7 @@ public enum RaftFault {
     /** The leader is killed, and restarted after the takeover. */
     KILL_LEADER("kill-leader", "leader killed (kill -9)", 3, Outcome.TAKEN_OVER),
     /** The leader is paused for three lease TTLs and until the takeover, and then resumed. */
-    PAUSE_LEADER("pause-leader", "leader stands still (SIGSTOP)", 3, Outcome.TAKEN_OVER),
+    PAUSE_LEADER("pause-leader", "leader paused (SIGSTOP)", 3, Outcome.TAKEN_OVER),
     /** A follower is killed. */
     KILL_FOLLOWER("kill-follower", "follower killed (kill -9)", 3, Outcome.KEPT),
     /** The leader is partitioned in both directions. */
@@ -13,7 +13,7 @@ public enum RaftFault {
     /** The leader's outgoing traffic is dropped. */
     CUT_LEADER_OUT("cut-leader-out", "leader cut off, cannot send", 3, Outcome.TAKEN_OVER),
     /** The leader's incoming traffic is dropped. */
-    CUT_LEADER_IN("cut-leader-in", "leader cut off, cannot hear", 3, Outcome.TAKEN_OVER),
+    CUT_LEADER_IN("cut-leader-in", "leader cut off, cannot receive", 3, Outcome.TAKEN_OVER),
     /** The leader and one follower in a group of five are killed together. */
     MINORITY("minority", "2 of 5 killed, with the leader", 5, Outcome.TAKEN_OVER),
     /** The leader and one follower in a group of three are killed together. No write may succeed until they return. */

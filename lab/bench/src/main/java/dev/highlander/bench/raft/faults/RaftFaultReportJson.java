@@ -31,7 +31,7 @@ public final class RaftFaultReportJson {
         try {
             return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
+            throw new IllegalStateException("cannot serialize the report as JSON", e);
         }
     }
 

@@ -40,7 +40,7 @@ public final class RaftFaultReportTable {
                 .formatted(isolations.isEmpty() ? "" : ", " + String.join("; ", isolations),
                         report.options().election().toMillis(), 2 * report.options().election().toMillis(),
                         report.options().seed()));
-        line("violations: of linearizability, one leader a term, one owner, kept writes; must be 0.");
+        line("violations (must be 0): of linearizability, one leader per term, one owner, or durability.");
         line("");
     }
 
@@ -81,10 +81,10 @@ public final class RaftFaultReportTable {
 
     private static String verdict(RaftFaultReport report) {
         return !report.isClean()
-                ? "A promise was BROKEN"
+                ? "A guarantee was VIOLATED"
                 : report.isComplete()
-                        ? "Every promise was kept"
-                        : "Every promise was kept where it was tried, which was not everywhere";
+                        ? "Every guarantee held"
+                        : "Every guarantee held, with some faults not run,";
     }
 
     private void cells(String... cells) {

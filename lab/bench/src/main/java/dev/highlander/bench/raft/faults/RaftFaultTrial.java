@@ -235,7 +235,7 @@ final class RaftFaultTrial {
             Waiting.pause(time, FLOW);
         }
         how = disk == null
-                ? "the process stood still in %d bursts of %d ms, as there is no disk that can be stopped: %s"
+                ? "the process was paused %d times for %d ms, because no disk can be frozen: %s"
                         .formatted(STALLS, SHORT_STALL.toMillis(), group.diskMissing())
                 : "ext4 in a file, frozen (fsfreeze) %d times for %d ms".formatted(STALLS, STALL.toMillis());
         return true;
@@ -263,7 +263,7 @@ final class RaftFaultTrial {
             Waiting.pause(time, BETWEEN);
         }
         if (done < TRANSFERS) {
-            how = "%d of %d transfers were answered as done".formatted(done, TRANSFERS);
+            how = "%d of %d transfers succeeded".formatted(done, TRANSFERS);
         }
         return true;
     }
@@ -271,7 +271,7 @@ final class RaftFaultTrial {
     private boolean scaled() throws ElectionException, IOException, InterruptedException {
         for (int count : SIZES) {
             if (!group.scale(count)) {
-                how = "it did not come to " + count + " that vote";
+                how = "the group did not reach " + count + " voters";
                 return false;
             }
             Waiting.pause(time, BETWEEN);
@@ -285,7 +285,7 @@ final class RaftFaultTrial {
         Waiting.pause(time, IMPERSONATED);
         boolean alone = group.unmask();
         if (!alone) {
-            how = "who has a certificate of another authority took part";
+            how = "a node with a certificate from an untrusted CA was accepted";
         }
         return alone;
     }

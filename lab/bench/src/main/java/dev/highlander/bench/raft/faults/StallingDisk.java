@@ -62,7 +62,7 @@ final class StallingDisk implements AutoCloseable {
             return disk;
         } catch (IOException e) {
             disk.close();
-            throw new NotAvailableException("no file system that can be stopped (" + e.getMessage() + ")");
+            throw new NotAvailableException("cannot create a freezable file system (" + e.getMessage() + ")");
         } catch (InterruptedException e) {
             disk.close();
             throw e;

@@ -39,6 +39,6 @@ public record ListedMembers(Path file, RaftMember first) implements Discovery {
     public Founding founding(String self, List<RaftMember> named) {
         return self.equals(first.id())
                 ? new Founding.Allowed(Set.of(self), List.of(first))
-                : new Founding.Denied(first.id() + " is to begin the group");
+                : new Founding.Denied(first.id() + " must bootstrap the group");
     }
 }

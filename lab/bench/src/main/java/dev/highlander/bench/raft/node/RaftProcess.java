@@ -277,7 +277,7 @@ public final class RaftProcess implements AutoCloseable {
         } catch (TimeoutException e) {
             throw new ElectionException(child + " does not answer" + child.lastWords(), e);
         } catch (ExecutionException e) {
-            throw new IllegalStateException("answers are never exceptions", e);
+            throw new IllegalStateException("a node's response failed unexpectedly", e);
         }
     }
 

@@ -137,7 +137,7 @@ public final class RaftProcesses implements AutoCloseable {
         RaftNodeOptions options = nodes.get(id);
         if (options == null || running.containsKey(id)) {
             throw new IllegalArgumentException("node " + id + ": expected one of " + nodes.keySet()
-                    + " that does not run; there run " + running.keySet());
+                    + " that is not running; running: " + running.keySet());
         }
         RaftProcess process = RaftProcess.start(options, how, time, _ -> {});
         running.put(id, process);
@@ -162,7 +162,7 @@ public final class RaftProcesses implements AutoCloseable {
     public RaftProcess node(String id) {
         RaftProcess process = running.get(id);
         if (process == null) {
-            throw new IllegalArgumentException("node " + id + " does not run; there run " + running.keySet());
+            throw new IllegalArgumentException("node " + id + " is not running; running: " + running.keySet());
         }
         return process;
     }
@@ -186,7 +186,7 @@ public final class RaftProcesses implements AutoCloseable {
         });
         if (!there) {
             throw new ElectionException(
-                    "no leader within " + PATIENCE.toSeconds() + " s whom all follow, or not all vote", null);
+                    "the nodes did not all become voters under one leader within " + PATIENCE.toSeconds() + " s", null);
         }
         return found.getFirst();
     }

@@ -71,7 +71,7 @@ final class Party implements AutoCloseable {
                             """
                             .formatted(lease.toSeconds(), url));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a text of our own that can't be read", e);
+            throw new IllegalStateException("the suite's ShardConfig is not valid JSON", e);
         }
     }
 
@@ -159,7 +159,7 @@ final class Party implements AutoCloseable {
                 }
             }
             if (time.since(begin).compareTo(PATIENCE) > 0) {
-                throw new ElectionException("waited for " + PATIENCE + " in vain until " + what + ": "
+                throw new ElectionException("timed out after " + PATIENCE + " waiting until " + what + ": "
                         + shards.stream().map(shard -> shard.getSpec().toString()).toList(), null);
             }
             Thread.sleep(LOOK);

@@ -118,7 +118,7 @@ final class Receiver implements AutoCloseable {
     private void work(String worker, String object, long version) throws InterruptedException {
         String other = working.putIfAbsent(object, worker);
         if (other != null && !paused.contains(other) && !paused.contains(worker)) {
-            count(true, false, List.of(object + " is in work by " + other + " and by " + worker));
+            count(true, false, List.of(object + " was processed concurrently by " + other + " and by " + worker));
         }
         Thread.sleep(Duration.ofMillis(WORK_MILLIS));
         working.remove(object, worker);

@@ -51,8 +51,8 @@ public record ShardFaultReport(List<Row> rows) {
         rows.stream().flatMap(row -> row.violations.stream().map(violation -> row.fault.id() + ": " + violation))
                 .limit(SHOWN).forEach(line -> text.append(line).append(System.lineSeparator()));
         text.append(isClean()
-                ? "No key was worked on by two at once, and none was forgotten."
-                : "A promise was BROKEN.");
+                ? "No key was processed by two workers at once, and no change was missed."
+                : "A guarantee was VIOLATED.");
         return text.append(System.lineSeparator()).toString();
     }
 
@@ -70,7 +70,7 @@ public record ShardFaultReport(List<Row> rows) {
         try {
             return json.writerWithDefaultPrettyPrinter().writeValueAsString(root);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
+            throw new IllegalStateException("cannot serialize the report as JSON", e);
         }
     }
 }

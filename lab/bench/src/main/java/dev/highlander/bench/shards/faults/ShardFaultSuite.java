@@ -103,7 +103,7 @@ public final class ShardFaultSuite {
             }
             Thread.sleep(LOOK);
         }
-        return open.stream().map(object -> object + " was changed and is not worked on").toList();
+        return open.stream().map(object -> object + " was changed but not processed").toList();
     }
 
     /** Injects a fault, and returns the number of workers afterwards. */
@@ -163,7 +163,7 @@ public final class ShardFaultSuite {
     private int killManager(Party party, Predicate<List<ShardInstance>> step)
             throws ElectionException, IOException, InterruptedException {
         String joined = join(party);
-        party.await("the step in which the manager is to die", step);
+        party.await("the move reaches the step for killing the manager", step);
         party.killManager();
         party.nextManager();
         party.awaitSettled(party.workers().size());

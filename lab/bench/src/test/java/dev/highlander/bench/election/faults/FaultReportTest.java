@@ -66,13 +66,13 @@ class FaultReportTest {
         assertThat(FaultReportTable.of(report).lines()).anySatisfy(line -> assertThat(line)
                 .startsWith("kill -9 of the owner").contains("redis 7", "1,234"))
                 .anySatisfy(line -> assertThat(line).contains("postgres", "not run: no postgres on the PATH"))
-                .anySatisfy(line -> assertThat(line).contains("Time to live 2000 ms", "seed 7"))
+                .anySatisfy(line -> assertThat(line).contains("TTL 2000 ms", "seed 7"))
                 .last().asString()
-                .isEqualTo("Every promise was kept where it was tried, which was not everywhere in 1 min 15 s.");
+                .isEqualTo("Every guarantee held, with some faults not run, in 1 min 15 s.");
         FaultReport broken = report(row(Fault.KILL, true, run(2, 0, 0, true, 5)));
         assertThat(broken.isClean()).isFalse();
         assertThat(FaultReportTable.of(broken)).contains("DOUBLE EFFECTS", "kill, redis 7: double effect: x",
-                "A promise was BROKEN");
+                "A guarantee was VIOLATED");
     }
 
     @Test

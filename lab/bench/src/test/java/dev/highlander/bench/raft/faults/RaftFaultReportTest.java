@@ -72,11 +72,11 @@ class RaftFaultReportTest {
                 .anySatisfy(line -> assertThat(line).contains("leader's disk stalls", "not run: no disk"))
                 .anySatisfy(line -> assertThat(line).contains("proxies, election time-outs 150 to 300 ms, seed 7"))
                 .last().asString()
-                .isEqualTo("Every promise was kept where it was tried, which was not everywhere in 1 min 15 s.");
+                .isEqualTo("Every guarantee held, with some faults not run, in 1 min 15 s.");
         RaftFaultReport broken = report(row(RaftFault.MAJORITY, run(1, 1, true, true, "a write is gone")));
         assertThat(broken.isClean()).isFalse();
         assertThat(RaftFaultReportTable.of(broken)).contains("VIOLATIONS", "majority: KEPT: a write is gone",
-                "A promise was BROKEN");
+                "A guarantee was VIOLATED");
     }
 
     @Test
