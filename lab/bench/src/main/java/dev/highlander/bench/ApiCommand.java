@@ -121,7 +121,7 @@ public final class ApiCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (scenario != null) {
             return run(
-                    new Arguments(spec).some("--scenario", List.of(scenario), List.of(Scenario.values()), Scenario::id)
+                    new Arguments(spec).choices("--scenario", List.of(scenario), List.of(Scenario.values()), Scenario::id)
                             .getFirst());
         }
         RunOptions options = options();
@@ -148,21 +148,21 @@ public final class ApiCommand implements Callable<Integer> {
         for (String option : List.of("--seconds", "--rounds", "--phases", "--server", "--kubeconfig", "--token", "--ca",
                 "--kubernetes", "--namespace")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                throw new Arguments(spec).wrong(
+                throw new Arguments(spec).usageError(
                         option + " does not apply to --scenario, which starts its own cluster; remove one of them");
             }
         }
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-api-", "the cluster's log is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-api-", "the cluster's log is", context -> {
             if (recordings != null) {
                 Files.createDirectories(recordings);
             }
             try {
-                ClusterReport report = chosen.run(flags("up"), quick, place.folder(), place.time(),
-                        InstantSource.system(), place.progress());
+                ClusterReport report = chosen.run(flags("up"), quick, context.folder(), context.time(),
+                        InstantSource.system(), context.progress());
                 return new ReportedRun.Outcome(new ReportedRun.Report(report.table(), report::json), 0);
             } catch (LoadException e) {
-                place.progress().accept("highlander: " + e.getMessage());
+                context.progress().accept("highlander: " + e.getMessage());
                 return new ReportedRun.Outcome(new ReportedRun.Report("", () -> "{}"), 1);
             }
         });
@@ -184,10 +184,10 @@ public final class ApiCommand implements Callable<Integer> {
         arguments.within("--seconds", longest, 1, 600);
         arguments.within("--rounds", turns, 1, 100);
         if (!namespace.matches("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")) {
-            throw arguments.wrong("--namespace " + namespace + ": expected a namespace's name, for example bench");
+            throw arguments.usageError("--namespace " + namespace + ": expected a namespace's name, for example bench");
         }
         out.check(spec);
-        return RunOptions.of(arguments.some("--phases", phases, List.of(Phase.values()), Phase::id), turns,
+        return RunOptions.of(arguments.choices("--phases", phases, List.of(Phase.values()), Phase::id), turns,
                 Duration.ofSeconds(Math.max(LEAST_WARM_UP, WARM_UP_ROUNDS * longest)),
                 Duration.ofSeconds(longest), namespace);
     }
@@ -196,20 +196,20 @@ public final class ApiCommand implements Callable<Integer> {
         Arguments arguments = new Arguments(spec);
         if (server == null) {
             if (kubeconfig != null || token != null || authority != null) {
-                throw arguments.wrong(
+                throw arguments.usageError(
                         "--kubeconfig, --token and --ca are credentials for an external server; name it with --server URL");
             }
             return whole ? new ServerUnderTest.Whole(flags("up")) : new ServerUnderTest.Ours(flags("ours"));
         }
         if (whole) {
-            throw arguments.wrong("--whole starts a server, and --server names an existing one; give one of them");
+            throw arguments.usageError("--whole starts a server, and --server names an existing one; give one of them");
         }
         if ((kubeconfig == null) == (token == null) || (authority != null && token == null)) {
-            throw arguments.wrong("--server " + server
+            throw arguments.usageError("--server " + server
                     + ": expected --kubeconfig FILE, or --token FILE and perhaps --ca FILE with it");
         }
         if (!"https".equals(server.getScheme()) || server.getHost() == null) {
-            throw arguments.wrong("--server " + server + ": expected https://HOST:PORT");
+            throw arguments.usageError("--server " + server + ": expected https://HOST:PORT");
         }
         Stream.of(kubeconfig, token, authority).forEach(this::checkReadable);
         return new ServerUnderTest.External("other", kubeconfig != null
@@ -226,7 +226,7 @@ public final class ApiCommand implements Callable<Integer> {
 
     private void checkReadable(@Nullable Path file) {
         if (file != null && !Files.isReadable(file)) {
-            throw new Arguments(spec).wrong(file + ": there is no such file, or it can't be read");
+            throw new Arguments(spec).usageError(file + ": there is no such file, or it can't be read");
         }
     }
 

@@ -15,7 +15,7 @@ record Arguments(CommandSpec command) {
     private static final Duration LONGEST_TTL = Duration.ofMinutes(1);
 
     /** Creates a usage error. */
-    ParameterException wrong(String message) {
+    ParameterException usageError(String message) {
         return new ParameterException(command.commandLine(), message);
     }
 
@@ -26,7 +26,7 @@ record Arguments(CommandSpec command) {
      */
     int within(String option, int number, int least, int most) {
         if (number < least || number > most) {
-            throw wrong(option + " " + number + ": expected " + least + " to " + most);
+            throw usageError(option + " " + number + ": expected " + least + " to " + most);
         }
         return number;
     }
@@ -39,7 +39,7 @@ record Arguments(CommandSpec command) {
     Duration timeToLive(String option, double seconds) {
         Duration life = Duration.ofNanos((long) (seconds * 1e9));
         if (life.compareTo(ElectorConfig.SHORTEST_TTL) < 0 || life.compareTo(LONGEST_TTL) > 0) {
-            throw wrong(option + " " + seconds + ": expected 0.5 to 60 seconds");
+            throw usageError(option + " " + seconds + ": expected 0.5 to 60 seconds");
         }
         return life;
     }
@@ -51,14 +51,14 @@ record Arguments(CommandSpec command) {
      * @param id returns a choice's name
      * @throws ParameterException if a name is unknown
      */
-    <T> List<T> some(String option, @Nullable List<String> words, List<T> all, Function<T, String> id) {
+    <T> List<T> choices(String option, @Nullable List<String> words, List<T> all, Function<T, String> id) {
         return words == null ? all : words.stream().map(word -> one(option, word, all, id)).toList();
     }
 
     private <T> T one(String option, String word, List<T> all, Function<T, String> id) {
         String plain = word.strip().toLowerCase(Locale.ROOT);
         return all.stream().filter(each -> id.apply(each).equals(plain)).findFirst()
-                .orElseThrow(() -> wrong(option + " " + word + ": expected some of "
+                .orElseThrow(() -> usageError(option + " " + word + ": expected some of "
                         + all.stream().map(id).collect(Collectors.joining(", "))));
     }
 }

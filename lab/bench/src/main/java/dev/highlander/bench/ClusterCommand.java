@@ -82,22 +82,22 @@ public final class ClusterCommand implements Callable<Integer> {
             return growth(sizes(growth));
         }
         if (svg != null) {
-            throw new Arguments(spec).wrong("--svg " + svg + ": only --growth has a plot; add --growth");
+            throw new Arguments(spec).usageError("--svg " + svg + ": only --growth has a plot; add --growth");
         }
         ClusterOptions options = new ClusterOptions(number("--nodes", nodes, 1000, 1), number("--pods", pods, 5000, 1),
                 number("--replicas", replicas, 1000, 0), number("--total", total, 10_000, 1), flags());
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "the cluster's log is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "the cluster's log is", context -> {
             if (recordings != null) {
                 Files.createDirectories(recordings);
             }
-            ClusterRun run = new ClusterRun(options, place.folder(), place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report()));
+            ClusterRun run = new ClusterRun(options, context.folder(), context.time(), InstantSource.system(),
+                    context.progress());
+            context.soFar().accept(() -> report(run.report()));
             try {
                 return new ReportedRun.Outcome(report(run.run()), 0);
             } catch (LoadException e) {
-                place.progress().accept("highlander: " + e.getMessage());
+                context.progress().accept("highlander: " + e.getMessage());
                 return new ReportedRun.Outcome(report(run.report()), 1);
             }
         });
@@ -106,26 +106,26 @@ public final class ClusterCommand implements Callable<Integer> {
     private int growth(List<Integer> sizes) throws InterruptedException {
         Arguments arguments = new Arguments(spec);
         if (nodes != null || pods != null || replicas != null || total != null) {
-            throw arguments.wrong("--growth sets the sizes itself; remove --nodes, --pods, --replicas and --total");
+            throw arguments.usageError("--growth sets the sizes itself; remove --nodes, --pods, --replicas and --total");
         }
         if (svg != null && !ResultFile.isWritable(svg)) {
-            throw arguments.wrong("--svg " + svg + ": expected a file in a directory that exists");
+            throw arguments.usageError("--svg " + svg + ": expected a file in a directory that exists");
         }
         if (!Files.isDirectory(Path.of("/proc/self/task"))) {
-            throw arguments.wrong("--growth needs Linux, where it reads the CPU time of threads");
+            throw arguments.usageError("--growth needs Linux, where it reads the CPU time of threads");
         }
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "the clusters' logs are", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "the clusters' logs are", context -> {
             if (recordings != null) {
                 Files.createDirectories(recordings);
             }
-            GrowthRun run = new GrowthRun(sizes, flags(), place.folder(), place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report().figures()));
+            GrowthRun run = new GrowthRun(sizes, flags(), context.folder(), context.time(), InstantSource.system(),
+                    context.progress());
+            context.soFar().accept(() -> report(run.report().figures()));
             try {
                 run.run();
             } catch (LoadException e) {
-                place.progress().accept("highlander: " + e.getMessage());
+                context.progress().accept("highlander: " + e.getMessage());
                 return new ReportedRun.Outcome(report(run.report().figures()), 1);
             }
             if (svg != null) {
@@ -141,7 +141,7 @@ public final class ClusterCommand implements Callable<Integer> {
         int step = divisor * GrowthRun.NODES_PER_NAMESPACE;
         for (int size : given) {
             if (arguments.within("--growth", size, divisor * GrowthRun.MIN_NODES, MAX_NODES) % step != 0) {
-                throw arguments.wrong("--growth " + size + ": expected a multiple of " + step);
+                throw arguments.usageError("--growth " + size + ": expected a multiple of " + step);
             }
         }
         return given.stream().map(size -> size / divisor).distinct().sorted().toList();

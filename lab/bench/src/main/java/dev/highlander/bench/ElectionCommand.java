@@ -85,7 +85,7 @@ public final class ElectionCommand implements Callable<Integer> {
     long seed;
 
     @Mixin
-    GivenStores given = new GivenStores();
+    ExternalStores given = new ExternalStores();
 
     @Mixin
     PeerJars peers = new PeerJars();
@@ -104,10 +104,10 @@ public final class ElectionCommand implements Callable<Integer> {
         List<SpeedStore> chosen = stores(arguments);
         Path libraries = peers.find(arguments);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-election-", "the logs are", place -> {
-            SpeedRun run = new SpeedRun(options, libraries, place.folder(), place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report()));
+        return new ReportedRun(spec, out).call("highlander-bench-election-", "the logs are", context -> {
+            SpeedRun run = new SpeedRun(options, libraries, context.folder(), context.time(), InstantSource.system(),
+                    context.progress());
+            context.soFar().accept(() -> report(run.report()));
             SpeedReport report = run.run(chosen);
             return new ReportedRun.Outcome(report(report), report.hasFailed() ? 1 : 0);
         });
@@ -121,7 +121,7 @@ public final class ElectionCommand implements Callable<Integer> {
         List<Integer> held = ownerships == null ? quick ? List.of(1, 100) : List.of(1, 100, MOST) : ownerships;
         held.forEach(count -> arguments.within("--ownerships", count, 1, MOST_OWNERSHIPS));
         return new SpeedOptions(
-                arguments.some("--parts", parts, List.of(Part.values()), Part::id),
+                arguments.choices("--parts", parts, List.of(Part.values()), Part::id),
                 number(arguments, "--operations", operations, 500, 100, MOST_OPERATIONS),
                 number(arguments, "--hand-overs", handOvers, 60, 5, MOST),
                 number(arguments, "--runs", runs, 9, 2, MOST), held,
@@ -135,7 +135,7 @@ public final class ElectionCommand implements Callable<Integer> {
     }
 
     private List<SpeedStore> stores(Arguments arguments) {
-        List<String> names = arguments.some("--store", stores, ALL_STORES, name -> name).stream().distinct().toList();
+        List<String> names = arguments.choices("--store", stores, ALL_STORES, name -> name).stream().distinct().toList();
         given.checkAmong(names, arguments);
         return names.stream().map(name -> StoreKind.of(name)
                 .map(kind -> new SpeedStore(kind, kind.at(given.address(kind, arguments)))).orElse(SpeedStore.MEMORY))

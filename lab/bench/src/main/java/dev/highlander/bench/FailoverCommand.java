@@ -86,9 +86,9 @@ public final class FailoverCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         FailoverOptions options = options();
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-failover-", "the heartbeats and logs are", place -> {
-            FailoverRun run = new FailoverRun(options, place.folder(), place.time(), place.progress());
-            place.soFar().accept(() -> report(run.report()));
+        return new ReportedRun(spec, out).call("highlander-bench-failover-", "the heartbeats and logs are", context -> {
+            FailoverRun run = new FailoverRun(options, context.folder(), context.time(), context.progress());
+            context.soFar().accept(() -> report(run.report()));
             try {
                 if (kubernetes == null) {
                     run.onUp();
@@ -101,7 +101,7 @@ public final class FailoverCommand implements Callable<Integer> {
                 }
                 return new ReportedRun.Outcome(report(run.report()), run.report().passed() ? 0 : 1);
             } catch (ElectionException | IOException e) {
-                place.progress().accept("highlander: " + e.getMessage());
+                context.progress().accept("highlander: " + e.getMessage());
                 return new ReportedRun.Outcome(report(run.report()), 1);
             }
         });
@@ -116,23 +116,23 @@ public final class FailoverCommand implements Callable<Integer> {
                         quick ? List.of() : List.of(Extra.PLAIN, Extra.LOCK)),
                 programs == null
                         ? List.of(Program.HEARTBEAT)
-                        : arguments.some("--programs", programs, List.of(Program.values()), Program::id),
+                        : arguments.choices("--programs", programs, List.of(Program.values()), Program::id),
                 arguments.within("--workloads", workloads != null ? workloads : quick ? 1 : 10, 1, 100),
                 arguments.within("--rounds", rounds != null ? rounds : quick ? 1 : 2, 1, 1000),
                 Duration.ofSeconds(arguments.within("--lease", lease, 3, 60)),
                 Duration.ofMinutes(arguments.within("--steady", steady, 0, 10_000)),
                 Duration.ofSeconds(arguments.within("--outage", outage, 1, 800)));
         if (options.extras().contains(Extra.REDIS) && kubernetes == null) {
-            throw arguments.wrong("--with redis needs a real partition; run it with scripts/failover");
+            throw arguments.usageError("--with redis needs a real partition; run it with scripts/failover");
         }
         if (options.programs().stream().anyMatch(Program::isHostile) && kubernetes == null) {
-            throw arguments.wrong("--programs: the hostile ones need real containers; run them with scripts/failover");
+            throw arguments.usageError("--programs: the hostile ones need real containers; run them with scripts/failover");
         }
         if (svg != null && !ResultFile.isWritable(svg)) {
-            throw arguments.wrong("--svg " + svg + ": expected a file in a directory that exists");
+            throw arguments.usageError("--svg " + svg + ": expected a file in a directory that exists");
         }
         if (!Files.isReadable(Path.of("/proc/uptime"))) {
-            throw arguments.wrong("bench failover needs Linux, as the guard does");
+            throw arguments.usageError("bench failover needs Linux, as the guard does");
         }
         return options;
     }
@@ -142,7 +142,7 @@ public final class FailoverCommand implements Callable<Integer> {
         if (words == null) {
             return usual;
         }
-        return words.equals(List.of("none")) ? List.of() : new Arguments(spec).some(option, words, all, id);
+        return words.equals(List.of("none")) ? List.of() : new Arguments(spec).choices(option, words, all, id);
     }
 
     private static ReportedRun.Report report(FailoverReport report) {

@@ -60,7 +60,7 @@ public final class FaultsCommand implements Callable<Integer> {
     boolean withoutFence;
 
     @Mixin
-    GivenStores given = new GivenStores();
+    ExternalStores given = new ExternalStores();
 
     @Mixin
     ResultFile out = new ResultFile();
@@ -76,9 +76,9 @@ public final class FaultsCommand implements Callable<Integer> {
         List<StoreUnderTest> chosen = stores(arguments);
         out.check(spec);
         return new ReportedRun(spec, out).call("highlander-bench-faults-", "the logs are",
-                place -> {
-                    FaultReport report = new FaultSuite(options, place.folder(), place.time(), InstantSource.system(),
-                            place.progress()).run(chosen);
+                context -> {
+                    FaultReport report = new FaultSuite(options, context.folder(), context.time(), InstantSource.system(),
+                            context.progress()).run(chosen);
                     return new ReportedRun.Outcome(
                             new ReportedRun.Report(FaultReportTable.of(report), () -> FaultReportJson.of(report)),
                             !report.isClean() ? 1 : report.isComplete() ? 0 : INCOMPLETE);
@@ -86,13 +86,13 @@ public final class FaultsCommand implements Callable<Integer> {
     }
 
     private FaultOptions options(Arguments arguments) {
-        return new FaultOptions(arguments.some("--faults", faults, List.of(Fault.values()), Fault::id),
+        return new FaultOptions(arguments.choices("--faults", faults, List.of(Fault.values()), Fault::id),
                 arguments.within("--runs", runs, 1, MOST_RUNS), arguments.timeToLive("--ttl", ttl), !withoutFence,
                 seed);
     }
 
     private List<StoreUnderTest> stores(Arguments arguments) {
-        List<StoreKind> kinds = arguments.some("--store", stores, List.of(StoreKind.values()), StoreKind::id);
+        List<StoreKind> kinds = arguments.choices("--store", stores, List.of(StoreKind.values()), StoreKind::id);
         given.checkAmong(kinds.stream().map(StoreKind::id).toList(), arguments);
         return kinds.stream().map(kind -> kind.at(given.address(kind, arguments))).toList();
     }

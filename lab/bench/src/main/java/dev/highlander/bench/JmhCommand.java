@@ -98,10 +98,10 @@ public final class JmhCommand implements Callable<Integer> {
         for (String expression : benchmarks) {
             try {
                 if (MicroBenchmarks.matching(List.of(expression)).isEmpty()) {
-                    throw wrong(expression + ": there is no such benchmark; --list shows them all");
+                    throw usageError(expression + ": there is no such benchmark; --list shows them all");
                 }
             } catch (PatternSyntaxException e) {
-                throw wrong(expression + ": expected a regular expression, found: " + e.getDescription());
+                throw usageError(expression + ": expected a regular expression, found: " + e.getDescription());
             }
         }
         return MicroBenchmarks.matching(benchmarks);
@@ -110,7 +110,7 @@ public final class JmhCommand implements Callable<Integer> {
     private RunPlan plan() {
         for (String profiler : profilers) {
             if (!PROFILERS.contains(profiler)) {
-                throw wrong("--prof " + profiler + ": expected some of " + String.join(", ", PROFILERS));
+                throw usageError("--prof " + profiler + ": expected some of " + String.join(", ", PROFILERS));
             }
         }
         out.check(spec);
@@ -122,7 +122,7 @@ public final class JmhCommand implements Callable<Integer> {
     private int number(String option, @Nullable Integer given, int usual, int whenQuick, int least) {
         int number = given != null ? given : quick ? whenQuick : usual;
         if (number < least || number > 100) {
-            throw wrong(option + " " + number + ": expected " + least + " to 100");
+            throw usageError(option + " " + number + ": expected " + least + " to 100");
         }
         return number;
     }
@@ -135,7 +135,7 @@ public final class JmhCommand implements Callable<Integer> {
                         ? Duration.ofSeconds(Long.parseLong(read.group(1)))
                         : Duration.ofMillis(Long.parseLong(read.group(1)));
         if (round.compareTo(SHORTEST) < 0 || round.compareTo(LONGEST) > 0) {
-            throw wrong("--time " + time + ": expected 1ms to 600s, for example 500ms or 2s");
+            throw usageError("--time " + time + ": expected 1ms to 600s, for example 500ms or 2s");
         }
         return round;
     }
@@ -160,7 +160,7 @@ public final class JmhCommand implements Callable<Integer> {
         }, true, StandardCharsets.UTF_8);
     }
 
-    private ParameterException wrong(String message) {
+    private ParameterException usageError(String message) {
         return new ParameterException(spec.commandLine(), message);
     }
 }

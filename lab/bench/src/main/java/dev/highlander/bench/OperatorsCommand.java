@@ -61,14 +61,14 @@ public final class OperatorsCommand implements Callable<Integer> {
         out.check(spec);
         OperatorsOptions options = new OperatorsOptions(arrangements, Duration.ofSeconds(span), objects, rate,
                 JvmFlags.inherited(true));
-        return new ReportedRun(spec, out).call("highlander-bench-operators-", "the logs are", place -> {
-            OperatorsRun run = new OperatorsRun(options, place.folder(), place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report()));
+        return new ReportedRun(spec, out).call("highlander-bench-operators-", "the logs are", context -> {
+            OperatorsRun run = new OperatorsRun(options, context.folder(), context.time(), InstantSource.system(),
+                    context.progress());
+            context.soFar().accept(() -> report(run.report()));
             try {
                 return new ReportedRun.Outcome(report(run.run()), 0);
             } catch (LoadException e) {
-                place.progress().accept("highlander: " + e.getMessage());
+                context.progress().accept("highlander: " + e.getMessage());
                 return new ReportedRun.Outcome(report(run.report()), 1);
             }
         });

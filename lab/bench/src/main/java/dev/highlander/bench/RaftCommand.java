@@ -85,10 +85,10 @@ public final class RaftCommand implements Callable<Integer> {
         RaftBenchOptions options = options(arguments);
         Path libraries = peers.find(arguments);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-raft-logs-", "the logs are", place -> {
-            RaftRun run = new RaftRun(options, libraries, place.folder(), place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report()));
+        return new ReportedRun(spec, out).call("highlander-bench-raft-logs-", "the logs are", context -> {
+            RaftRun run = new RaftRun(options, libraries, context.folder(), context.time(), InstantSource.system(),
+                    context.progress());
+            context.soFar().accept(() -> report(run.report()));
             RaftReport report = run.run();
             return new ReportedRun.Outcome(report(report), report.hasFailed() ? 1 : 0);
         });
@@ -102,7 +102,7 @@ public final class RaftCommand implements Callable<Integer> {
         clients.forEach(count -> arguments.within("--clients", count, 1, MOST));
         arguments.within("--value-bytes", valueBytes, 1, LONGEST_VALUE);
         return new RaftBenchOptions(
-                arguments.some("--phases", phases, List.of(RaftPhase.values()), RaftPhase::id),
+                arguments.choices("--phases", phases, List.of(RaftPhase.values()), RaftPhase::id),
                 number(arguments, "--runs", runs, 20, 3, MOST),
                 number(arguments, "--transfers", transfers, 20, 5, MOST),
                 Duration.ofSeconds(number(arguments, "--idle", idle, 20, 10, LONGEST_SECONDS)),

@@ -83,9 +83,9 @@ public final class RaftFaultsCommand implements Callable<Integer> {
         RaftFaultOptions options = options(arguments);
         out.check(spec);
         return new ReportedRun(spec, out).call("highlander-bench-raft-faults-", "the histories and logs are",
-                place -> {
-                    RaftFaultReport report = new RaftFaultSuite(options, place.folder(), place.time(),
-                            InstantSource.system(), place.progress()).run();
+                context -> {
+                    RaftFaultReport report = new RaftFaultSuite(options, context.folder(), context.time(),
+                            InstantSource.system(), context.progress()).run();
                     return new ReportedRun.Outcome(
                             new ReportedRun.Report(RaftFaultReportTable.of(report),
                                     () -> RaftFaultReportJson.of(report)),
@@ -98,7 +98,7 @@ public final class RaftFaultsCommand implements Callable<Integer> {
         try {
             violations = HistoryCheck.of(HistoryLines.parse(Files.readAllLines(file)));
         } catch (IOException | IllegalArgumentException e) {
-            throw arguments.wrong("--check " + file + ": expected a history that can be read: " + e.getMessage());
+            throw arguments.usageError("--check " + file + ": expected a history that can be read: " + e.getMessage());
         }
         PrintWriter printer = spec.commandLine().getOut();
         violations.forEach(printer::println);
@@ -110,13 +110,13 @@ public final class RaftFaultsCommand implements Callable<Integer> {
     private RaftFaultOptions options(Arguments arguments) {
         arguments.within("--runs", runs, 1, MOST_RUNS);
         Isolation how = Isolation.of(isolation.strip().toLowerCase(Locale.ROOT)).orElseThrow(
-                () -> arguments.wrong("--isolation " + isolation + ": expected namespaces, proxy or auto"));
+                () -> arguments.usageError("--isolation " + isolation + ": expected namespaces, proxy or auto"));
         try {
             return new RaftFaultOptions(
-                    arguments.some("--faults", faults, List.of(RaftFault.values()), RaftFault::id), runs, how,
+                    arguments.choices("--faults", faults, List.of(RaftFault.values()), RaftFault::id), runs, how,
                     Duration.ofMillis(election), seed);
         } catch (IllegalArgumentException e) {
-            throw arguments.wrong("--election " + election + ": expected 50 to 10000");
+            throw arguments.usageError("--election " + election + ": expected 50 to 10000");
         }
     }
 }

@@ -53,11 +53,11 @@ final class ReportedRun {
      * @param progress receives progress messages
      * @param soFar registers the partial report to print on interruption
      */
-    record Place(Path folder, TimeSource time, Consumer<String> progress, Consumer<Supplier<Report>> soFar) {}
+    record Context(Path folder, TimeSource time, Consumer<String> progress, Consumer<Supplier<Report>> soFar) {}
 
     /** The body of a benchmark. */
     interface Work {
-        Outcome run(Place place) throws ElectionException, IOException, InterruptedException;
+        Outcome run(Context context) throws ElectionException, IOException, InterruptedException;
     }
 
     /**
@@ -70,7 +70,7 @@ final class ReportedRun {
     int call(String name, String logs, Work work) throws InterruptedException {
         AtExit.@Nullable Pending[] interrupted = new AtExit.Pending[1];
         try (SystemTime time = new SystemTime("bench-timer"); TemporaryFolder folder = TemporaryFolder.make(name)) {
-            Outcome outcome = work.run(new Place(folder.path(), time, this::progress,
+            Outcome outcome = work.run(new Context(folder.path(), time, this::progress,
                     soFar -> interrupted[0] = AtExit.add(() -> printInterrupted(soFar))));
             if ((outcome.code() != 0 && AtExit.awaitEnding()) || !cancel(interrupted[0])) {
                 // The shutdown hook prints the partial report.

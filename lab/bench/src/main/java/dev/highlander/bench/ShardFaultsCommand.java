@@ -59,14 +59,14 @@ public final class ShardFaultsCommand implements Callable<Integer> {
         require(changes >= 1 && changes <= MOST_CHANGES,
                 "--changes " + changes + ": expected 1 to " + MOST_CHANGES);
         ShardFaultOptions options = new ShardFaultOptions(
-                new Arguments(spec).some("--faults", faults, List.of(ShardFault.values()), ShardFault::id), workers,
+                new Arguments(spec).choices("--faults", faults, List.of(ShardFault.values()), ShardFault::id), workers,
                 Duration.ofSeconds(lease), objects,
                 changes);
         out.check(spec);
         return new ReportedRun(spec, out).call("highlander-bench-shard-faults-", "the logs are",
-                place -> {
-                    ShardFaultReport report = new ShardFaultSuite(options, place.folder(), place.time(),
-                            place.progress()).run();
+                context -> {
+                    ShardFaultReport report = new ShardFaultSuite(options, context.folder(), context.time(),
+                            context.progress()).run();
                     return new ReportedRun.Outcome(new ReportedRun.Report(report.table(), report::json),
                             report.isClean() ? 0 : 1);
                 });
@@ -74,7 +74,7 @@ public final class ShardFaultsCommand implements Callable<Integer> {
 
     private void require(boolean right, String message) {
         if (!right) {
-            throw new Arguments(spec).wrong(message);
+            throw new Arguments(spec).usageError(message);
         }
     }
 }

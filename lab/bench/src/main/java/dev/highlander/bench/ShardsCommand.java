@@ -52,14 +52,14 @@ public final class ShardsCommand implements Callable<Integer> {
         int manyWorkers = number("--workers", workers, WORKERS, 2, WORKERS);
         int manyKeys = number("--keys", keys, KEYS, 100, MOST_KEYS);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-shards-", "the run's files are", place -> {
-            ShardsRun run = new ShardsRun(manyWorkers, manyKeys, place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report()));
+        return new ReportedRun(spec, out).call("highlander-bench-shards-", "the run's files are", context -> {
+            ShardsRun run = new ShardsRun(manyWorkers, manyKeys, context.time(), InstantSource.system(),
+                    context.progress());
+            context.soFar().accept(() -> report(run.report()));
             try {
                 return new ReportedRun.Outcome(report(run.run()), 0);
             } catch (TrialException e) {
-                place.progress().accept("highlander: " + e.getMessage());
+                context.progress().accept("highlander: " + e.getMessage());
                 return new ReportedRun.Outcome(report(run.report()), 1);
             }
         });

@@ -50,9 +50,9 @@ public final class SoakCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         SoakRun.Options options = options();
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-soak-", "the heartbeats and logs are", place -> {
-            SoakRun run = new SoakRun(options, place.folder(), place.time(), InstantSource.system(), place.progress());
-            place.soFar().accept(() -> new ReportedRun.Report(run.report(), run::json));
+        return new ReportedRun(spec, out).call("highlander-bench-soak-", "the heartbeats and logs are", context -> {
+            SoakRun run = new SoakRun(options, context.folder(), context.time(), InstantSource.system(), context.progress());
+            context.soFar().accept(() -> new ReportedRun.Report(run.report(), run::json));
             run.run();
             return new ReportedRun.Outcome(new ReportedRun.Report(run.report(), run::json), run.passed() ? 0 : 1);
         });
@@ -62,14 +62,14 @@ public final class SoakCommand implements Callable<Integer> {
         Arguments arguments = new Arguments(spec);
         Duration length = Duration.ofMinutes(arguments.within("--minutes", minutes, 1, 10_000));
         if (kubernetes == null) {
-            throw arguments.wrong("bench soak needs a real Kubernetes; run it with scripts/soak");
+            throw arguments.usageError("bench soak needs a real Kubernetes; run it with scripts/soak");
         }
         Path home = Path.of(System.getProperty("highlander.home", ".")).toAbsolutePath();
         Path file = timeline != null
                 ? timeline
                 : Files.createDirectories(home.resolve("target")).resolve("soak-timeline.txt");
         if (!ResultFile.isWritable(file)) {
-            throw arguments.wrong("--timeline " + file + ": expected a file in a directory that exists");
+            throw arguments.usageError("--timeline " + file + ": expected a file in a directory that exists");
         }
         return new SoakRun.Options(home, kubernetes, length,
                 seed != null ? seed : RandomGenerator.getDefault().nextLong(1_000_000), file);

@@ -46,7 +46,7 @@ public final class StoreCommand implements Callable<Integer> {
     int valueBytes;
 
     @Mixin
-    GivenStores given = new GivenStores();
+    ExternalStores given = new ExternalStores();
 
     @Mixin
     PeerJars peers = new PeerJars();
@@ -67,7 +67,7 @@ public final class StoreCommand implements Callable<Integer> {
         arguments.within("--seconds", length, 1, LONGEST_SECONDS);
         arguments.within("--value-bytes", valueBytes, 1, LONGEST_VALUE);
         if (given.has(StoreKind.KUBERNETES)) {
-            throw arguments.wrong("--kubeconfig: this benchmark does not use a cluster; expected --database-url or --redis-uri");
+            throw arguments.usageError("--kubeconfig: this benchmark does not use a cluster; expected --database-url or --redis-uri");
         }
         StoreBenchOptions options = new StoreBenchOptions(Duration.ofSeconds(length), chosen, valueBytes);
         Path libraries = peers.find(arguments);
@@ -75,10 +75,10 @@ public final class StoreCommand implements Callable<Integer> {
         StoreAddress redis = given.address(StoreKind.REDIS, arguments);
         out.check(spec);
         return new ReportedRun(spec, out).call("highlander-bench-store-logs-", "the logs are",
-                place -> {
-                    StoreRun run = new StoreRun(options, database, redis, libraries, place.folder(), place.time(),
-                            InstantSource.system(), place.progress());
-                    place.soFar().accept(() -> report(run.report()));
+                context -> {
+                    StoreRun run = new StoreRun(options, database, redis, libraries, context.folder(), context.time(),
+                            InstantSource.system(), context.progress());
+                    context.soFar().accept(() -> report(run.report()));
                     StoreReport report = run.run();
                     return new ReportedRun.Outcome(report(report), report.hasFailed() ? 1 : 0);
                 });

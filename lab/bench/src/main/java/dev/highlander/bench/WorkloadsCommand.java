@@ -64,30 +64,30 @@ public final class WorkloadsCommand implements Callable<Integer> {
         int workloads = new Arguments(spec).within("--count", count != null ? count : quick ? usual / 10 : usual, 1,
                 MOST);
         out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-workloads-", "the cluster's log is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-workloads-", "the cluster's log is", context -> {
             Supplier<ClusterReport> soFar;
             Measurement measurement;
             if (nodeLoss) {
-                NodeLossRun run = new NodeLossRun(workloads, JvmFlags.inherited(false), place.folder(), place.time(),
-                        InstantSource.system(), place.progress());
+                NodeLossRun run = new NodeLossRun(workloads, JvmFlags.inherited(false), context.folder(), context.time(),
+                        InstantSource.system(), context.progress());
                 soFar = run::report;
                 measurement = run::run;
             } else if (witness) {
-                WitnessRun run = new WitnessRun(workloads, JvmFlags.inherited(false), place.folder(), place.time(),
-                        InstantSource.system(), place.progress());
+                WitnessRun run = new WitnessRun(workloads, JvmFlags.inherited(false), context.folder(), context.time(),
+                        InstantSource.system(), context.progress());
                 soFar = run::report;
                 measurement = run::run;
             } else {
-                WorkloadsRun run = new WorkloadsRun(workloads, JvmFlags.inherited(false), place.folder(), place.time(),
-                        InstantSource.system(), place.progress());
+                WorkloadsRun run = new WorkloadsRun(workloads, JvmFlags.inherited(false), context.folder(), context.time(),
+                        InstantSource.system(), context.progress());
                 soFar = run::report;
                 measurement = run::run;
             }
-            place.soFar().accept(() -> report(soFar.get()));
+            context.soFar().accept(() -> report(soFar.get()));
             try {
                 return new ReportedRun.Outcome(report(measurement.run()), 0);
             } catch (LoadException e) {
-                place.progress().accept("highlander: " + e.getMessage());
+                context.progress().accept("highlander: " + e.getMessage());
                 return new ReportedRun.Outcome(report(soFar.get()), 1);
             }
         });

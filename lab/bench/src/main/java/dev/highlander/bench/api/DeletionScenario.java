@@ -1,6 +1,6 @@
 package dev.highlander.bench.api;
 
-import static dev.highlander.bench.api.Shape.ascii;
+import static dev.highlander.bench.api.ObjectTemplate.ascii;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.highlander.bench.cluster.ClusterReport.Row;
@@ -37,14 +37,14 @@ final class DeletionScenario {
     private final Target doomed;
     private final int objects;
     private final Consumer<String> progress;
-    private final Population created;
+    private final ObjectSet created;
 
     DeletionScenario(Target target, int divisor, Consumer<String> progress) {
         this.target = target;
         this.doomed = new Target(target.endpoint(), "doomed", target.time(), target.processorTime());
         this.objects = OBJECTS / divisor;
         this.progress = progress;
-        this.created = new Population(target, Shape.CONFIG_MAP, "create-");
+        this.created = new ObjectSet(target, ObjectTemplate.CONFIG_MAP, "create-");
     }
 
     List<Row> run() throws LoadException, IOException, InterruptedException {
@@ -98,17 +98,17 @@ final class DeletionScenario {
         List<String> references = new ArrayList<>();
         for (int i = 0; i < OWNERS; i++) {
             Target.Reply owner = doomed.demand(BodySink.NOTHING, "POST", doomed.collection("configmaps"),
-                    Shape.CONFIG_MAP.before(), ascii("a-owner-" + i), Shape.CONFIG_MAP.after());
+                    ObjectTemplate.CONFIG_MAP.before(), ascii("a-owner-" + i), ObjectTemplate.CONFIG_MAP.after());
             references.add("""
                     ,"ownerReferences":[{"apiVersion":"v1","kind":"ConfigMap","name":"a-owner-%d","uid":"%s"}]"""
                     .formatted(i, JSON.readTree(owner.start()).at("/metadata/uid").asText()));
         }
-        new Population(doomed, Shape.CONFIG_MAP, "settings-").grow(objects / 2 - OWNERS);
-        Population.createVaried(doomed, "secrets", objects * 3 / 8, i -> """
+        new ObjectSet(doomed, ObjectTemplate.CONFIG_MAP, "settings-").grow(objects / 2 - OWNERS);
+        ObjectSet.createVaried(doomed, "secrets", objects * 3 / 8, i -> """
                 {"apiVersion":"v1","kind":"Secret","metadata":{"name":"secret-%d","labels":{"team":"t%d"}%s},
                 "stringData":{"key":"%s"}}""".formatted(i, i % 7, i % 2 == 0 ? references.get(i / 2 % OWNERS) : "",
-                Shape.PADDING.substring(i % Shape.PADDING.length())));
-        Population.createVaried(doomed, "pods", objects / 8, i -> """
+                ObjectTemplate.PADDING.substring(i % ObjectTemplate.PADDING.length())));
+        ObjectSet.createVaried(doomed, "pods", objects / 8, i -> """
                 {"apiVersion":"v1","kind":"Pod","metadata":{"name":"pod-%d","labels":{"app":"a%d"}%s},"spec":{
                 "containers":[{"name":"main","image":"bench","command":["sleep","1000000"],
                 "volumeMounts":[{"name":"data","mountPath":"/data"}]}],"volumes":[{"name":"data",%s}]}}""".formatted(i,

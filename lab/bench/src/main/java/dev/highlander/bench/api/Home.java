@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A benchmark's temporary namespace, which is deleted on close. */
 public final class Home implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private final Target target;
@@ -23,7 +23,7 @@ public final class Home implements AutoCloseable {
      * @throws LoadException if the namespace already exists, since it may be in use
      */
     public static Home make(Target target) throws LoadException, InterruptedException {
-        byte[] body = Shape
+        byte[] body = ObjectTemplate
                 .ascii("{\"apiVersion\":\"v1\",\"kind\":\"Namespace\",\"metadata\":{\"name\":\"" + target.namespace()
                         + "\"}}");
         Target.Reply reply = target.ask(BodySink.NOTHING, "POST", "/api/v1/namespaces", body);
@@ -53,7 +53,7 @@ public final class Home implements AutoCloseable {
      * that a controller was faster.
      */
     private void makeAccount() throws LoadException {
-        Target.Reply reply = target.ask(BodySink.NOTHING, "POST", target.collection("serviceaccounts"), Shape.ascii(
+        Target.Reply reply = target.ask(BodySink.NOTHING, "POST", target.collection("serviceaccounts"), ObjectTemplate.ascii(
                 "{\"apiVersion\":\"v1\",\"kind\":\"ServiceAccount\",\"metadata\":{\"name\":\"default\"}}"));
         if (reply.status() != 201 && reply.status() != 409) {
             throw new LoadException("cannot create the default ServiceAccount: " + reply.status() + " " + reply.start(),
@@ -62,22 +62,22 @@ public final class Home implements AutoCloseable {
     }
 
     private void awaitPods() throws LoadException, InterruptedException {
-        String collection = target.collection(Shape.POD.resource());
+        String collection = target.collection(ObjectTemplate.POD.resource());
         long began = target.time().nanos();
         while (true) {
-            Target.Reply reply = target.ask(BodySink.NOTHING, "POST", collection, Shape.POD.before(),
-                    Shape.ascii("first"),
-                    Shape.POD.after());
+            Target.Reply reply = target.ask(BodySink.NOTHING, "POST", collection, ObjectTemplate.POD.before(),
+                    ObjectTemplate.ascii("first"),
+                    ObjectTemplate.POD.after());
             if (reply.status() == 201) {
                 target.demand(BodySink.NOTHING, "DELETE", collection + "/first?gracePeriodSeconds=0");
                 return;
             }
-            if (target.time().since(began).compareTo(PATIENCE) > 0) {
+            if (target.time().since(began).compareTo(TIMEOUT) > 0) {
                 throw new LoadException("no pod can be created: " + reply.status() + " " + reply.start(), null);
             }
             CountDownLatch passed = new CountDownLatch(1);
             target.time().after(PAUSE, passed::countDown);
-            if (!passed.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!passed.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IllegalStateException("the timer did not fire");
             }
         }

@@ -60,7 +60,7 @@ final class OverloadScenario {
 
     List<Row> run() throws LoadException, InterruptedException {
         progress.accept("creating " + OBJECTS + " ConfigMaps");
-        Population.createVaried(target, "configmaps", OBJECTS, i -> """
+        ObjectSet.createVaried(target, "configmaps", OBJECTS, i -> """
                 {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"item-%d",
                 "labels":{"app":"bench","tier":"t%d","group":"g%d"}},"data":{"key":"value"}}""".formatted(i, i % 3,
                 i / 5));

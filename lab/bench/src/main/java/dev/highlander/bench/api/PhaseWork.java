@@ -30,19 +30,19 @@ sealed interface PhaseWork extends AutoCloseable {
     static PhaseWork open(Phase phase, Target target, RunOptions options) throws LoadException, InterruptedException {
         return switch (phase) {
             case CREATE_1, CREATE_16, CREATE_64 ->
-                new Creating(new Population(target, Shape.CONFIG_MAP, phase.id() + "-"),
+                new Creating(new ObjectSet(target, ObjectTemplate.CONFIG_MAP, phase.id() + "-"),
                         phase.clients(), target, options);
             case PODS_16 ->
-                new Creating(new Population(target, Shape.POD, phase.id() + "-"), phase.clients(), target, options);
+                new Creating(new ObjectSet(target, ObjectTemplate.POD, phase.id() + "-"), phase.clients(), target, options);
             case UPDATE_16 -> Looping.updating(phase, target, options);
             case GET_16 -> Looping.getting(phase, target, options);
             case LIST_8 -> Looping.listing(phase, target, options);
-            case WATCH_1000 -> new Watching(new Population(target, Shape.CONFIG_MAP, "seen-"), target, options);
+            case WATCH_1000 -> new Watching(new ObjectSet(target, ObjectTemplate.CONFIG_MAP, "seen-"), target, options);
         };
     }
 
     /** Creates objects, and deletes them after each round so that every round starts from the same state. */
-    record Creating(Population population, int clients, Target target, RunOptions options) implements PhaseWork {
+    record Creating(ObjectSet population, int clients, Target target, RunOptions options) implements PhaseWork {
         @Override
         public Measured round(Duration warmUp) throws LoadException, InterruptedException {
             try (ClosedLoop loop = ClosedLoop.connect(target.endpoint(),
@@ -66,13 +66,13 @@ sealed interface PhaseWork extends AutoCloseable {
     }
 
     /** Reads or updates a fixed set of objects. */
-    record Looping(Population population, List<Script> scripts, Target target,
+    record Looping(ObjectSet population, List<Script> scripts, Target target,
             RunOptions options) implements PhaseWork {
         private static final int OWN_OBJECTS = 16;
 
         static Looping updating(Phase phase, Target target, RunOptions options)
                 throws LoadException, InterruptedException {
-            Population population = new Population(target, Shape.CONFIG_MAP, "update-");
+            ObjectSet population = new ObjectSet(target, ObjectTemplate.CONFIG_MAP, "update-");
             population.grow(phase.clients() * OWN_OBJECTS);
             List<Script> scripts = new ArrayList<>();
             for (int i = 0; i < phase.clients(); i++) {
@@ -84,7 +84,7 @@ sealed interface PhaseWork extends AutoCloseable {
 
         static Looping getting(Phase phase, Target target, RunOptions options)
                 throws LoadException, InterruptedException {
-            Population population = new Population(target, Shape.CONFIG_MAP, "get-");
+            ObjectSet population = new ObjectSet(target, ObjectTemplate.CONFIG_MAP, "get-");
             population.grow(options.seeded());
             SplittableRandom seeds = new SplittableRandom(1);
             List<Script> scripts = new ArrayList<>();
@@ -97,7 +97,7 @@ sealed interface PhaseWork extends AutoCloseable {
 
         static Looping listing(Phase phase, Target target, RunOptions options)
                 throws LoadException, InterruptedException {
-            Population population = new Population(target, Shape.CONFIG_MAP, "list-");
+            ObjectSet population = new ObjectSet(target, ObjectTemplate.CONFIG_MAP, "list-");
             population.grow(options.listed());
             Occurrences items = new Occurrences("\"name\":\"list-", count -> {});
             target.demand(items, "GET", population.collection());
@@ -125,7 +125,7 @@ sealed interface PhaseWork extends AutoCloseable {
     }
 
     /** Opens the watches for each round, and then writes sequentially. */
-    record Watching(Population population, Target target, RunOptions options) implements PhaseWork {
+    record Watching(ObjectSet population, Target target, RunOptions options) implements PhaseWork {
         private static final int WARM_UP_WRITES = 20;
         private static final int MOST_WRITES = 1_000;
 

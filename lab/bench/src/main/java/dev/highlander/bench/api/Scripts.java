@@ -1,6 +1,6 @@
 package dev.highlander.bench.api;
 
-import static dev.highlander.bench.api.Shape.ascii;
+import static dev.highlander.bench.api.ObjectTemplate.ascii;
 
 import dev.highlander.bench.load.RequestBuffer;
 import dev.highlander.bench.load.Script;
@@ -17,11 +17,11 @@ final class Scripts {
     private Scripts() {}
 
     /** Creates objects {@code prefix-0}, {@code prefix-1} and so on; the clients of a phase share the sequence. */
-    record Create(Shape shape, String collection, String prefix, AtomicInteger sequence) implements Script {
+    record Create(ObjectTemplate template, String collection, String prefix, AtomicInteger sequence) implements Script {
         @Override
         public void next(RequestBuffer request) {
-            request.write("POST", collection, shape.before(), ascii(prefix + sequence.getAndIncrement()),
-                    shape.after());
+            request.write("POST", collection, template.before(), ascii(prefix + sequence.getAndIncrement()),
+                    template.after());
         }
 
         @Override
@@ -106,10 +106,10 @@ final class Scripts {
         public void next(RequestBuffer request) {
             at = (at + 1) % names.length;
             String name = names[at];
-            request.write("PUT", collection + "/" + name, Shape.CONFIG_MAP.before(), ascii(name),
+            request.write("PUT", collection + "/" + name, ObjectTemplate.CONFIG_MAP.before(), ascii(name),
                     ascii("\",\"resourceVersion\":\""), revisions[at], ascii("\"},\"data\":{\"turn\":\"" + turn++
                             + "\",\"value\":\""),
-                    ascii(Shape.PADDING), ascii("\"}}"));
+                    ascii(ObjectTemplate.PADDING), ascii("\"}}"));
         }
 
         @Override

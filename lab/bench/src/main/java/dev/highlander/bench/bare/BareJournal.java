@@ -19,11 +19,11 @@ import java.util.concurrent.CompletionException;
  * does not change.
  */
 final class BareJournal implements AutoCloseable {
-    private static final int MOST_AT_ONCE = 1024;
-    private static final int AHEAD = 512 << 10;
+    private static final int MAX_BATCH = 1024;
+    private static final int PREALLOCATED_BYTES = 512 << 10;
 
     private final FileChannel file;
-    private final BlockingQueue<Waiting> inbox = new ArrayBlockingQueue<>(MOST_AT_ONCE);
+    private final BlockingQueue<Waiting> inbox = new ArrayBlockingQueue<>(MAX_BATCH);
     private final Thread writer;
     /** Confined to the writer thread. */
     private ByteBuffer batch = ByteBuffer.allocateDirect(1 << 20);
@@ -70,7 +70,7 @@ final class BareJournal implements AutoCloseable {
             while (true) {
                 group.clear();
                 group.add(inbox.take());
-                inbox.drainTo(group, MOST_AT_ONCE - 1);
+                inbox.drainTo(group, MAX_BATCH - 1);
                 commit(group);
             }
         } catch (InterruptedException e) {
@@ -100,7 +100,7 @@ final class BareJournal implements AutoCloseable {
             batch = ByteBuffer.allocateDirect(size * 2);
         }
         if (position + size > allocated) {
-            allocated = zeros(position, size + AHEAD);
+            allocated = zeros(position, size + PREALLOCATED_BYTES);
         }
         batch.clear();
         for (Waiting waiting : group) {

@@ -73,7 +73,7 @@ final class BareObjects implements AutoCloseable {
         byte[] bytes = json.writeValueAsBytes(object);
         journal.append(bytes, () -> {
             objects.put(key, bytes);
-            tell(collection, type, bytes);
+            publish(collection, type, bytes);
         });
         return bytes;
     }
@@ -89,7 +89,7 @@ final class BareObjects implements AutoCloseable {
             objects.remove(key);
             // '0' is the character after '/': everything beneath the path.
             objects.subMap(key + "/", key + "0").clear();
-            tell(collection, "DELETED", before);
+            publish(collection, "DELETED", before);
         });
         return true;
     }
@@ -121,7 +121,7 @@ final class BareObjects implements AutoCloseable {
         }
     }
 
-    private void tell(String collection, String type, byte[] object) {
+    private void publish(String collection, String type, byte[] object) {
         CopyOnWriteArrayList<BareWatch> of = watches.get(collection);
         if (of == null || of.isEmpty()) {
             return;

@@ -113,7 +113,7 @@ public final class BareServer implements AutoCloseable {
         configuration.setSendServerVersion(false);
         configuration.setInputBufferSize(16 << 10);
         HttpConnectionFactory http = new HttpConnectionFactory(configuration);
-        SslConnectionFactory secure = new SslConnectionFactory(secrets(tls), http.getProtocol());
+        SslConnectionFactory secure = new SslConnectionFactory(tlsContext(tls), http.getProtocol());
         ServerConnector connector = new ServerConnector(server, 0, 1, secure, http);
         connector.setAcceptQueueSize(1024);
         // Watches can be idle while other phases run.
@@ -121,19 +121,19 @@ public final class BareServer implements AutoCloseable {
         return connector;
     }
 
-    private static SslContextFactory.Server secrets(Tls tls) throws GeneralSecurityException, IOException {
+    private static SslContextFactory.Server tlsContext(Tls tls) throws GeneralSecurityException, IOException {
         KeyStore identity = KeyStore.getInstance("PKCS12");
         identity.load(null, null);
         identity.setKeyEntry("server", tls.key(), NO_PASSWORD, tls.chain().toArray(X509Certificate[]::new));
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(identity, NO_PASSWORD);
-        KeyStore believed = KeyStore.getInstance("PKCS12");
-        believed.load(null, null);
+        KeyStore trusted = KeyStore.getInstance("PKCS12");
+        trusted.load(null, null);
         for (X509Certificate authority : tls.clientAuthorities()) {
-            believed.setCertificateEntry("authority-" + believed.size(), authority);
+            trusted.setCertificateEntry("authority-" + trusted.size(), authority);
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(believed);
+        trust.init(trusted);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
         SslContextFactory.Server factory = new SslContextFactory.Server();

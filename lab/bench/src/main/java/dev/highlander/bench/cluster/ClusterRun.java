@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 public final class ClusterRun {
     private static final int CLIENTS = 16;
     private static final int CREATED_ONLY = 2000;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     /** The prefix of a watch event for an object that starts to match the watch's selector. */
     private static final String ADDED = "{\"type\":\"ADDED\"";
     private static final double MEBI = 1 << 20;
@@ -168,8 +168,8 @@ public final class ClusterRun {
                 Arrivals running = Arrivals.open(server.endpoint(), watch + "status.phase%3DRunning", ADDED, time)) {
             long begin = time.nanos();
             create(target, "p", count, "default-scheduler");
-            return new Duration[]{Duration.ofNanos(bound.await(count, PATIENCE) - begin),
-                Duration.ofNanos(running.await(count, PATIENCE) - begin)};
+            return new Duration[]{Duration.ofNanos(bound.await(count, TIMEOUT) - begin),
+                Duration.ofNanos(running.await(count, TIMEOUT) - begin)};
         }
     }
 
@@ -190,9 +190,9 @@ public final class ClusterRun {
                     "resources":{"requests":{"cpu":"10m","memory":"16Mi"}}}]}}}}""".formatted(options.replicas())));
             String replicas = "a Deployment's %,d replicas ".formatted(options.replicas());
             rows.add(Row.of("deployment-created", replicas + "created",
-                    (created.await(options.replicas(), PATIENCE) - begin) / 1e9, "s").atMost(1));
+                    (created.await(options.replicas(), TIMEOUT) - begin) / 1e9, "s").atMost(1));
             rows.add(Row.of("deployment-ready", replicas + "ready, as its status says",
-                    (ready.await(1, PATIENCE) - begin) / 1e9, "s").atMost(3));
+                    (ready.await(1, TIMEOUT) - begin) / 1e9, "s").atMost(3));
         }
     }
 
@@ -228,7 +228,7 @@ public final class ClusterRun {
         };
         int clients = Math.min(CLIENTS, count);
         try (ClosedLoop loop = ClosedLoop.connect(target.endpoint(), Collections.nCopies(clients, script), time)) {
-            return loop.run(PATIENCE, count);
+            return loop.run(TIMEOUT, count);
         }
     }
 

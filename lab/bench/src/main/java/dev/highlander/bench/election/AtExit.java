@@ -9,12 +9,12 @@ import java.util.concurrent.TimeUnit;
 /** Runs cleanup actions from a shutdown hook, in reverse order of registration. */
 public final class AtExit {
     private static final AtExit ONLY = new AtExit();
-    private static final Duration NOTICED_FIRST = Duration.ofMillis(500);
+    private static final Duration SIGNAL_DELAY = Duration.ofMillis(500);
 
     // Both fields are guarded by this.
     private final List<Runnable> actions = new ArrayList<>();
     private boolean ending;
-    private final CountDownLatch told = new CountDownLatch(1);
+    private final CountDownLatch shutdown = new CountDownLatch(1);
 
     private AtExit() {
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("bench-end").unstarted(this::end));
@@ -51,7 +51,7 @@ public final class AtExit {
 
     /** Whether shutdown has begun. */
     public static boolean isEnding() {
-        return ONLY.told.getCount() == 0;
+        return ONLY.shutdown.getCount() == 0;
     }
 
     /**
@@ -61,7 +61,7 @@ public final class AtExit {
      * @return whether shutdown has begun
      */
     public static boolean awaitEnding() throws InterruptedException {
-        return ONLY.told.await(NOTICED_FIRST.toNanos(), TimeUnit.NANOSECONDS);
+        return ONLY.shutdown.await(SIGNAL_DELAY.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /**
@@ -92,7 +92,7 @@ public final class AtExit {
         List<Runnable> left;
         synchronized (this) {
             ending = true;
-            told.countDown();
+            shutdown.countDown();
             left = List.copyOf(actions).reversed();
         }
         left.forEach(Runnable::run);

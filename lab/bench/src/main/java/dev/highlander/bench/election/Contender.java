@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * and exits.
  */
 public final class Contender implements OwnershipListener {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final int FAILED = 3;
 
     private final ContenderOptions options;
@@ -102,10 +102,10 @@ public final class Contender implements OwnershipListener {
         try {
             ElectorStatus status = elector.status();
             while (status.lastLease() == null && status.gains() == 0) {
-                Waiting.pause(time, LOOK_EVERY);
+                Waiting.pause(time, POLL_INTERVAL);
                 status = elector.status();
             }
-            tell(ContenderEvent.Kind.READY, Epoch.NONE, "");
+            report(ContenderEvent.Kind.READY, Epoch.NONE, "");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -113,8 +113,8 @@ public final class Contender implements OwnershipListener {
 
     @Override
     public synchronized void gained(Ownership ownership) {
-        tell(ContenderEvent.Kind.GAINED, ownership.epoch(), "");
-        writer = EffectWriter.start(options, ownership, effects, time, this::tell,
+        report(ContenderEvent.Kind.GAINED, ownership.epoch(), "");
+        writer = EffectWriter.start(options, ownership, effects, time, this::report,
                 () -> Runtime.getRuntime().halt(FAILED));
     }
 
@@ -128,25 +128,25 @@ public final class Contender implements OwnershipListener {
         if (ended != null) {
             ended.close();
         }
-        tell(ContenderEvent.Kind.LOST, ownership.epoch(), loss.name());
+        report(ContenderEvent.Kind.LOST, ownership.epoch(), loss.name());
     }
 
     @Override
     public void degraded(Ownership ownership, String reason) {
-        tell(ContenderEvent.Kind.DEGRADED, ownership.epoch(), reason);
+        report(ContenderEvent.Kind.DEGRADED, ownership.epoch(), reason);
     }
 
     @Override
     public void recovered(Ownership ownership) {
-        tell(ContenderEvent.Kind.RECOVERED, ownership.epoch(), "");
+        report(ContenderEvent.Kind.RECOVERED, ownership.epoch(), "");
     }
 
     @Override
     public void regressed(EpochRegression regression) {
-        tell(ContenderEvent.Kind.REGRESSED, Epoch.NONE, regression.toString());
+        report(ContenderEvent.Kind.REGRESSED, Epoch.NONE, regression.toString());
     }
 
-    private void tell(ContenderEvent.Kind kind, Epoch epoch, String detail) {
+    private void report(ContenderEvent.Kind kind, Epoch epoch, String detail) {
         String line = new ContenderEvent(time.nanos(), kind, epoch, detail).line();
         synchronized (out) {
             out.println(line);

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** Controls a contender's child process, and collects its events. */
 public final class ContenderProcess implements AutoCloseable {
-    private static final Duration TO_END = Duration.ofSeconds(30);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
     private final Child child;
     // Guarded by itself.
@@ -42,7 +42,7 @@ public final class ContenderProcess implements AutoCloseable {
                         }));
         ContenderProcess contender = new ContenderProcess(child, events);
         try {
-            contender.say(address.text());
+            contender.send(address.text());
         } catch (IOException e) {
             child.close();
             throw e;
@@ -93,7 +93,7 @@ public final class ContenderProcess implements AutoCloseable {
 
     /** Asks the contender to hand over its lease and remain a candidate. */
     public void handOver() throws IOException {
-        say("hand-over");
+        send("hand-over");
     }
 
     /**
@@ -103,12 +103,12 @@ public final class ContenderProcess implements AutoCloseable {
      */
     public void terminate() throws ElectionException, IOException, InterruptedException {
         child.signal(Child.Signal.TERM);
-        if (!child.awaitEnd(TO_END)) {
+        if (!child.awaitEnd(EXIT_TIMEOUT)) {
             throw new ElectionException(child + " does not end on SIGTERM" + child.lastWords(), null);
         }
     }
 
-    private void say(String line) throws IOException {
+    private void send(String line) throws IOException {
         OutputStream in = child.stdin();
         in.write((line + "\n").getBytes(StandardCharsets.UTF_8));
         in.flush();

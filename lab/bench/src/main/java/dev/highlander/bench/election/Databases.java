@@ -14,9 +14,9 @@ public final class Databases {
     /**
      * Returns a data source without a connection pool.
      *
-     * @param patience the connect and socket timeout, rounded down to whole seconds but at least 1 s
+     * @param timeout the connect and socket timeout, rounded down to whole seconds but at least 1 s
      */
-    public static DataSource at(StoreAddress.Postgres address, Duration patience) {
+    public static DataSource at(StoreAddress.Postgres address, Duration timeout) {
         String url = address.url();
         URI uri = URI.create(url.startsWith("jdbc:") ? url.substring("jdbc:".length()) : url);
         PGSimpleDataSource source = new PGSimpleDataSource();
@@ -29,7 +29,7 @@ public final class Databases {
                 source.setPassword(URLDecoder.decode(user[1], StandardCharsets.UTF_8));
             }
         }
-        int seconds = (int) Math.max(1, patience.toSeconds());
+        int seconds = (int) Math.max(1, timeout.toSeconds());
         source.setConnectTimeout(seconds);
         source.setSocketTimeout(seconds);
         return source;

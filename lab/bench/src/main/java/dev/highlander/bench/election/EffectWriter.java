@@ -16,25 +16,25 @@ import java.time.Duration;
 final class EffectWriter implements AutoCloseable {
     /** Receives the writer's events. */
     @FunctionalInterface
-    interface Teller {
-        void tell(ContenderEvent.Kind kind, Epoch epoch, String detail);
+    interface EventSink {
+        void report(ContenderEvent.Kind kind, Epoch epoch, String detail);
     }
 
     private final ContenderOptions options;
     private final Ownership ownership;
     private final WitnessLink witness;
     private final TimeSource time;
-    private final Teller teller;
+    private final EventSink events;
     private final Runnable failed;
     private final Thread thread;
 
     private EffectWriter(ContenderOptions options, Ownership ownership, WitnessLink witness, TimeSource time,
-            Teller teller, Runnable failed) {
+            EventSink events, Runnable failed) {
         this.options = options;
         this.ownership = ownership;
         this.witness = witness;
         this.time = time;
-        this.teller = teller;
+        this.events = events;
         this.failed = failed;
         this.thread = Thread.ofPlatform().name("effects-" + ownership.epoch()).unstarted(this::run);
     }
@@ -42,12 +42,12 @@ final class EffectWriter implements AutoCloseable {
     /**
      * Starts writing.
      *
-     * @param teller notified of a rejected or failed write
+     * @param events notified of a rejected or failed write
      * @param failed runs if the witness is unreachable, which invalidates the test
      */
     static EffectWriter start(ContenderOptions options, Ownership ownership, WitnessLink witness, TimeSource time,
-            Teller teller, Runnable failed) {
-        EffectWriter writer = new EffectWriter(options, ownership, witness, time, teller, failed);
+            EventSink events, Runnable failed) {
+        EffectWriter writer = new EffectWriter(options, ownership, witness, time, events, failed);
         writer.thread.start();
         return writer;
     }
@@ -65,7 +65,7 @@ final class EffectWriter implements AutoCloseable {
         } catch (InterruptedException e) {
             // The ownership has ended, which the listener reports.
         } catch (IOException e) {
-            teller.tell(ContenderEvent.Kind.FAILED, ownership.epoch(), String.valueOf(e.getMessage()));
+            events.report(ContenderEvent.Kind.FAILED, ownership.epoch(), String.valueOf(e.getMessage()));
             failed.run();
         }
     }
@@ -81,7 +81,7 @@ final class EffectWriter implements AutoCloseable {
             return !e.isOver();
         }
         if (!answer.accepted()) {
-            teller.tell(ContenderEvent.Kind.REFUSED, ownership.epoch(), "epoch " + answer.highest());
+            events.report(ContenderEvent.Kind.REFUSED, ownership.epoch(), "epoch " + answer.highest());
         }
         return answer.accepted();
     }

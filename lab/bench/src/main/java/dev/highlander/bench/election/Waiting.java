@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Polls for conditions in other processes. */
 public final class Waiting {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Duration TIMER_LATE = Duration.ofSeconds(60);
 
     private Waiting() {}
@@ -32,7 +32,7 @@ public final class Waiting {
             if (time.since(began).compareTo(longest) >= 0) {
                 return false;
             }
-            pause(time, LOOK_EVERY);
+            pause(time, POLL_INTERVAL);
         }
         return true;
     }

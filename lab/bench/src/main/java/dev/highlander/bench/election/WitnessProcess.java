@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Starts and queries the {@link Witness}, the child process that records the contenders' writes. */
 public final class WitnessProcess implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Child child;
     private final int port;
@@ -44,7 +44,7 @@ public final class WitnessProcess implements AutoCloseable {
                     }
                 });
         try {
-            int port = told.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            int port = told.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return new WitnessProcess(child, port, WitnessLink.open(port));
         } catch (TimeoutException | ExecutionException e) {
             String last = child.lastWords();

@@ -1,8 +1,8 @@
 package dev.highlander.bench.failover;
 
-import dev.highlander.bench.failover.GrowthJudge.Role;
-import dev.highlander.bench.failover.GrowthJudge.Subject;
-import dev.highlander.bench.failover.GrowthJudge.Usage;
+import dev.highlander.bench.failover.LeakDetector.Role;
+import dev.highlander.bench.failover.LeakDetector.Subject;
+import dev.highlander.bench.failover.LeakDetector.Usage;
 import dev.highlander.bench.failover.StatusReader.Reading;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;

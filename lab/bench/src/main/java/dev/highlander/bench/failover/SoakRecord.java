@@ -1,11 +1,11 @@
 package dev.highlander.bench.failover;
 
-import dev.highlander.bench.failover.CronJudge.Note;
-import dev.highlander.bench.failover.CronJudge.Unreported;
-import dev.highlander.bench.failover.GrowthJudge.Subject;
-import dev.highlander.bench.failover.GrowthJudge.Usage;
+import dev.highlander.bench.failover.CronChecker.Note;
+import dev.highlander.bench.failover.CronChecker.Unreported;
 import dev.highlander.bench.failover.History.Instance;
-import dev.highlander.bench.failover.StatusJudge.Actual;
+import dev.highlander.bench.failover.LeakDetector.Subject;
+import dev.highlander.bench.failover.LeakDetector.Usage;
+import dev.highlander.bench.failover.StatusChecker.Actual;
 import dev.highlander.bench.failover.StatusReader.Reading;
 import dev.highlander.bench.failover.StatusReader.Status;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 final class SoakRecord {
     static final Duration STATUS_LIMIT = FailoverOptions.LEASE.multipliedBy(2);
     /** A scheduled time that is this old has completed, unless the cron job is behind. */
-    private static final Duration CRON_LAG = CronJudge.RUN.plusSeconds(20);
+    private static final Duration CRON_LAG = CronChecker.RUN.plusSeconds(20);
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SS", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
@@ -38,8 +38,8 @@ final class SoakRecord {
     private final Instant boot;
     private final Consumer<String> progress;
     // The following fields are guarded by this.
-    private final StatusJudge statuses = new StatusJudge(STATUS_LIMIT);
-    private final GrowthJudge growth = new GrowthJudge();
+    private final StatusChecker statuses = new StatusChecker(STATUS_LIMIT);
+    private final LeakDetector growth = new LeakDetector();
     private final List<Unreported> unreported = new ArrayList<>();
     private final List<Entry> entries = new ArrayList<>();
     private final Map<String, String> lastTexts = new HashMap<>();
@@ -211,8 +211,8 @@ final class SoakRecord {
         }
     }
 
-    private CronJudge cron() {
-        return new CronJudge(witness.cronNotes(SoakWorkload.CRON.id()).stream().map(Note::parse).toList(), unreported);
+    private CronChecker cron() {
+        return new CronChecker(witness.cronNotes(SoakWorkload.CRON.id()).stream().map(Note::parse).toList(), unreported);
     }
 
     private List<Instance> instances(String program) {

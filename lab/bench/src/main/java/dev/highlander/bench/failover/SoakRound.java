@@ -1,7 +1,7 @@
 package dev.highlander.bench.failover;
 
 import dev.highlander.bench.election.ElectionException;
-import dev.highlander.bench.failover.CronJudge.Unreported;
+import dev.highlander.bench.failover.CronChecker.Unreported;
 import dev.highlander.bench.failover.History.Instance;
 import dev.highlander.bench.failover.StatusReader.Reading;
 import dev.highlander.workloads.guard.Switchover;

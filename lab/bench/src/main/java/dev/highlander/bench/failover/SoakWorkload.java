@@ -68,7 +68,7 @@ enum SoakWorkload {
     /** Its custom resource, or for the chart its template. */
     String manifest(Witness witness, String image, String updates) {
         String script = this == CRON
-                ? "%s, %s, '%d'".formatted(Witness.CRON_SCRIPT, id(), CronJudge.RUN.toSeconds())
+                ? "%s, %s, '%d'".formatted(Witness.CRON_SCRIPT, id(), CronChecker.RUN.toSeconds())
                 : Witness.SCRIPT + ", " + id();
         String main = "command: [bash, /witness/%s, '%s'], resources: {requests: {cpu: 20m}}".formatted(script,
                 revision(updates));

@@ -2,7 +2,7 @@ package dev.highlander.bench.failover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.highlander.bench.failover.StatusJudge.Reported;
+import dev.highlander.bench.failover.StatusChecker.Reported;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;

@@ -42,7 +42,7 @@ public final class Arrivals implements AutoCloseable {
                 throw new LoadException("GET " + path + ": expected 200, found " + head.status() + ": "
                         + arrivals.connection.excerpt(), null);
             }
-            arrivals.connection.patience(Duration.ZERO);
+            arrivals.connection.timeout(Duration.ZERO);
             Thread.ofVirtual().name("arrivals").start(() -> arrivals.follow(head, text));
             return arrivals;
         } catch (IOException e) {
@@ -53,19 +53,19 @@ public final class Arrivals implements AutoCloseable {
     /**
      * Waits until the string has occurred {@code wanted} times.
      *
-     * @param patience the timeout
+     * @param timeout the timeout
      * @return the monotonic time of the latest occurrence
      * @throws LoadException on a timeout, or if the watch ends
      */
-    public long await(int wanted, Duration patience) throws LoadException, InterruptedException {
+    public long await(int wanted, Duration timeout) throws LoadException, InterruptedException {
         lock.lockInterruptibly();
         try {
-            long left = patience.toNanos();
+            long left = timeout.toNanos();
             while (count < wanted) {
                 IOException failed = failure.get();
                 if (failed != null || left <= 0) {
                     throw new LoadException("%d of %d watch events arrived within %d s%s".formatted(count, wanted,
-                            patience.toSeconds(), failed == null ? "" : ": " + failed.getMessage()), failed);
+                            timeout.toSeconds(), failed == null ? "" : ": " + failed.getMessage()), failed);
                 }
                 left = news.awaitNanos(left);
             }

@@ -54,25 +54,25 @@ public final class ClosedLoop implements AutoCloseable {
      * @throws LoadException on an unexpected status or a broken connection
      */
     public Measured run(Duration longest, int most) throws LoadException, InterruptedException {
-        Turn turn = new Turn(longest.toNanos(), most, connections.size());
+        RunState state = new RunState(longest.toNanos(), most, connections.size());
         List<Client> clients = new ArrayList<>();
         for (int i = 0; i < connections.size(); i++) {
-            clients.add(new Client(connections.get(i), scripts.get(i), turn));
+            clients.add(new Client(connections.get(i), scripts.get(i), state));
         }
         List<Thread> threads = new ArrayList<>();
         for (Client client : clients) {
             threads.add(Thread.ofPlatform().name("client-" + threads.size()).daemon().start(client));
         }
         try {
-            turn.ready.await();
+            state.ready.await();
             long began = time.nanos();
-            turn.deadline = began + turn.longest;
-            turn.go.countDown();
+            state.deadline = began + state.longest;
+            state.go.countDown();
             for (Thread thread : threads) {
                 thread.join();
             }
             Duration elapsed = time.since(began);
-            LoadException failure = turn.failure.get();
+            LoadException failure = state.failure.get();
             if (failure != null) {
                 throw failure;
             }
@@ -86,7 +86,7 @@ public final class ClosedLoop implements AutoCloseable {
     }
 
     /** The state that the clients of one run share. */
-    private static final class Turn {
+    private static final class RunState {
         final long longest;
         final AtomicInteger left;
         final CountDownLatch ready;
@@ -95,7 +95,7 @@ public final class ClosedLoop implements AutoCloseable {
         /** Written before {@code go} opens, read after. */
         long deadline;
 
-        Turn(long longest, int most, int clients) {
+        RunState(long longest, int most, int clients) {
             this.longest = longest;
             this.left = new AtomicInteger(most);
             this.ready = new CountDownLatch(clients);
@@ -109,26 +109,26 @@ public final class ClosedLoop implements AutoCloseable {
     private final class Client implements Runnable {
         final Connection connection;
         final Script script;
-        final Turn turn;
+        final RunState state;
         final Histogram latencies = new Histogram();
 
-        Client(Connection connection, Script script, Turn turn) {
+        Client(Connection connection, Script script, RunState state) {
             this.connection = connection;
             this.script = script;
-            this.turn = turn;
+            this.state = state;
         }
 
         @Override
         public void run() {
             try {
-                turn.ready.countDown();
-                turn.go.await();
+                state.ready.countDown();
+                state.go.await();
                 ask();
             } catch (IOException | RuntimeException e) {
-                turn.failure.compareAndSet(null,
+                state.failure.compareAndSet(null,
                         new LoadException(connection.request().line() + ": " + e.getMessage(), e));
             } catch (LoadException e) {
-                turn.failure.compareAndSet(null, e);
+                state.failure.compareAndSet(null, e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -137,7 +137,7 @@ public final class ClosedLoop implements AutoCloseable {
         private void ask() throws IOException, LoadException {
             RequestBuffer request = connection.request();
             int expected = script.expected();
-            for (long now = time.nanos(); turn.mayGoOn(now); now = time.nanos()) {
+            for (long now = time.nanos(); state.mayGoOn(now); now = time.nanos()) {
                 script.next(request);
                 long before = time.nanos();
                 int status = connection.exchange(BodySink.NOTHING);

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLSocket;
  */
 public final class Connection implements AutoCloseable {
     /** The connect and read timeout, so that a dead server cannot hang the run. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** Fits one TLS record, so that a read returns all data that has been decrypted. */
     private static final int BUFFER = 17 << 10;
     private static final int KEPT_OF_BODY = 8 << 10;
@@ -51,8 +51,8 @@ public final class Connection implements AutoCloseable {
         Socket plain = new Socket();
         try {
             plain.setTcpNoDelay(true);
-            plain.setSoTimeout((int) PATIENCE.toMillis());
-            plain.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), (int) PATIENCE.toMillis());
+            plain.setSoTimeout((int) TIMEOUT.toMillis());
+            plain.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), (int) TIMEOUT.toMillis());
             SSLSocket secure = (SSLSocket) endpoint.tls().getSocketFactory()
                     .createSocket(plain, endpoint.host(), endpoint.port(), true);
             SSLParameters parameters = secure.getSSLParameters();
@@ -72,8 +72,8 @@ public final class Connection implements AutoCloseable {
     }
 
     /** Sets the read timeout. Zero disables it. */
-    void patience(Duration patience) throws IOException {
-        plain.setSoTimeout((int) patience.toMillis());
+    void timeout(Duration timeout) throws IOException {
+        plain.setSoTimeout((int) timeout.toMillis());
     }
 
     /**

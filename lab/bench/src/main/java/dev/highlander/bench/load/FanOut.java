@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class FanOut implements AutoCloseable {
     /** The maximum number of concurrent TLS handshakes, which are CPU-bound. */
     private static final int CONNECTING = 16;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final int watchers;
     private final TimeSource time;
@@ -27,15 +27,15 @@ public final class FanOut implements AutoCloseable {
     private final ExecutorService readers = Executors
             .newThreadPerTaskExecutor(Thread.ofVirtual().name("watcher-", 0).factory());
     private final AtomicReference<@Nullable LoadException> failure = new AtomicReference<>();
-    private volatile Wave wave;
+    private volatile Delivery delivery;
     private volatile boolean closing;
 
     /** Tracks the delivery of one write to all watchers. */
-    private static final class Wave {
+    private static final class Delivery {
         final int number;
         final CountDownLatch missing;
 
-        Wave(int number, int watchers) {
+        Delivery(int number, int watchers) {
             this.number = number;
             this.missing = new CountDownLatch(watchers);
         }
@@ -44,7 +44,7 @@ public final class FanOut implements AutoCloseable {
     private FanOut(int watchers, TimeSource time) {
         this.watchers = watchers;
         this.time = time;
-        this.wave = new Wave(1, watchers);
+        this.delivery = new Delivery(1, watchers);
     }
 
     /**
@@ -88,7 +88,7 @@ public final class FanOut implements AutoCloseable {
                 connection.body(head, BodySink.NOTHING);
                 throw new IOException("expected 200, found " + head.status() + ": " + connection.excerpt());
             }
-            connection.patience(Duration.ZERO);
+            connection.timeout(Duration.ZERO);
             open.countDown();
             connection.body(head, new Occurrences(text, this::seen));
             throw new IOException("the server ended the watch");
@@ -102,7 +102,7 @@ public final class FanOut implements AutoCloseable {
     }
 
     private void seen(int number) {
-        Wave current = wave;
+        Delivery current = delivery;
         if (number == current.number) {
             current.missing.countDown();
         } else {
@@ -118,10 +118,10 @@ public final class FanOut implements AutoCloseable {
             if (failed != null) {
                 throw failed;
             }
-            if (time.since(began).compareTo(PATIENCE) > 0) {
+            if (time.since(began).compareTo(TIMEOUT) > 0) {
                 throw new LoadException(
                         "%d of %d %s after %d s".formatted(watchers - missing.getCount(), watchers, what,
-                                PATIENCE.toSeconds()),
+                                TIMEOUT.toSeconds()),
                         null);
             }
         }
@@ -142,7 +142,7 @@ public final class FanOut implements AutoCloseable {
             long began = time.nanos();
             for (int i = 0; i < most && time.since(began).compareTo(longest) < 0; i++) {
                 script.next(writer.request());
-                Wave current = wave;
+                Delivery current = delivery;
                 long before = time.nanos();
                 int status = writer.exchange(BodySink.NOTHING);
                 if (status != script.expected()) {
@@ -152,7 +152,7 @@ public final class FanOut implements AutoCloseable {
                 script.answered(writer.start(), writer.startLength());
                 await(current.missing, "watchers have a write");
                 latencies.record(time.nanos() - before);
-                wave = new Wave(current.number + 1, watchers);
+                delivery = new Delivery(current.number + 1, watchers);
             }
             return new Measured(latencies, time.since(began));
         } catch (IOException e) {

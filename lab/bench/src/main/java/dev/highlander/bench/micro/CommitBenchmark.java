@@ -61,7 +61,7 @@ public class CommitBenchmark {
         } else {
             store = MemoryStore.open(StoreOptions.defaults());
         }
-        revision = Commits.demand(store, Change.create(KEPT, document));
+        revision = Commits.commit(store, Change.create(KEPT, document));
     }
 
     /** Closes the store and deletes its files. */
@@ -81,14 +81,14 @@ public class CommitBenchmark {
     /** Updates a 1 KiB document, conditional on its revision. */
     @Benchmark
     public Revision update() {
-        revision = Commits.demand(store, Change.update(KEPT, revision, document));
+        revision = Commits.commit(store, Change.update(KEPT, revision, document));
         return revision;
     }
 
     /** Creates and deletes a document, so that the store does not grow. */
     @Benchmark
     public Revision createAndDelete() {
-        return Commits.demand(store,
-                Change.delete(PASSING, Commits.demand(store, Change.create(PASSING, document))));
+        return Commits.commit(store,
+                Change.delete(PASSING, Commits.commit(store, Change.create(PASSING, document))));
     }
 }

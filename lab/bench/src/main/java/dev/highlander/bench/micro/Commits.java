@@ -10,7 +10,7 @@ final class Commits {
     private Commits() {}
 
     /** Waits until a change is durable and visible, and returns its revision. */
-    static Revision demand(Store store, Change change) {
+    static Revision commit(Store store, Change change) {
         return switch (store.commit(change).join()) {
             case Outcome.Committed(var event) -> event.revision();
             case Outcome.Conflict(var current) -> throw new IllegalStateException(

@@ -29,7 +29,7 @@ import org.openjdk.jmh.annotations.TearDown;
 public class ControllerBenchmark {
     private static final NamespacedName KEY = new NamespacedName("default", "object-0");
     private static final String ONE = InMemoryServer.CONFIG_MAPS + "/object-0";
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final SystemTime time = new SystemTime("bench-queue-timer");
     private final WorkQueue<NamespacedName> queue = new WorkQueue<>(time);
@@ -50,8 +50,8 @@ public class ControllerBenchmark {
         client = LocalClients.create(server.server().handler(), new TrustedUser("bench", List.of("system:masters")));
         informers.watch(client, ConfigMap.class).inNamespace("default")
                 .feed(object -> new NamespacedName("default", object.getMetadata().getName()), woken::add).start();
-        if (!informers.awaitSync(PATIENCE)) {
-            throw new IllegalStateException("the informer has not synced after " + PATIENCE);
+        if (!informers.awaitSync(TIMEOUT)) {
+            throw new IllegalStateException("the informer has not synced after " + TIMEOUT);
         }
         take(woken);
     }
@@ -80,7 +80,7 @@ public class ControllerBenchmark {
      */
     @Benchmark
     public @Nullable NamespacedName informed() throws IOException, InterruptedException {
-        server.ask(200, "PATCH", ONE, "application/merge-patch+json", merged[turn++ & 1]);
+        server.request(200, "PATCH", ONE, "application/merge-patch+json", merged[turn++ & 1]);
         return take(woken);
     }
 

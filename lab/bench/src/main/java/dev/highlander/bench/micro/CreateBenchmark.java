@@ -35,7 +35,7 @@ public class CreateBenchmark {
     /** Deletes the created object. */
     @TearDown(Level.Invocation)
     public void delete() throws IOException {
-        server.ask(200, "DELETE", made + "/" + NAME + "?gracePeriodSeconds=0");
+        server.request(200, "DELETE", made + "/" + NAME + "?gracePeriodSeconds=0");
     }
 
     /** Stops the server. */
@@ -48,13 +48,13 @@ public class CreateBenchmark {
     @Benchmark
     public byte[] configMap() throws IOException {
         made = InMemoryServer.CONFIG_MAPS;
-        return server.ask(201, "POST", made, InMemoryServer.JSON, configMap);
+        return server.request(201, "POST", made, InMemoryServer.JSON, configMap);
     }
 
     /** Creates a pod with one container. Pods have the most validation and defaulting. */
     @Benchmark
     public byte[] pod() throws IOException {
         made = InMemoryServer.PODS;
-        return server.ask(201, "POST", made, InMemoryServer.JSON, pod);
+        return server.request(201, "POST", made, InMemoryServer.JSON, pod);
     }
 }

@@ -27,13 +27,13 @@ final class InMemoryServer implements AutoCloseable {
     /** Creates 1 KiB ConfigMaps named {@code object-0}, {@code object-1} and so on. */
     void fill(int objects) throws IOException {
         for (int i = 0; i < objects; i++) {
-            ask(201, "POST", CONFIG_MAPS, JSON, Documents.configMap("object-" + i, "0"));
+            request(201, "POST", CONFIG_MAPS, JSON, Documents.configMap("object-" + i, "0"));
         }
     }
 
     /** Sends a request without a body. */
-    byte[] ask(int expected, String method, String target) throws IOException {
-        return ask(expected, method, target, "", new byte[0]);
+    byte[] request(int expected, String method, String target) throws IOException {
+        return request(expected, method, target, "", new byte[0]);
     }
 
     /**
@@ -41,7 +41,7 @@ final class InMemoryServer implements AutoCloseable {
      *
      * @throws IllegalStateException on an unexpected status, so that an error is not measured as a fast response
      */
-    byte[] ask(int expected, String method, String target, String contentType, byte[] body) throws IOException {
+    byte[] request(int expected, String method, String target, String contentType, byte[] body) throws IOException {
         MemoryExchange exchange = new MemoryExchange(method, target, contentType, body);
         server.handler().handle(exchange);
         if (exchange.status() != expected) {

@@ -40,7 +40,7 @@ public class OwnershipBenchmark {
     /** Becomes the owner. */
     @Setup
     public void acquire() throws InterruptedException {
-        elector = Elector.start(CONFIG, store, time, new Deaf());
+        elector = Elector.start(CONFIG, store, time, new NoOpListener());
         time.advance(CONFIG.renewal());
         ownership = elector.await();
         epoch = ownership.epoch();
@@ -77,7 +77,7 @@ public class OwnershipBenchmark {
         return fence.admit(CONFIG.lease(), epoch);
     }
 
-    private static final class Deaf implements OwnershipListener {
+    private static final class NoOpListener implements OwnershipListener {
         @Override
         public void gained(Ownership gained) {}
 

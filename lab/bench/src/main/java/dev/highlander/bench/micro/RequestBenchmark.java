@@ -34,7 +34,7 @@ public class RequestBenchmark {
     public void fill() throws IOException {
         server.fill(OBJECTS);
         String paged = InMemoryServer.CONFIG_MAPS + "?limit=" + PAGE;
-        String token = new ObjectMapper().readTree(server.ask(200, "GET", paged)).path("metadata").path("continue")
+        String token = new ObjectMapper().readTree(server.request(200, "GET", paged)).path("metadata").path("continue")
                 .asText();
         secondPage = paged + "&continue=" + token;
     }
@@ -48,13 +48,13 @@ public class RequestBenchmark {
     /** Gets one object. This mostly measures request handling, since the stored bytes are sent unchanged. */
     @Benchmark
     public byte[] get() throws IOException {
-        return server.ask(200, "GET", ONE);
+        return server.request(200, "GET", ONE);
     }
 
     /** Lists all 500 objects. */
     @Benchmark
     public byte[] list() throws IOException {
-        return server.ask(200, "GET", InMemoryServer.CONFIG_MAPS);
+        return server.request(200, "GET", InMemoryServer.CONFIG_MAPS);
     }
 
     /**
@@ -62,13 +62,13 @@ public class RequestBenchmark {
      */
     @Benchmark
     public byte[] page() throws IOException {
-        return server.ask(200, "GET", secondPage);
+        return server.request(200, "GET", secondPage);
     }
 
     /** {@code kubectl apply --server-side} with a value that differs from the last. */
     @Benchmark
     public byte[] apply() throws IOException {
-        return server.ask(200, "PATCH", ONE + "?fieldManager=bench&force=true", "application/apply-patch+yaml",
+        return server.request(200, "PATCH", ONE + "?fieldManager=bench&force=true", "application/apply-patch+yaml",
                 applied[turn++ & 1]);
     }
 }

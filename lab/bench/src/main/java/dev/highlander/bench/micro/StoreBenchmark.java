@@ -38,7 +38,7 @@ public class StoreBenchmark {
         for (int namespace = 0; namespace < NAMESPACES; namespace++) {
             for (int i = 0; i < EACH; i++) {
                 Key key = key(namespace, i);
-                Commits.demand(store, Change.create(key, Documents.stored(key.name())));
+                Commits.commit(store, Change.create(key, Documents.stored(key.name())));
             }
         }
     }

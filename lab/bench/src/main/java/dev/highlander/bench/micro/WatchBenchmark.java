@@ -47,7 +47,7 @@ public class WatchBenchmark {
     /** Opens the watches. */
     @Setup
     public void follow() {
-        revision = Commits.demand(store, Change.create(KEY, document));
+        revision = Commits.commit(store, Change.create(KEY, document));
         for (int i = 0; i < watchers; i++) {
             watches.add(store.watch(Range.collection("configmaps"), revision));
         }
@@ -63,7 +63,7 @@ public class WatchBenchmark {
     /** Commits one change in memory, and polls it from every watch on one thread. */
     @Benchmark
     public void fanOut(Blackhole seen) throws InterruptedException {
-        revision = Commits.demand(store, Change.update(KEY, revision, document));
+        revision = Commits.commit(store, Change.update(KEY, revision, document));
         for (Watch watch : watches) {
             List<Event> events = watch.poll(Duration.ZERO, 16);
             if (events.size() != 1) {

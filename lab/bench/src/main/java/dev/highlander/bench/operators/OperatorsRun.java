@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 public final class OperatorsRun {
     private static final String NAMESPACE = "default";
     private static final int FIRST = 2;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final OperatorsOptions options;
@@ -65,7 +65,7 @@ public final class OperatorsRun {
             return new OperatorsReport(began, machine, String.format(Locale.ROOT,
                     "%,d objects, %d changes/s; a replica can do %d/s; leases of %d s; each event watched for %d s.",
                     options.objects(), options.rate(),
-                    ReplicaProgram.AT_ONCE * 1000 / ReplicaProgram.LASTING.toMillis(),
+                    ReplicaProgram.CONCURRENCY * 1000 / ReplicaProgram.RECONCILE_TIME.toMillis(),
                     ReplicaProgram.LEASE.toSeconds(), options.span().toSeconds()), rows);
         }
     }
@@ -79,8 +79,8 @@ public final class OperatorsRun {
                         .withConfig(Config.fromKubeconfig(home.resolve("kubeconfig").toFile())).build()) {
             client.resource(shards()).create();
             for (Arrangement arrangement : options.arrangements()) {
-                try (Scene scene = new Scene(arrangement, client, home.resolve("kubeconfig"))) {
-                    scene.play();
+                try (ArrangementRun run = new ArrangementRun(arrangement, client, home.resolve("kubeconfig"))) {
+                    run.measure();
                 }
             }
         }
@@ -98,12 +98,12 @@ public final class OperatorsRun {
                   processor: {concurrency: %d}
                   sharded:
                   - {apiVersion: v1, kind: ConfigMap, labelSelector: {matchLabels: {%s: %s}}}
-                """.formatted(ReplicaProgram.LEASE.toSeconds(), ReplicaProgram.AT_ONCE, Rounds.LABEL, Rounds.VALUE),
+                """.formatted(ReplicaProgram.LEASE.toSeconds(), ReplicaProgram.CONCURRENCY, Rounds.LABEL, Rounds.VALUE),
                 ShardConfig.class);
     }
 
     /** The replicas and measurements of one arrangement. */
-    private final class Scene implements AutoCloseable {
+    private final class ArrangementRun implements AutoCloseable {
         private final Arrangement arrangement;
         private final KubernetesClient client;
         private final Path kubeconfig;
@@ -120,13 +120,13 @@ public final class OperatorsRun {
             void happen() throws IOException, InterruptedException;
         }
 
-        Scene(Arrangement arrangement, KubernetesClient client, Path kubeconfig) {
+        ArrangementRun(Arrangement arrangement, KubernetesClient client, Path kubeconfig) {
             this.arrangement = arrangement;
             this.client = client;
             this.kubeconfig = kubeconfig;
         }
 
-        void play() throws IOException, InterruptedException, LoadException {
+        void measure() throws IOException, InterruptedException, LoadException {
             for (int i = 0; i < FIRST; i++) {
                 add();
             }
@@ -136,7 +136,7 @@ public final class OperatorsRun {
                 changes.start();
                 watch("nothing", () -> {});
                 watch("one is added", this::add);
-                watch("one stands still a while", this::standStill);
+                watch("one stands still a while", this::pauseReplica);
                 watch("one is killed", () -> busiest().kill());
             }
             Thread.sleep(PAUSE.multipliedBy(10));
@@ -172,7 +172,7 @@ public final class OperatorsRun {
         }
 
         /** Pauses a replica for longer than its lease, and then resumes it. */
-        private void standStill() throws IOException, InterruptedException {
+        private void pauseReplica() throws IOException, InterruptedException {
             Child one = busiest();
             one.freeze();
             Thread.sleep(options.span().multipliedBy(2).dividedBy(3));
@@ -193,9 +193,9 @@ public final class OperatorsRun {
         private void awaitAll() throws InterruptedException, LoadException {
             long begin = time.nanos();
             while (witness.waits(0, Long.MAX_VALUE, clock.millis()).unanswered() > 0) {
-                if (time.since(begin).compareTo(PATIENCE) > 0) {
+                if (time.since(begin).compareTo(TIMEOUT) > 0) {
                     throw new LoadException(arrangement.text() + ": not all objects were reconciled within "
-                            + PATIENCE.toSeconds() + " s" + replicas.getFirst().lastWords(), null);
+                            + TIMEOUT.toSeconds() + " s" + replicas.getFirst().lastWords(), null);
                 }
                 Thread.sleep(PAUSE);
             }

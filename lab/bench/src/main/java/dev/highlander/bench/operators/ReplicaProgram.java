@@ -28,9 +28,9 @@ import java.util.function.Predicate;
  */
 public final class ReplicaProgram {
     /** The concurrent reconciliations per replica. */
-    static final int AT_ONCE = 4;
+    static final int CONCURRENCY = 4;
     /** The duration of one reconciliation. */
-    static final Duration LASTING = Duration.ofMillis(40);
+    static final Duration RECONCILE_TIME = Duration.ofMillis(40);
     /** The lease duration in all arrangements. */
     static final Duration LEASE = Duration.ofSeconds(5);
     /** The ConfigMap that holds the number of replicas, for static shards. */
@@ -55,7 +55,7 @@ public final class ReplicaProgram {
         ReplicaProgram replica = new ReplicaProgram(connection, Integer.parseInt(arguments[2]));
         switch (Arrangement.valueOf(arguments[0].toUpperCase(Locale.ROOT))) {
             case LEADER -> replica.lead();
-            case STATIC -> replica.keepFixedPart();
+            case STATIC -> replica.runStaticShard();
             case SHARDED -> replica.share();
         }
     }
@@ -66,7 +66,7 @@ public final class ReplicaProgram {
 
     private void share() throws InterruptedException {
         try (ShardedReconciler _ = ShardedReconciler.start(Replica.of(NAME, connection).named(name), ConfigMap.class,
-                (object, turn) -> Rounds.answer(turn.client(), object, name, LASTING, InstantSource.system())
+                (object, turn) -> Rounds.answer(turn.client(), object, name, RECONCILE_TIME, InstantSource.system())
                         .ifPresent(ReplicaProgram::tell))) {
             new CountDownLatch(1).await();
         }
@@ -85,12 +85,12 @@ public final class ReplicaProgram {
         }
     }
 
-    private void keepFixedPart() throws InterruptedException {
+    private void runStaticShard() throws InterruptedException {
         try (KubernetesClient client = new KubernetesClientBuilder().withConfig(connection).build();
                 Informers informers = new Informers()) {
             Informer<ConfigMap> counts = informers.watch(client, ConfigMap.class).inNamespace(NAMESPACE)
                     .withField("metadata.name", COUNT).start();
-            Loop loop = new Loop(client, object -> isInFixedPart(object, counts));
+            Loop loop = new Loop(client, object -> isInStaticShard(object, counts));
             informers.watch(client, ConfigMap.class).inNamespace(NAMESPACE).withField("metadata.name", COUNT)
                     .feed(map -> map, _ -> loop.again()).start();
             loop.fill();
@@ -99,7 +99,7 @@ public final class ReplicaProgram {
         }
     }
 
-    private boolean isInFixedPart(ConfigMap object, Informer<ConfigMap> counts) {
+    private boolean isInStaticShard(ConfigMap object, Informer<ConfigMap> counts) {
         ConfigMap count = counts.get(NAMESPACE + "/" + COUNT);
         return count != null && Math.floorMod(object.getMetadata().getUid().hashCode(),
                 Integer.parseInt(count.getData().get(COUNT))) == number;
@@ -117,7 +117,7 @@ public final class ReplicaProgram {
         Loop(KubernetesClient client, Predicate<ConfigMap> mine) {
             this.client = client;
             this.mine = mine;
-            this.controller = Controller.named(NAME).<NamespacedName>reconciler(this::reconcile).workers(AT_ONCE)
+            this.controller = Controller.named(NAME).<NamespacedName>reconciler(this::reconcile).workers(CONCURRENCY)
                     .time(time).build();
             this.objects = informers.watch(client, ConfigMap.class).inNamespace(NAMESPACE)
                     .withLabel(Rounds.LABEL, Rounds.VALUE).feed(NamespacedName::of, controller::enqueue).start();
@@ -140,7 +140,7 @@ public final class ReplicaProgram {
         private Outcome reconcile(NamespacedName key) throws InterruptedException {
             ConfigMap object = objects.get(key.toString());
             if (object != null && mine.test(object)) {
-                Rounds.answer(client, object, name, LASTING, InstantSource.system()).ifPresent(ReplicaProgram::tell);
+                Rounds.answer(client, object, name, RECONCILE_TIME, InstantSource.system()).ifPresent(ReplicaProgram::tell);
             }
             return Outcome.done();
         }

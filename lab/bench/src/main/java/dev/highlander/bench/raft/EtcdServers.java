@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
 
 /** A temporary etcd cluster on loopback, with default settings and without TLS. */
 public final class EtcdServers implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration ANSWER = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     private final String version;
     private final List<Integer> clientPorts;
@@ -82,8 +82,8 @@ public final class EtcdServers implements AutoCloseable {
     }
 
     private void awaitHealthy(TimeSource time) throws ElectionException, InterruptedException {
-        try (HttpClient client = HttpClient.newBuilder().connectTimeout(ANSWER).build()) {
-            boolean healthy = Waiting.until(time, PATIENCE, () -> {
+        try (HttpClient client = HttpClient.newBuilder().connectTimeout(REQUEST_TIMEOUT).build()) {
+            boolean healthy = Waiting.until(time, TIMEOUT, () -> {
                 for (Child server : servers) {
                     if (!server.isAlive()) {
                         throw new ElectionException(server + " has ended" + server.lastWords(), null);
@@ -97,7 +97,7 @@ public final class EtcdServers implements AutoCloseable {
                 return true;
             });
             if (!healthy) {
-                throw new ElectionException("etcd is not healthy after " + PATIENCE.toSeconds() + " s"
+                throw new ElectionException("etcd is not healthy after " + TIMEOUT.toSeconds() + " s"
                         + servers.getFirst().lastWords(), null);
             }
         }
@@ -105,7 +105,7 @@ public final class EtcdServers implements AutoCloseable {
 
     private static boolean isHealthy(HttpClient client, int port) throws InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/health"))
-                .timeout(ANSWER).build();
+                .timeout(REQUEST_TIMEOUT).build();
         try {
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
             return response.statusCode() == 200 && response.body().contains("true");

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs a write load against etcd in a child process, because jetcd is not on Highlander's class path. */
 public final class EtcdWriters {
     private static final String MAIN = "dev.highlander.bench.peers.EtcdLoad";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private EtcdWriters() {}
 
@@ -61,7 +61,7 @@ public final class EtcdWriters {
                         Integer.toString(options.valueBytes()),
                         options.clients().stream().map(String::valueOf).collect(Collectors.joining(","))),
                 servers.endpoints().stream()).toList();
-        Duration longest = options.writing().multipliedBy(2L * options.clients().size()).plus(PATIENCE);
+        Duration longest = options.writing().multipliedBy(2L * options.clients().size()).plus(TIMEOUT);
         try (Child child = Child.start("etcd-writers", Child.jvm(List.of(), classPath, MAIN, arguments),
                 folder.resolve("etcd-writers.log"), line -> read(line, found))) {
             if (!child.awaitEnd(longest)) {

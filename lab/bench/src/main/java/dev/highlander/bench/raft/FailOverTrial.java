@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Repeatedly kills the Raft leader, and measures the write outage through the other nodes. */
 final class FailOverTrial {
-    static final Duration LOOK_EVERY = Duration.ofMillis(1);
+    static final Duration POLL_INTERVAL = Duration.ofMillis(1);
     private static final Duration LONGEST = Duration.ofSeconds(60);
     /** The settling time before a kill, which exceeds the initial reconnect backoff. */
     private static final Duration SETTLED = Duration.ofSeconds(3);
@@ -72,7 +72,7 @@ final class FailOverTrial {
         List<RaftProcess> survivors = group.others(leader);
         for (RaftProcess survivor : survivors) {
             survivor.await(survivor.probe(KEY));
-            survivor.await(survivor.lookEvery(LOOK_EVERY));
+            survivor.await(survivor.lookEvery(POLL_INTERVAL));
         }
         long term = leader.status().raft().term();
         long probing = time.nanos();

@@ -33,7 +33,7 @@ public final class RaftRun {
     private static final Duration RESTARTED_BEFORE = Duration.ofSeconds(1);
     private static final Path MEMORY = Path.of("/dev/shm");
     /** The time for JIT compilation to finish before idle CPU is measured. */
-    private static final Duration CALM = Duration.ofSeconds(10);
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(10);
     private static final int IDLE_CLIENTS = 16;
     /** The phase fails if more transfers than this do not reach their target. */
     private static final int MOST_FAILED = 10;
@@ -191,10 +191,10 @@ public final class RaftRun {
             RaftProcess follower = group.others(leader).getFirst();
             leader.load(IDLE_CLIENTS, options.writing(), options.valueBytes());
             follower.load(IDLE_CLIENTS, options.writing(), options.valueBytes());
-            Waiting.pause(time, CALM);
+            Waiting.pause(time, SETTLING_TIME);
             long from = time.nanos();
-            Duration ofLeader = ProcessFigures.processorTime(leader.child().pid());
-            Duration ofFollower = ProcessFigures.processorTime(follower.child().pid());
+            Duration ofLeader = ProcessStats.processorTime(leader.child().pid());
+            Duration ofFollower = ProcessStats.processorTime(follower.child().pid());
             Waiting.pause(time, options.idle());
             double seconds = time.since(from).toNanos();
             idles.add(idle(IdleRow.FOLLOWER, follower, ofFollower, seconds));
@@ -203,8 +203,8 @@ public final class RaftRun {
     }
 
     private IdleRow idle(String role, RaftProcess node, Duration before, double nanos) throws ElectionException {
-        Duration taken = ProcessFigures.processorTime(node.child().pid()).minus(before);
-        ProcessFigures.Memory memory = ProcessFigures.memory(node.child().pid());
+        Duration taken = ProcessStats.processorTime(node.child().pid()).minus(before);
+        ProcessStats.Memory memory = ProcessStats.memory(node.child().pid());
         IdleRow row = new IdleRow(role, taken.toNanos() / nanos, memory.resident(), memory.peak(), memory.threads(),
                 "%d s of writes by %d".formatted(2 * options.writing().toSeconds(), IDLE_CLIENTS));
         progress.accept("idle, %s: %.2f %% of a core, %.0f MiB, at most %.0f MiB, %d threads".formatted(role,

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 
 /** Polls an API server's {@code /readyz} endpoint. */
 final class Readiness {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(5);
 
     private Readiness() {}
@@ -28,7 +28,7 @@ final class Readiness {
             throws LoadException, InterruptedException {
         long began = time.nanos();
         String last = "";
-        while (alive.getAsBoolean() && time.since(began).compareTo(PATIENCE) < 0) {
+        while (alive.getAsBoolean() && time.since(began).compareTo(TIMEOUT) < 0) {
             try (Connection connection = Connection.open(endpoint)) {
                 connection.request().write("GET", "/readyz");
                 int status = connection.exchange(BodySink.NOTHING);

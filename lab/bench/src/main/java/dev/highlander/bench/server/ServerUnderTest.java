@@ -131,7 +131,7 @@ public sealed interface ServerUnderTest {
         @Override
         public RunningServer start(TimeSource time) throws LoadException, InterruptedException {
             Readiness.await(endpoint, time, () -> true);
-            return new ForeignServer(endpoint);
+            return new ExternalServer(endpoint);
         }
     }
 }

@@ -29,7 +29,7 @@ final class DecisionTrial {
     private static final int OBJECTS = 1 << 12;
 
     private final int workers;
-    private final ProcessorTime time = new ProcessorTime();
+    private final CpuTimer time = new CpuTimer();
     private volatile long blackHole;
 
     DecisionTrial(int workers) {
@@ -74,8 +74,8 @@ final class DecisionTrial {
         List<ShardInstanceSpec> specs = new ArrayList<>();
         List<ShardInstanceStatus> statuses = new ArrayList<>();
         for (int worker = 0; worker < workers; worker++) {
-            specs.add(Crowd.spec(worker, TERM, List.of()));
-            statuses.add(Crowd.status(worker, TERM, 1));
+            specs.add(FakeWorkers.spec(worker, TERM, List.of()));
+            statuses.add(FakeWorkers.status(worker, TERM, 1));
         }
         return time.of(count -> {
             long alive = 0;
@@ -112,8 +112,8 @@ final class DecisionTrial {
         List<Shard> shards = new ArrayList<>();
         for (int worker = 0; worker < count; worker++) {
             shards.add(new Shard(
-                    Crowd.spec(worker, TERM, slots.getOrDefault(Crowd.name(worker), SlotSet.NONE).ranges()),
-                    Crowd.status(worker, TERM, 1), Health.ALIVE, false, Set.of()));
+                    FakeWorkers.spec(worker, TERM, slots.getOrDefault(FakeWorkers.name(worker), SlotSet.NONE).ranges()),
+                    FakeWorkers.status(worker, TERM, 1), Health.ALIVE, false, Set.of()));
         }
         return shards;
     }

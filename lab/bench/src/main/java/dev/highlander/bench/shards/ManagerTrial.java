@@ -39,23 +39,23 @@ final class ManagerTrial {
     }
 
     List<Row> run() throws TrialException, InterruptedException {
-        try (Home home = new Home(time); Informers informers = new Informers()) {
-            populate(home);
+        try (ShardCluster testbed = new ShardCluster(time); Informers informers = new Informers()) {
+            populate(testbed);
             Epochs epochs = new Epochs();
-            informers.watch(home.client(), ShardInstance.class).handler(epochs).start();
-            home.await("the informers have synced", informers::synced);
+            informers.watch(testbed.client(), ShardInstance.class).handler(epochs).start();
+            testbed.await("the informers have synced", informers::synced);
             double before = heap();
             double[] rates = new double[MANAGERS];
             double[] cpu = new double[MANAGERS];
             double heap = 0;
             for (int i = 0; i < MANAGERS; i++) {
                 epochs.writes.set(0);
-                Duration spent = ProcessorTime.ofAll();
+                Duration spent = CpuTimer.ofAll();
                 long begin = time.nanos();
-                try (ShardManager _ = home.manage("manager-" + i)) {
-                    home.await("the new manager has updated every worker", () -> epochs.writes.get() >= workers);
-                    home.await("the ring is divided", () -> epochs.owned.get() == 1L << 32);
-                    cpu[i] = ProcessorTime.ofAll().minus(spent).toNanos() / 1e3 / epochs.writes.get();
+                try (ShardManager _ = testbed.manage("manager-" + i)) {
+                    testbed.await("the new manager has updated every worker", () -> epochs.writes.get() >= workers);
+                    testbed.await("the ring is divided", () -> epochs.owned.get() == 1L << 32);
+                    cpu[i] = CpuTimer.ofAll().minus(spent).toNanos() / 1e3 / epochs.writes.get();
                     rates[i] = epochs.writes.get() / ((epochs.last - begin) / 1e9);
                     heap = heap() - before;
                 }
@@ -78,15 +78,15 @@ final class ManagerTrial {
         return later[later.length / 2];
     }
 
-    private void populate(Home home) {
-        ShardConfig config = home.client().resource(Configs.plain("round-robin", 2)).create();
+    private void populate(ShardCluster testbed) {
+        ShardConfig config = testbed.client().resource(Configs.plain("round-robin", 2)).create();
         for (int worker = 0; worker < workers; worker++) {
-            ShardInstance joining = Crowd.joining(worker, keys / workers);
+            ShardInstance joining = FakeWorkers.joining(worker, keys / workers);
             joining.getMetadata().setOwnerReferences(List.of(new OwnerReferenceBuilder()
                     .withApiVersion(config.getApiVersion()).withKind(config.getKind()).withName(Configs.NAME)
                     .withUid(config.getMetadata().getUid()).build()));
-            ShardInstance created = home.client().resource(joining).create();
-            home.client().resource(created.with(joining.getStatus())).updateStatus();
+            ShardInstance created = testbed.client().resource(joining).create();
+            testbed.client().resource(created.with(joining.getStatus())).updateStatus();
         }
     }
 

@@ -55,7 +55,7 @@ final class PlacementTrial {
         }
         int peak = java.util.Arrays.stream(counts).max().orElseThrow();
         Optional<Placement> less = now.without(workers / 2).or(() -> now.without(workers - 1));
-        ProcessorTime time = new ProcessorTime();
+        CpuTimer time = new CpuTimer();
         return new Row(algorithm, peak * (double) workers / keys.length, moved(before, now.grown()),
                 moved(before, less.orElseThrow()), lookUp(algorithm.place(many), time), time.of(count -> {
                     for (int i = 0; i < count; i++) {
@@ -64,7 +64,7 @@ final class PlacementTrial {
                 }) / 1e3);
     }
 
-    private double lookUp(Placement placement, ProcessorTime time) {
+    private double lookUp(Placement placement, CpuTimer time) {
         return time.of(count -> {
             int sum = 0;
             for (int i = 0; i < count; i++) {

@@ -33,8 +33,8 @@ final class ScalingTrial {
     private ScalingTrial() {}
 
     static Row run(TimeSource time) throws TrialException, InterruptedException {
-        try (Home home = new Home(time); ShardManager _ = home.manage("manager")) {
-            KubernetesClient client = home.client();
+        try (ShardCluster testbed = new ShardCluster(time); ShardManager _ = testbed.manage("manager")) {
+            KubernetesClient client = testbed.client();
             ShardConfig config = client
                     .resource(client.getKubernetesSerialization().unmarshal(CONFIG, ShardConfig.class)).create();
             ShardWorker.Place place = new ShardWorker.Place(new Identity("default", "busy", "busy-0", "", ""), config,
@@ -43,13 +43,13 @@ final class ScalingTrial {
             try (ShardWorker worker = ShardWorker.start(client, place, _ -> measured.await(), time,
                     InstantSource.system())) {
                 try {
-                    home.await("the worker has everything", () -> worker.tenure().owned().equals(SlotSet.ALL));
+                    testbed.await("the worker has everything", () -> worker.tenure().owned().equals(SlotSet.ALL));
                     client.resource("apiVersion: v1\nkind: Secret\nmetadata: {name: endless, namespace: default}")
                             .create();
-                    home.await("the worker reports its load", () -> client.resources(ShardInstance.class)
+                    testbed.await("the worker reports its load", () -> client.resources(ShardInstance.class)
                             .inNamespace("default").withName("busy-0").require().statusOrSilent().load() > THRESHOLD);
                     long reported = time.nanos();
-                    home.await("the StatefulSet grows", () -> client.apps().statefulSets().inNamespace("default")
+                    testbed.await("the StatefulSet grows", () -> client.apps().statefulSets().inNamespace("default")
                             .withName("busy").require().getSpec().getReplicas() == 2);
                     return Row.of("scaling", "from a report of overload to a larger StatefulSet, with a window of 1 s",
                             (time.nanos() - reported) / 1e6, "ms").atMost(5000);

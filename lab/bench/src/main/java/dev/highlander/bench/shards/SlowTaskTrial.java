@@ -34,24 +34,24 @@ final class SlowTaskTrial {
             }
             done.incrementAndGet();
         };
-        try (Home home = new Home(time); ShardManager _ = home.manage("manager")) {
-            IntStream.range(0, keys).forEach(i -> home.createObject("key-" + i));
+        try (ShardCluster testbed = new ShardCluster(time); ShardManager _ = testbed.manage("manager")) {
+            IntStream.range(0, keys).forEach(i -> testbed.createObject("key-" + i));
             ShardConfig wanted = Configs.configMaps(Duration.ofSeconds(30));
             wanted.getSpec().putObject("processor").put("timeout", "10m");
-            ShardConfig config = home.client().resource(wanted).create();
-            try (ShardWorker one = worker(home, config, "one", processor);
-                    ShardWorker two = worker(home, config, "two", processor)) {
+            ShardConfig config = testbed.client().resource(wanted).create();
+            try (ShardWorker one = worker(testbed, config, "one", processor);
+                    ShardWorker two = worker(testbed, config, "two", processor)) {
                 List<Tenure> tenures = List.of(one.tenure(), two.tenure());
-                home.await("two workers have processed all keys", () -> done.get() >= keys
+                testbed.await("two workers have processed all keys", () -> done.get() >= keys
                         && tenures.stream().allMatch(tenure -> tenure.owned().size() == SlotSet.SLOTS / 2));
-                home.createObject("slow");
-                home.await("the slow task has begun", slowShard::isDone);
+                testbed.createObject("slow");
+                testbed.await("the slow task has begun", slowShard::isDone);
                 Tenure target = (slowShard.join().equals("one") ? two : one).tenure();
                 try (Gaps gaps = Gaps.watch(tenures, time)) {
-                    home.drain(slowShard.join(), true);
-                    home.await("the other slots have moved", () -> target.owned().size() >= SlotSet.SLOTS - 1);
+                    testbed.drain(slowShard.join(), true);
+                    testbed.await("the other slots have moved", () -> target.owned().size() >= SlotSet.SLOTS - 1);
                     // Let the polling thread observe the move too.
-                    home.pause(Duration.ofMillis(100));
+                    testbed.pause(Duration.ofMillis(100));
                     return Row
                             .of("slow-task-pause",
                                     "the longest pause of other slots in a move, with a task of a minute in flight",
@@ -64,10 +64,10 @@ final class SlowTaskTrial {
         }
     }
 
-    private static ShardWorker worker(Home home, ShardConfig config, String name, Processor processor) {
-        return ShardWorker.start(home.cluster.client(name, "system:masters"),
+    private static ShardWorker worker(ShardCluster testbed, ShardConfig config, String name, Processor processor) {
+        return ShardWorker.start(testbed.cluster.client(name, "system:masters"),
                 new ShardWorker.Place(new Identity("default", Configs.NAME, name, "", ""), config, Configs.spec(config),
                         Duration.ZERO),
-                processor, home.time, InstantSource.system());
+                processor, testbed.time, InstantSource.system());
     }
 }

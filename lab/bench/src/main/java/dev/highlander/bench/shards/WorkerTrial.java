@@ -46,7 +46,7 @@ final class WorkerTrial {
     }
 
     /** A worker and its counters. */
-    private record Hand(String name, ShardWorker worker, AtomicInteger done, AtomicLong first, AtomicLong last) {
+    private record CountingWorker(String name, ShardWorker worker, AtomicInteger done, AtomicLong first, AtomicLong last) {
         void reset() {
             done.set(0);
             first.set(0);
@@ -58,17 +58,17 @@ final class WorkerTrial {
     }
 
     List<Row> run() throws TrialException, InterruptedException {
-        try (Home home = new Home(time)) {
-            List<Integer> slots = fill(home);
-            ShardConfig config = home.client().resource(Configs.configMaps(LEASE)).create();
-            try (ShardManager _ = home.manage("manager")) {
-                Hand one = hand(home.cluster.client("one", "system:masters"), config, "one");
+        try (ShardCluster testbed = new ShardCluster(time)) {
+            List<Integer> slots = fill(testbed);
+            ShardConfig config = testbed.client().resource(Configs.configMaps(LEASE)).create();
+            try (ShardManager _ = testbed.manage("manager")) {
+                CountingWorker one = startWorker(testbed.cluster.client("one", "system:masters"), config, "one");
                 try {
-                    Hand two = hand(home.cluster.client("two", "system:masters"), config, "two");
+                    CountingWorker two = startWorker(testbed.cluster.client("two", "system:masters"), config, "two");
                     try {
-                        home.await("all keys are processed", () -> one.done.get() + two.done.get() >= keys);
-                        List<Row> rows = new ArrayList<>(moveAll(home, slots, one, two));
-                        rows.add(crash(home, config, slots, one, two));
+                        testbed.await("all keys are processed", () -> one.done.get() + two.done.get() >= keys);
+                        List<Row> rows = new ArrayList<>(moveAll(testbed, slots, one, two));
+                        rows.add(crash(testbed, config, slots, one, two));
                         return rows;
                     } finally {
                         two.worker.close();
@@ -81,17 +81,17 @@ final class WorkerTrial {
     }
 
     /** Creates the objects, and returns the slot of each. */
-    private List<Integer> fill(Home home) {
+    private List<Integer> fill(ShardCluster testbed) {
         KeyRule rule = KeyRule.parse("uid");
         List<Integer> slots = new ArrayList<>();
         for (int i = 0; i < keys; i++) {
-            ConfigMap made = home.createObject("key-" + i);
+            ConfigMap made = testbed.createObject("key-" + i);
             slots.add(SlotSet.slotOf(rule.position(made)));
         }
         return slots;
     }
 
-    private Hand hand(KubernetesClient client, ShardConfig config, String name) {
+    private CountingWorker startWorker(KubernetesClient client, ShardConfig config, String name) {
         AtomicInteger done = new AtomicInteger();
         AtomicLong first = new AtomicLong();
         AtomicLong last = new AtomicLong();
@@ -114,42 +114,42 @@ final class WorkerTrial {
                         return true;
                     }
                 }, time, InstantSource.system());
-        return new Hand(name, worker, done, first, last);
+        return new CountingWorker(name, worker, done, first, last);
     }
 
-    private List<Row> moveAll(Home home, List<Integer> slots, Hand one, Hand two)
+    private List<Row> moveAll(ShardCluster testbed, List<Integer> slots, CountingWorker one, CountingWorker two)
             throws TrialException, InterruptedException {
         double[] rates = new double[TURNS - WARM_UPS];
         double[] cpu = new double[TURNS - WARM_UPS];
         long longestMigration = 0;
         List<Long> gaps = new ArrayList<>();
         long second = slots.stream().filter(two.worker.tenure().owned()::contains).count();
-        home.drain(two.name, true);
-        home.await("one worker has everything", one::ownsAll);
-        home.await("its keys are processed", () -> one.done.get() + two.done.get() >= keys + second);
+        testbed.drain(two.name, true);
+        testbed.await("one worker has everything", one::ownsAll);
+        testbed.await("its keys are processed", () -> one.done.get() + two.done.get() >= keys + second);
         for (int turn = 0; turn < TURNS; turn++) {
-            Hand from = turn % 2 == 0 ? one : two;
-            Hand to = turn % 2 == 0 ? two : one;
+            CountingWorker from = turn % 2 == 0 ? one : two;
+            CountingWorker to = turn % 2 == 0 ? two : one;
             // Wait until the previous owner has dropped its state for these keys, so that they come back as new.
-            home.pause(LEASE);
+            testbed.pause(LEASE);
             to.reset();
-            Duration before = ProcessorTime.ofAll();
+            Duration before = CpuTimer.ofAll();
             try (Gaps watched = Gaps.watch(List.of(one.worker.tenure(), two.worker.tenure()), time)) {
                 long requested = time.nanos();
-                home.drain(from.name, true);
-                home.drain(to.name, false);
-                home.await("the other worker has everything", to::ownsAll);
-                home.await("all keys are processed", () -> to.done.get() >= keys);
+                testbed.drain(from.name, true);
+                testbed.drain(to.name, false);
+                testbed.await("the other worker has everything", to::ownsAll);
+                testbed.await("all keys are processed", () -> to.done.get() >= keys);
                 longestMigration = Math.max(longestMigration, to.last.get() - requested);
                 if (turn >= WARM_UPS) {
                     gaps.addAll(watched.found());
-                    cpu[turn - WARM_UPS] = ProcessorTime.ofAll().minus(before).toNanos() / 1e3 / keys;
+                    cpu[turn - WARM_UPS] = CpuTimer.ofAll().minus(before).toNanos() / 1e3 / keys;
                     rates[turn - WARM_UPS] = keys / ((to.last.get() - to.first.get()) / 1e9);
                 }
             }
         }
-        home.drain(one.name, false);
-        home.drain(two.name, false);
+        testbed.drain(one.name, false);
+        testbed.drain(two.name, false);
         long[] sorted = gaps.stream().mapToLong(Long::longValue).sorted().toArray();
         Arrays.sort(rates);
         Arrays.sort(cpu);
@@ -165,7 +165,7 @@ final class WorkerTrial {
                         sorted[sorted.length - 1] / 1e6, "ms").atMost(50));
     }
 
-    private Row crash(Home home, ShardConfig config, List<Integer> slots, Hand one, Hand two)
+    private Row crash(ShardCluster testbed, ShardConfig config, List<Integer> slots, CountingWorker one, CountingWorker two)
             throws TrialException, InterruptedException {
         AtomicBoolean cut = new AtomicBoolean();
         AtomicLong lastSeen = new AtomicLong();
@@ -173,24 +173,24 @@ final class WorkerTrial {
             if (cut.get()) {
                 throw new IOException("partitioned from the API server");
             }
-            home.cluster.handler().handle(exchange);
+            testbed.cluster.handler().handle(exchange);
         }, new TrustedUser("three", List.of("system:masters", "system:authenticated")));
                 Informers informers = new Informers()) {
-            informers.watch(home.client(), ShardInstance.class).withField("metadata.name", "three")
-                    .handler(new Beats(lastSeen)).start();
-            Hand three = hand(client, config, "three");
+            informers.watch(testbed.client(), ShardInstance.class).withField("metadata.name", "three")
+                    .handler(new HeartbeatListener(lastSeen)).start();
+            CountingWorker three = startWorker(client, config, "three");
             try {
-                home.await("the third worker has its part",
+                testbed.await("the third worker has its part",
                         () -> three.worker.tenure().owned().size() >= SlotSet.SLOTS / 3
                                 && one.worker.tenure().owned().size() + two.worker.tenure().owned().size()
                                         + three.worker.tenure().owned().size() == SlotSet.SLOTS);
-                home.pause(LEASE);
+                testbed.pause(LEASE);
                 SlotSet lost = three.worker.tenure().owned();
                 long expected = slots.stream().filter(lost::contains).count();
                 one.reset();
                 two.reset();
                 cut.set(true);
-                home.await("its keys are processed elsewhere",
+                testbed.await("its keys are processed elsewhere",
                         () -> one.done.get() + two.done.get() >= expected);
                 long over = Math.max(one.last.get(), two.last.get()) - lastSeen.get() - LEASE.toNanos();
                 return Row.of("crash",
@@ -204,10 +204,10 @@ final class WorkerTrial {
     }
 
     /** Records the time of a worker's latest heartbeat. */
-    private final class Beats implements ResourceEventHandler<ShardInstance> {
+    private final class HeartbeatListener implements ResourceEventHandler<ShardInstance> {
         private final AtomicLong last;
 
-        Beats(AtomicLong last) {
+        HeartbeatListener(AtomicLong last) {
             this.last = last;
         }
 

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * </ol>
  */
 public final class StoreExercise {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final StoreTarget target;
     private final StoreBenchOptions options;
@@ -84,14 +84,14 @@ public final class StoreExercise {
                 long sent = time.nanos();
                 CompletableFuture<Long> answer = target.create(key, value).toCompletableFuture();
                 for (String seen = ""; !seen.equals(key);) {
-                    seen = changed.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    seen = changed.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                     if (seen == null) {
                         throw new IllegalStateException(
-                                "the watcher has not seen " + key + " within " + PATIENCE.toSeconds() + " s");
+                                "the watcher has not seen " + key + " within " + TIMEOUT.toSeconds() + " s");
                     }
                 }
                 times.record(time.nanos() - sent);
-                answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         }
         return new WriteLoad.Figures(times.count(), 0, time.nanos() - began, times.percentile(0.5),

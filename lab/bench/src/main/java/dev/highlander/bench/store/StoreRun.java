@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the store benchmark on the journal, PostgreSQL, PostgreSQL with Redis, and etcd, one after another. */
 public final class StoreRun {
     private static final String ETCD = "dev.highlander.bench.peers.EtcdStoreLoad";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** A separate schema, so that an existing database's other contents are not affected. */
     private static final String SCHEMA = "highlander_bench";
 
@@ -121,7 +121,7 @@ public final class StoreRun {
     private void journal() throws Exception {
         try (TemporaryFolder data = TemporaryFolder.make("highlander-bench-journal-");
                 Store store = JournalStore.open(data.path(), StoreOptions.defaults())) {
-            measure("journal", new OurStore(store, store));
+            measure("journal", new HighlanderStore(store, store));
         }
     }
 
@@ -138,7 +138,7 @@ public final class StoreRun {
             PostgresStoreConfig config = builder.build();
             try (Store writer = PostgresStore.open(config, StoreOptions.defaults());
                     Store watcher = PostgresStore.open(config, StoreOptions.defaults())) {
-                measure(server.name() + (events == null ? "" : " + " + events.name()), new OurStore(writer, watcher));
+                measure(server.name() + (events == null ? "" : " + " + events.name()), new HighlanderStore(writer, watcher));
             }
         }
     }
@@ -154,7 +154,7 @@ public final class StoreRun {
                     Stream.of(Long.toString(options.length().toNanos()), Integer.toString(options.valueBytes()),
                             options.clients().stream().map(String::valueOf).collect(Collectors.joining(","))),
                     servers.endpoints().stream()).toList();
-            Duration longest = options.length().multipliedBy(4L * options.clients().size() + 2).plus(PATIENCE);
+            Duration longest = options.length().multipliedBy(4L * options.clients().size() + 2).plus(TIMEOUT);
             try (Child child = Child.start("etcd-clients", Child.jvm(List.of(), classPath, ETCD, arguments),
                     folder.resolve("etcd-clients.log"), line -> read(servers.name(), line))) {
                 if (!child.awaitEnd(longest)) {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A listener for waiting until a controller has created, started, adopted or verified all workloads. */
 final class Milestones implements WorkloadListener {
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final int workloads;
     private final CountDownLatch created;
@@ -63,10 +63,10 @@ final class Milestones implements WorkloadListener {
     }
 
     private void await(CountDownLatch all, String what) throws LoadException, InterruptedException {
-        if (!all.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!all.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new LoadException(
                     "%d of %d workloads are %s after %d s".formatted(workloads - all.getCount(), workloads,
-                            what, PATIENCE.toSeconds()),
+                            what, TIMEOUT.toSeconds()),
                     null);
         }
     }

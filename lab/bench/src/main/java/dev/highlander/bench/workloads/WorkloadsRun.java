@@ -103,17 +103,17 @@ public final class WorkloadsRun {
         }
     }
 
-    private void converge(BenchController party, SimulatedCluster cluster, Duration bare)
+    private void converge(BenchController leader, SimulatedCluster cluster, Duration bare)
             throws LoadException, InterruptedException {
         progress.accept("starting " + workloads + " processes");
-        party.awaitSync();
+        leader.awaitSync();
         long begin = time.nanos();
         Duration cpu = processorTime();
         Duration clusterCpu = cluster.processorTime();
-        party.lead(1);
-        party.milestones.awaitCreated();
+        leader.lead(1);
+        leader.milestones.awaitCreated();
         rows.add(Row.of("created", "all pods created", seconds(time.since(begin)), "s"));
-        party.milestones.awaitStarted();
+        leader.milestones.awaitStarted();
         double running = seconds(time.since(begin));
         rows.add(Row.of("running", "all processes running, as the controller sees it", running, "s"));
         rows.add(Row.of("running-ratio", "the same, compared with bare pods", running / seconds(bare), "").atMost(1.5));
@@ -121,8 +121,8 @@ public final class WorkloadsRun {
                 microsEach(cluster.processorTime().minus(clusterCpu)), "µs"));
         pause(time, Duration.ofSeconds(2));
         rows.add(Row.of("writes", "writes for each workload, without events",
-                (double) party.count.writes() / workloads, "").atMost(2));
-        rows.add(Row.of("events", "events for each workload", (double) party.count.events() / workloads, ""));
+                (double) leader.count.writes() / workloads, "").atMost(2));
+        rows.add(Row.of("events", "events for each workload", (double) leader.count.events() / workloads, ""));
         rows.add(Row.of("cpu", "processor time of the controller for each workload",
                 microsEach(processorTime().minus(cpu)), "µs"));
     }
@@ -132,25 +132,25 @@ public final class WorkloadsRun {
     }
 
     /** Waits until the controller has written its queued Events, since it is not idle before then. */
-    private void awaitQuiet(BenchController party) throws InterruptedException {
+    private void awaitQuiet(BenchController leader) throws InterruptedException {
         long seen;
         do {
-            seen = party.count.events();
+            seen = leader.count.events();
             pause(time, Duration.ofSeconds(1));
-        } while (party.count.events() > seen);
+        } while (leader.count.events() > seen);
     }
 
-    private void idle(BenchController party) throws InterruptedException {
-        awaitQuiet(party);
+    private void idle(BenchController leader) throws InterruptedException {
+        awaitQuiet(leader);
         progress.accept("doing nothing for " + IDLE.toSeconds() + " s");
-        long reads = party.count.reads();
-        long writes = party.count.writes() + party.count.events();
+        long reads = leader.count.reads();
+        long writes = leader.count.writes() + leader.count.events();
         Duration cpu = processorTime();
         pause(time, IDLE);
         rows.add(Row.of("idle-cpu", "processor time of the controller when nothing happens",
                 100.0 * processorTime().minus(cpu).toNanos() / IDLE.toNanos(), "% core").atMost(2));
         rows.add(Row.of("idle-requests", "its requests in that time",
-                (double) (party.count.reads() + party.count.writes() + party.count.events() - reads - writes), "")
+                (double) (leader.count.reads() + leader.count.writes() + leader.count.events() - reads - writes), "")
                 .atMost(0));
     }
 

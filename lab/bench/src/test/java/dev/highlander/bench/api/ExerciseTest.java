@@ -41,6 +41,6 @@ class ExerciseTest {
     }
 
     private static byte[] list(Target target) throws Exception {
-        return Shape.ascii(target.demand(BodySink.NOTHING, "GET", target.collection("configmaps")).start());
+        return ObjectTemplate.ascii(target.demand(BodySink.NOTHING, "GET", target.collection("configmaps")).start());
     }
 }

@@ -4,14 +4,14 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.bench.failover.CronJudge.Note;
-import dev.highlander.bench.failover.CronJudge.Unreported;
-import dev.highlander.bench.failover.GrowthJudge.Role;
-import dev.highlander.bench.failover.GrowthJudge.Subject;
-import dev.highlander.bench.failover.GrowthJudge.Usage;
+import dev.highlander.bench.failover.CronChecker.Note;
+import dev.highlander.bench.failover.CronChecker.Unreported;
 import dev.highlander.bench.failover.History.Instance;
-import dev.highlander.bench.failover.StatusJudge.Actual;
-import dev.highlander.bench.failover.StatusJudge.Reported;
+import dev.highlander.bench.failover.LeakDetector.Role;
+import dev.highlander.bench.failover.LeakDetector.Subject;
+import dev.highlander.bench.failover.LeakDetector.Usage;
+import dev.highlander.bench.failover.StatusChecker.Actual;
+import dev.highlander.bench.failover.StatusChecker.Reported;
 import dev.highlander.bench.failover.StatusReader.Reading;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -65,7 +65,7 @@ class SoakJudgesTest {
 
     @Test
     void aCronTimeIsLateFromHalfAMinuteUntilItStarts() {
-        CronJudge judge = new CronJudge(
+        CronChecker judge = new CronChecker(
                 List.of(new Note(false, Instant.ofEpochSecond(60), "node-1", ofSeconds(65))), List.of());
 
         assertThat(judge.isLate(Instant.EPOCH, Instant.ofEpochSecond(149))).isFalse();
@@ -104,7 +104,7 @@ class SoakJudgesTest {
 
     @Test
     void aStatusMayBeWrongUpToTheLimit() {
-        StatusJudge judge = new StatusJudge(ofSeconds(30));
+        StatusChecker judge = new StatusChecker(ofSeconds(30));
         compare(judge, 0, 30, IN_A, RUNS_IN_B);
         compare(judge, 31, 31, IN_A, RUNS_IN_A);
         compare(judge, 32, 62, IN_A, RUNS_IN_B);
@@ -117,7 +117,7 @@ class SoakJudgesTest {
 
     @Test
     void theTimeWithoutALeaderDoesNotCountAgainstAStatus() {
-        StatusJudge judge = new StatusJudge(ofSeconds(30));
+        StatusChecker judge = new StatusChecker(ofSeconds(30));
         compare(judge, 0, 10, IN_A, RUNS_IN_B);
         judge.suspend();
         compare(judge, 100, 120, IN_A, RUNS_IN_B);
@@ -207,27 +207,27 @@ class SoakJudgesTest {
 
     /** Judges the minutes 1 and 2, from notes such as {@code started MINUTE SECOND} of node-1. */
     private static Verdict cron(List<Unreported> unreported, String... notes) {
-        return new CronJudge(Stream.of(notes).map(note -> note.split(" ", -1))
+        return new CronChecker(Stream.of(notes).map(note -> note.split(" ", -1))
                 .map(words -> Note
                         .parse("%s 1970-01-01T00:0%s:00Z node-1 %s00".formatted(words[0], words[1], words[2])))
                 .toList(), unreported).verdict(Instant.ofEpochSecond(10), Instant.ofEpochSecond(150));
     }
 
-    private static void compare(StatusJudge judge, int fromSecond, int toSecond, Reported reported, Actual actual) {
+    private static void compare(StatusChecker judge, int fromSecond, int toSecond, Reported reported, Actual actual) {
         for (int second = fromSecond; second <= toSecond; second++) {
             var _ = judge.compare(ofSeconds(second), "web", reported, actual);
         }
     }
 
     private static List<String> lasting(Reported reported, Actual actual) {
-        StatusJudge judge = new StatusJudge(ofSeconds(30));
+        StatusChecker judge = new StatusChecker(ofSeconds(30));
         compare(judge, 0, 40, reported, actual);
         return judge.verdict().violations();
     }
 
     /** A controller with these figures by the minute, which is restarted at some interval, beside a constant agent. */
     private static Verdict growth(int minutes, IntToDoubleFunction memory, IntUnaryOperator descriptors, int life) {
-        GrowthJudge judge = new GrowthJudge();
+        LeakDetector judge = new LeakDetector();
         for (int minute = 0; minute < minutes; minute++) {
             Duration at = Duration.ofMinutes(minute);
             judge.add(at, Map.of(new Subject(Role.AGENT, "pod", 0), new Usage(at, 60, 10),

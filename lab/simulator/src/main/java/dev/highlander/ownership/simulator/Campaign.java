@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public record Campaign(long firstSeed, long seeds, int threads, SimulationOptions options) {
     /** How many failing seeds are replayed with their history. */
-    private static final int KEPT = 5;
-    private static final int PORTION = 64;
+    private static final int REPLAYED_FAILURES = 5;
+    private static final int BATCH_SIZE = 64;
 
     public Campaign {
         if (seeds < 0) {
@@ -66,22 +66,22 @@ public record Campaign(long firstSeed, long seeds, int threads, SimulationOption
         try (ExecutorService pool = Executors.newFixedThreadPool(threads, factory)) {
             List<Future<?>> parts = new ArrayList<>();
             for (int i = 0; i < threads; i++) {
-                parts.add(pool.submit(() -> runPortions(next, sum)));
+                parts.add(pool.submit(() -> runBatches(next, sum)));
             }
             await(parts, pool);
         }
         return sum.result(time.since(start));
     }
 
-    private void runPortions(AtomicLong next, Sum sum) {
-        for (long from = next.getAndAdd(PORTION); from < seeds; from = next.getAndAdd(PORTION)) {
+    private void runBatches(AtomicLong next, Sum sum) {
+        for (long from = next.getAndAdd(BATCH_SIZE); from < seeds; from = next.getAndAdd(BATCH_SIZE)) {
             if (Thread.currentThread().isInterrupted()) {
                 return;
             }
             Tally tally = new Tally();
             double virtualSeconds = 0;
             List<Long> failed = new ArrayList<>(0);
-            long end = Math.min(seeds, from + PORTION);
+            long end = Math.min(seeds, from + BATCH_SIZE);
             for (long i = from; i < end; i++) {
                 SimulationResult result = Simulation.run(firstSeed + i, options);
                 tally.add(result.tally());
@@ -129,7 +129,7 @@ public record Campaign(long firstSeed, long seeds, int threads, SimulationOption
 
         synchronized CampaignResult result(Duration elapsed) {
             failed.sort(Comparator.naturalOrder());
-            List<SimulationResult> again = failed.stream().limit(KEPT)
+            List<SimulationResult> again = failed.stream().limit(REPLAYED_FAILURES)
                     .map(seed -> Simulation.run(seed, options.withHistory())).toList();
             return new CampaignResult(done, again, failed.size(), virtualSeconds, tally, elapsed);
         }

@@ -31,23 +31,23 @@ final class DatabaseServer<R> implements LeaseServer {
      */
     private static final long COUNTED_WITHIN = 40_000_000;
 
-    private final Stage stage;
+    private final SimulationContext context;
     private final World world;
     private final ServerRules<R> rules;
     private final Machine machine;
     private final Map<LeaseName, R> kept = new HashMap<>();
-    private final Map<LeaseName, Life> lives = new HashMap<>();
+    private final Map<LeaseName, StoreGeneration> generations = new HashMap<>();
     private final List<Session> sessions = new ArrayList<>();
-    private final Session console;
+    private final Session adminSession;
 
     /** The replica's state, followed by the writes in flight to it. */
     private final Map<LeaseName, R> replicated = new HashMap<>();
-    private final ArrayDeque<Write<R>> onItsWay = new ArrayDeque<>();
+    private final ArrayDeque<Write<R>> inFlight = new ArrayDeque<>();
     private final ArrayDeque<Waiting<R>> waiting = new ArrayDeque<>();
     /** The maximum replication lag, unless the replica is stalled. */
     private long lag;
     private long replicaStalledUntil;
-    private boolean alone;
+    private boolean deposed;
 
     private long run;
     private long lastRestart;
@@ -75,32 +75,32 @@ final class DatabaseServer<R> implements LeaseServer {
     private record Waiting<R>(@Nullable Write<R> write, Runnable action) {}
 
     /** Creates an empty server. */
-    DatabaseServer(Stage stage, ServerRules<R> rules, String name, long wallOffset) {
-        this.stage = stage;
-        this.world = stage.world();
+    DatabaseServer(SimulationContext context, ServerRules<R> rules, String name, long wallOffset) {
+        this.context = context;
+        this.world = context.world();
         this.rules = rules;
-        this.machine = new Machine(world, name, stage.scenario().drawDrift(world), wallOffset);
-        this.console = new Session(this, machine, new Network.Link(), List.of(), Map.of());
-        for (LeaseName lease : stage.leases()) {
+        this.machine = new Machine(world, name, context.scenario().drawDrift(world), wallOffset);
+        this.adminSession = new Session(this, machine, new Network.Link(), List.of(), Map.of());
+        for (LeaseName lease : context.leases()) {
             kept.put(lease, rules.untouched(lease));
             replicated.put(lease, rules.untouched(lease));
-            lives.put(lease, new Life());
+            generations.put(lease, new StoreGeneration());
         }
-        lag = stage.scenario().servers().lag();
+        lag = context.scenario().servers().lag();
         run = world.now() + 1;
         lastRestart = run;
     }
 
     /** Creates a server by promoting another server's replica. */
     DatabaseServer(DatabaseServer<R> before, String name, long wallOffset) {
-        this(before.stage, before.rules, name, wallOffset);
+        this(before.context, before.rules, name, wallOffset);
         promoted = true;
         before.deliver();
-        for (LeaseName lease : stage.leases()) {
+        for (LeaseName lease : context.leases()) {
             R has = Objects.requireNonNull(before.replicated.get(lease));
             kept.put(lease, rules.copy(has));
             replicated.put(lease, rules.copy(has));
-            lives.put(lease, Objects.requireNonNull(before.lives.get(lease)));
+            generations.put(lease, Objects.requireNonNull(before.generations.get(lease)));
         }
     }
 
@@ -110,7 +110,7 @@ final class DatabaseServer<R> implements LeaseServer {
     }
 
     @Override
-    public void carryOut(List<LeaseRequest> batch, Session session, Consumer<List<LeaseAnswer>> answer) {
+    public void execute(List<LeaseRequest> batch, Session session, Consumer<List<LeaseAnswer>> answer) {
         if (rules.bindsSessions() && session.isSevered()) {
             return;
         }
@@ -119,8 +119,8 @@ final class DatabaseServer<R> implements LeaseServer {
         long now = machine.wall();
         FailoverWait wait = failoverWait(now);
         for (LeaseRequest request : wait.restrict(batch)) {
-            endLifeIfRevoked(request, now);
-            LeaseAnswer said = rules.apply(keptOf(request.lease()), request, now, session);
+            endGenerationIfRevoked(request, now);
+            LeaseAnswer said = rules.apply(recordOf(request.lease()), request, now, session);
             answers.add(wait.answer(batch.get(answers.size()), said));
             world.note(() -> machine.name() + "    " + request + " -> " + said);
             if (changed(request, said)) {
@@ -131,15 +131,15 @@ final class DatabaseServer<R> implements LeaseServer {
                 }
             }
         }
-        List<Life> livesThen = batch.stream().map(request -> lifeOf(request.lease())).toList();
+        List<StoreGeneration> generationsThen = batch.stream().map(request -> generationOf(request.lease())).toList();
         Runnable leave = () -> {
             for (int i = 0; i < batch.size(); i++) {
-                stage.witness().answered(batch.get(i), answers.get(i), livesThen.get(i));
+                context.checker().answered(batch.get(i), answers.get(i), generationsThen.get(i));
             }
             answer.accept(answers);
         };
-        if (stage.scenario().servers().synchronous() && (wrote || rules.readsWhatIsReplicated())) {
-            whenReplicated(onItsWay.peekLast(), leave);
+        if (context.scenario().servers().synchronous() && (wrote || rules.readsWhatIsReplicated())) {
+            whenReplicated(inFlight.peekLast(), leave);
         } else {
             leave.run();
         }
@@ -154,8 +154,8 @@ final class DatabaseServer<R> implements LeaseServer {
     public void closed(Session session) {
         if (sessions.remove(session)) {
             session.close();
-            strikeOff(session, () -> abandoned++);
-            tellOfAnEnd();
+            delist(session, () -> abandoned++);
+            notifySessionEnded();
         }
     }
 
@@ -193,21 +193,21 @@ final class DatabaseServer<R> implements LeaseServer {
 
     /** Whether each client has a dedicated session, as opposed to one from a shared pool. */
     boolean keepsSessions() {
-        return stage.scenario().servers().sessions();
+        return context.scenario().servers().sessions();
     }
 
     /** Records that a lease is about to be taken over before it expires, because its holder's session has ended. */
-    void takenFromTheDead(LeaseName lease, @Nullable Session session) {
+    void recordSessionTakeover(LeaseName lease, @Nullable Session session) {
         world.count(Occurrence.SESSION_TAKEOVERS);
         if (session != null && session.isMistakenForDead()) {
-            lives.compute(lease, (_, life) -> stage.witness().hurried(lease, Objects.requireNonNull(life)));
+            generations.compute(lease, (_, generation) -> context.checker().expiringEarly(lease, Objects.requireNonNull(generation)));
         }
     }
 
 
     void advance(LeaseName lease, Epoch atLeast) {
         if (machine.isUp()) {
-            carryOut(List.of(new LeaseRequest.Advance(lease, atLeast)), console, _ -> {});
+            execute(List.of(new LeaseRequest.Advance(lease, atLeast)), adminSession, _ -> {});
         }
     }
 
@@ -215,24 +215,24 @@ final class DatabaseServer<R> implements LeaseServer {
     void jump(long ahead) {
         machine.jump(ahead);
         if (ahead > 0) {
-            lives.replaceAll(stage.witness()::hurried);
-            lives.keySet().forEach(stage.witness()::excused);
+            generations.replaceAll(context.checker()::expiringEarly);
+            generations.keySet().forEach(context.checker()::excused);
         }
     }
 
     void stallReplica(long duration) {
         deliver();
         replicaStalledUntil = Math.max(replicaStalledUntil, world.now() + duration);
-        for (Write<R> write : onItsWay) {
+        for (Write<R> write : inFlight) {
             write.arrival = Math.max(write.arrival, replicaStalledUntil);
         }
     }
 
     /** Ends a replication stall, and limits the lag to 1 ms. */
-    void calmReplica() {
+    void healReplica() {
         lag = Math.min(lag, 1_000_000);
         replicaStalledUntil = 0;
-        for (Write<R> write : onItsWay) {
+        for (Write<R> write : inFlight) {
             write.arrival = Math.min(write.arrival, world.now());
         }
         answerReplicated();
@@ -261,21 +261,21 @@ final class DatabaseServer<R> implements LeaseServer {
     void killSession(Session session) {
         sessions.remove(session);
         session.close();
-        strikeOff(session, () -> kills++);
-        tellOfAnEnd();
+        delist(session, () -> kills++);
+        notifySessionEnded();
     }
 
     void cutSession(Session session) {
         sessions.remove(session);
         session.cutOff();
-        strikeOff(session, () -> abandoned++);
-        tellOfAnEnd();
+        delist(session, () -> abandoned++);
+        notifySessionEnded();
     }
 
     /** Makes this server a deposed primary: it keeps running, but its writes are no longer replicated. */
     void depose() {
-        alone = true;
-        lives.replaceAll((_, life) -> life.hurried());
+        deposed = true;
+        generations.replaceAll((_, generation) -> generation.expiringEarly());
     }
 
     /**
@@ -287,37 +287,37 @@ final class DatabaseServer<R> implements LeaseServer {
      */
     void takeOver(DatabaseServer<R> from, boolean goesOn) {
         long ahead = machine.wall() - from.machine.wall();
-        boolean synchronous = stage.scenario().servers().synchronous();
-        for (LeaseName lease : stage.leases()) {
-            Life life = lifeOf(lease);
-            boolean behind = from.onItsWay.stream().anyMatch(write -> write.lease.equals(lease));
+        boolean synchronous = context.scenario().servers().synchronous();
+        for (LeaseName lease : context.leases()) {
+            StoreGeneration generation = generationOf(lease);
+            boolean behind = from.inFlight.stream().anyMatch(write -> write.lease.equals(lease));
             if (!synchronous && (behind || goesOn)) {
-                Epoch has = rules.read(keptOf(lease), 0).epoch();
-                life = goesOn
-                        ? stage.witness().split(lease, life, has)
-                        : stage.witness().rolledBack(lease, life, has);
-                if (!goesOn && stage.scenario().topics().stream()
-                        .anyMatch(topic -> topic.lease().equals(lease) && topic.ttlsAlike())) {
-                    stage.witness().failedOver(lease);
+                Epoch has = rules.read(recordOf(lease), 0).epoch();
+                generation = goesOn
+                        ? context.checker().split(lease, generation, has)
+                        : context.checker().rolledBack(lease, generation, has);
+                if (!goesOn && context.scenario().leaseSpecs().stream()
+                        .anyMatch(leaseSpec -> leaseSpec.lease().equals(lease) && leaseSpec.ttlsAlike())) {
+                    context.checker().failedOver(lease);
                 }
             } else if (ahead > 0) {
-                life = stage.witness().hurried(lease, life);
+                generation = context.checker().expiringEarly(lease, generation);
             } else if (behind || goesOn) {
                 // An unacknowledged grant has no owner, but readers may have seen its epoch.
-                stage.witness().unheard(lease);
+                context.checker().unheard(lease);
             }
-            lives.put(lease, life);
+            generations.put(lease, generation);
         }
     }
 
     /** Loses all data, on the replica too. */
     void forget() {
-        onItsWay.clear();
-        for (LeaseName lease : stage.leases()) {
+        inFlight.clear();
+        for (LeaseName lease : context.leases()) {
             kept.put(lease, rules.untouched(lease));
             replicated.put(lease, rules.untouched(lease));
         }
-        lives.replaceAll((lease, life) -> stage.witness().rolledBack(lease, life, Epoch.NONE));
+        generations.replaceAll((lease, generation) -> context.checker().rolledBack(lease, generation, Epoch.NONE));
     }
 
     /** The most that any lease outlasts {@code ttl} because the clock was set back. */
@@ -345,11 +345,11 @@ final class DatabaseServer<R> implements LeaseServer {
      * Starts a new store generation if the request advances the epoch past a current holder's, which revokes the lease
      * before it expires.
      */
-    private void endLifeIfRevoked(LeaseRequest request, long now) {
+    private void endGenerationIfRevoked(LeaseRequest request, long now) {
         if (request instanceof LeaseRequest.Advance(LeaseName lease, Epoch atLeast)) {
-            Lease held = rules.read(keptOf(lease), now);
+            Lease held = rules.read(recordOf(lease), now);
             if (held.holder() != null && atLeast.isAfter(held.epoch())) {
-                lives.put(lease, stage.witness().hurried(lease, lifeOf(lease)));
+                generations.put(lease, context.checker().expiringEarly(lease, generationOf(lease)));
             }
         }
     }
@@ -360,44 +360,44 @@ final class DatabaseServer<R> implements LeaseServer {
     }
 
     /** Counts how a session ended and then removes it from the list, some time after its locks were released. */
-    private void strikeOff(Session session, Runnable count) {
+    private void delist(Session session, Runnable count) {
         world.schedule(world.now() + world.between(0, COUNTED_WITHIN), machine, machine.incarnation(), () -> {
             count.run();
-            session.struckOff();
+            session.delisted();
         });
     }
 
     /** Notifies waiting candidates that a session has ended, since it may have been the holder's. */
-    private void tellOfAnEnd() {
+    private void notifySessionEnded() {
         if (rules.bindsSessions() && keepsSessions()) {
-            stage.leases().forEach(this::wake);
+            context.leases().forEach(this::wake);
         }
     }
 
     private void wake(LeaseName lease) {
         for (Session session : sessions) {
-            session.wake(lease, stage.network());
+            session.wake(lease, context.network());
         }
     }
 
     private void replicate(LeaseName lease) {
         deliver();
-        Write<R> last = onItsWay.peekLast();
+        Write<R> last = inFlight.peekLast();
         long arrival = Math.max(Math.max(world.now() + world.between(0, lag), replicaStalledUntil),
                 last == null ? 0 : last.arrival);
-        onItsWay.addLast(new Write<>(lease, rules.copy(keptOf(lease)), arrival));
+        inFlight.addLast(new Write<>(lease, rules.copy(recordOf(lease)), arrival));
     }
 
     private void deliver() {
-        while (!alone && !onItsWay.isEmpty() && onItsWay.getFirst().arrival <= world.now()) {
-            Write<R> write = onItsWay.removeFirst();
+        while (!deposed && !inFlight.isEmpty() && inFlight.getFirst().arrival <= world.now()) {
+            Write<R> write = inFlight.removeFirst();
             replicated.put(write.lease, write.left);
         }
     }
 
     /** Runs an action once a write has been replicated and the actions for all earlier writes have run. */
     private void whenReplicated(@Nullable Write<R> write, Runnable action) {
-        if (alone) {
+        if (deposed) {
             return;
         }
         waiting.addLast(new Waiting<>(write, action));
@@ -409,7 +409,7 @@ final class DatabaseServer<R> implements LeaseServer {
     }
 
     private void answerReplicated() {
-        while (!alone && !waiting.isEmpty()) {
+        while (!deposed && !waiting.isEmpty()) {
             Write<R> write = waiting.getFirst().write;
             if (write != null && write.arrival > world.now()) {
                 // Replication stalled after this check was scheduled.
@@ -428,11 +428,11 @@ final class DatabaseServer<R> implements LeaseServer {
                 || request instanceof LeaseRequest.Advance;
     }
 
-    private R keptOf(LeaseName lease) {
+    private R recordOf(LeaseName lease) {
         return Objects.requireNonNull(kept.get(lease));
     }
 
-    private Life lifeOf(LeaseName lease) {
-        return Objects.requireNonNull(lives.get(lease));
+    private StoreGeneration generationOf(LeaseName lease) {
+        return Objects.requireNonNull(generations.get(lease));
     }
 }

@@ -18,7 +18,7 @@ final class EventQueue {
         final int incarnation;
         final Runnable action;
         private long time;
-        private int lot;
+        private int tieBreaker;
         private boolean cancelled;
 
         Event(@Nullable Machine machine, int incarnation, Runnable action) {
@@ -40,13 +40,13 @@ final class EventQueue {
         }
 
         private boolean before(Event other) {
-            return time != other.time ? time < other.time : lot < other.lot;
+            return time != other.time ? time < other.time : tieBreaker < other.tieBreaker;
         }
     }
 
-    void add(Event event, long time, int lot) {
+    void add(Event event, long time, int tieBreaker) {
         event.time = time;
-        event.lot = lot;
+        event.tieBreaker = tieBreaker;
         if (size == heap.length) {
             heap = Arrays.copyOf(heap, size * 2);
         }

@@ -30,13 +30,13 @@ final class KubernetesClient implements StoreModel.Connection {
     private final Network.Link fromApi;
     private final List<Session.Watch> watches = new ArrayList<>(4);
 
-    KubernetesClient(Stage stage, Machine machine, KubernetesStore api, Network.Link toApi, Network.Link fromApi) {
-        this.world = stage.world();
-        this.network = stage.network();
+    KubernetesClient(SimulationContext context, Machine machine, KubernetesStore api, Network.Link toApi, Network.Link fromApi) {
+        this.world = context.world();
+        this.network = context.network();
         this.machine = machine;
         this.incarnation = machine.incarnation();
         this.api = api;
-        this.protocol = stage.candidates().protocol();
+        this.protocol = context.candidates().protocol();
         this.toApi = toApi;
         this.fromApi = fromApi;
     }
@@ -55,7 +55,7 @@ final class KubernetesClient implements StoreModel.Connection {
             if (remembered == null) {
                 read(request, TRIES, answer);
             } else {
-                carryOut(request, remembered, TRIES, answer);
+                execute(request, remembered, TRIES, answer);
             }
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
@@ -93,7 +93,7 @@ final class KubernetesClient implements StoreModel.Connection {
     }
 
     @Override
-    public void wakeForNothing() {
+    public void wakeSpuriously() {
         machine.later(0, () -> List.copyOf(watches).forEach(watch -> watch.listener().accept(watch.lease())));
     }
 
@@ -109,20 +109,20 @@ final class KubernetesClient implements StoreModel.Connection {
 
     private void read(LeaseRequest request, int tries, CompletableFuture<LeaseAnswer> answer) {
         call(() -> api.get(request.lease()),
-                object -> carryOut(request, protocol.observe(object, machine.nanos()), tries, answer),
+                object -> execute(request, protocol.observe(object, machine.nanos()), tries, answer),
                 answer::completeExceptionally);
     }
 
-    private void carryOut(LeaseRequest request, KubernetesProtocol.Observation seen, int tries,
+    private void execute(LeaseRequest request, KubernetesProtocol.Observation seen, int tries,
             CompletableFuture<LeaseAnswer> answer) {
         switch (protocol.decide(request, seen, machine.nanos(), machine.wall())) {
-            case KubernetesProtocol.Step.Say(LeaseAnswer said) -> answer.complete(said);
+            case KubernetesProtocol.Step.Respond(LeaseAnswer said) -> answer.complete(said);
             case KubernetesProtocol.Step.Try(LeaseObject object, LeaseAnswer said) ->
                 call(() -> api.write(object, protocol.precondition(object), seen.object()), outcome -> {
                     if (outcome.written()) {
                         protocol.observe(outcome.object(), machine.nanos());
                         answer.complete(said);
-                    } else if (!protocol.mindsConflicts()) {
+                    } else if (!protocol.retriesConflicts()) {
                         answer.complete(said);
                     } else if (tries > 1) {
                         read(request, tries - 1, answer);

@@ -43,7 +43,7 @@ public class KubernetesProtocol {
     /** What to do next. */
     sealed interface Step {
         /** Respond without a write. */
-        record Say(LeaseAnswer answer) implements Step {}
+        record Respond(LeaseAnswer answer) implements Step {}
 
         /**
          * Attempt a write, conditional on the object's resourceVersion.
@@ -91,7 +91,7 @@ public class KubernetesProtocol {
             case LeaseRequest.Acquire acquire -> acquire(acquire, seen, now, wall);
             case LeaseRequest.Renew renew -> renew(renew, seen, now, wall);
             case LeaseRequest.Release release -> release(release, seen);
-            case LeaseRequest.Read _ -> new Step.Say(new LeaseAnswer.State(lease(seen, now)));
+            case LeaseRequest.Read _ -> new Step.Respond(new LeaseAnswer.State(lease(seen, now)));
             case LeaseRequest.Advance advance -> advance(advance, seen, now);
         };
     }
@@ -101,13 +101,13 @@ public class KubernetesProtocol {
         HolderId holder = request.holder();
         if (holder.equals(object.holder())) {
             return object.released()
-                    ? new Step.Say(new LeaseAnswer.Spent(lease(seen, now)))
+                    ? new Step.Respond(new LeaseAnswer.Spent(lease(seen, now)))
                     : new Step.Try(object.heldBy(holder, object.transitions(), request.ttl(), wall),
                             new LeaseAnswer.Granted(object.transitions()));
         }
         boolean kept = object.released() && object.successor() != null && !object.successor().equals(holder.name());
         if ((object.isHeld() || kept) && !isExpired(request, seen, now, wall)) {
-            return new Step.Say(new LeaseAnswer.Held(lease(seen, now)));
+            return new Step.Respond(new LeaseAnswer.Held(lease(seen, now)));
         }
         Epoch epoch = nextEpoch(request, object);
         return new Step.Try(object.heldBy(holder, epoch, request.ttl(), wall), new LeaseAnswer.Granted(epoch));
@@ -118,7 +118,7 @@ public class KubernetesProtocol {
         return object.belongsTo(request.holder(), request.epoch())
                 ? new Step.Try(object.heldBy(request.holder(), request.epoch(), request.ttl(), wall),
                         new LeaseAnswer.Renewed())
-                : new Step.Say(new LeaseAnswer.Lost(lease(seen, now)));
+                : new Step.Respond(new LeaseAnswer.Lost(lease(seen, now)));
     }
 
     private static Step release(LeaseRequest.Release request, Observation seen) {
@@ -126,13 +126,13 @@ public class KubernetesProtocol {
         return object.belongsTo(request.holder(), request.epoch())
                 ? new Step.Try(object.givenBack(object.transitions(), request.successor(), request.courtesy()),
                         new LeaseAnswer.Released(true))
-                : new Step.Say(new LeaseAnswer.Released(false));
+                : new Step.Respond(new LeaseAnswer.Released(false));
     }
 
     private static Step advance(LeaseRequest.Advance request, Observation seen, long now) {
         LeaseObject object = seen.object;
         if (!request.atLeast().isAfter(object.transitions())) {
-            return new Step.Say(new LeaseAnswer.State(lease(seen, now)));
+            return new Step.Respond(new LeaseAnswer.State(lease(seen, now)));
         }
         LeaseObject raised = object.givenBack(request.atLeast(), null, Duration.ZERO);
         return new Step.Try(raised, new LeaseAnswer.State(lease(new Observation(raised, now), now)));
@@ -153,7 +153,7 @@ public class KubernetesProtocol {
     }
 
     /** Whether a conflict makes the client reread the record and retry. */
-    boolean mindsConflicts() {
+    boolean retriesConflicts() {
         return true;
     }
 

@@ -20,13 +20,13 @@ import java.util.Set;
  */
 final class KubernetesStore implements StoreModel {
     /** The expected version of an unconditional write. */
-    static final long WHATEVER = -1;
+    static final long ANY_VERSION = -1;
 
-    private final Stage stage;
+    private final SimulationContext context;
     private final World world;
     private final Machine machine;
     private final Map<LeaseName, LeaseObject> objects = new HashMap<>();
-    private final Map<LeaseName, Life> lives = new HashMap<>();
+    private final Map<LeaseName, StoreGeneration> generations = new HashMap<>();
     /**
      * For each session lease, the tokens that have renewed it since its last data loss. Only those renewals keep the
      * session's leases valid.
@@ -45,11 +45,11 @@ final class KubernetesStore implements StoreModel {
      */
     record Outcome(boolean written, LeaseObject object) {}
 
-    KubernetesStore(Stage stage) {
-        this.stage = stage;
-        this.world = stage.world();
-        this.machine = new Machine(world, "api", stage.scenario().drawDrift(world), 0);
-        stage.leases().forEach(lease -> lives.put(lease, new Life()));
+    KubernetesStore(SimulationContext context) {
+        this.context = context;
+        this.world = context.world();
+        this.machine = new Machine(world, "api", context.scenario().drawDrift(world), 0);
+        context.leases().forEach(lease -> generations.put(lease, new StoreGeneration()));
     }
 
     Machine machine() {
@@ -58,7 +58,7 @@ final class KubernetesStore implements StoreModel {
 
     @Override
     public Connection connect(Machine client, Network.Link toStore, Network.Link fromStore) {
-        KubernetesClient connection = new KubernetesClient(stage, client, this, toStore, fromStore);
+        KubernetesClient connection = new KubernetesClient(context, client, this, toStore, fromStore);
         clients.add(connection);
         watching.add(connection);
         return connection;
@@ -75,21 +75,21 @@ final class KubernetesStore implements StoreModel {
      */
     Outcome write(LeaseObject object, long expected, LeaseObject base) {
         LeaseObject before = get(object.lease());
-        if (expected != WHATEVER && before.resourceVersion() != expected) {
+        if (expected != ANY_VERSION && before.resourceVersion() != expected) {
             world.note(() -> "api      " + object + " -> conflict with " + before);
             world.count(Occurrence.CONFLICTS);
             return new Outcome(false, before);
         }
-        if (expected != WHATEVER && !before.equals(base)) {
+        if (expected != ANY_VERSION && !before.equals(base)) {
             // A restored store has reused a resourceVersion, so compare-and-swap guarantees nothing.
             world.note(() -> "api      version " + expected + " means two records: " + base);
-            endLife(object.lease(), Epoch.NONE);
+            endGeneration(object.lease(), Epoch.NONE);
         }
         LeaseObject after = object.as(++revision);
         world.note(() -> "api      " + after);
         objects.put(after.lease(), after);
         log.add(after);
-        tellWitness(before, after);
+        notifyChecker(before, after);
         watching.forEach(client -> client.send(after));
         return new Outcome(true, after);
     }
@@ -114,19 +114,19 @@ final class KubernetesStore implements StoreModel {
     }
 
     @Override
-    public void strike() {
-        long ttl = stage.scenario().ttl();
+    public void injectFault() {
+        long ttl = context.scenario().ttl();
         switch ((int) world.between(0, 5)) {
-            case 0 -> pause(world.skewed(ttl / 50, ttl));
-            case 1, 2 -> restart(world.skewed(ttl / 50, ttl));
-            case 3 -> restore(stage.scenario().losesData(), world.skewed(ttl / 50, ttl));
+            case 0 -> pause(world.logUniform(ttl / 50, ttl));
+            case 1, 2 -> restart(world.logUniform(ttl / 50, ttl));
+            case 3 -> restore(context.scenario().losesData(), world.logUniform(ttl / 50, ttl));
             default -> breakWatch();
         }
     }
 
     @Override
     public void recover() {
-        machine.goOn();
+        machine.resume();
         if (!machine.isUp()) {
             comeUp();
         }
@@ -137,41 +137,41 @@ final class KubernetesStore implements StoreModel {
         return 0;
     }
 
-    private void tellWitness(LeaseObject before, LeaseObject after) {
+    private void notifyChecker(LeaseObject before, LeaseObject after) {
         HolderId holder = after.holder();
         if (before.isHeld() && after.released() && after.transitions().isAfter(before.transitions())) {
             // Advancing the epoch revokes the lease before it expires.
-            hurry(after.lease());
+            markExpiringEarly(after.lease());
         }
         if (holder == null || after.released()) {
             return;
         }
-        Life life = lives.get(after.lease());
-        if (life == null) {
+        StoreGeneration generation = generations.get(after.lease());
+        if (generation == null) {
             // This is a session lease. Renewing it renews all leases held in the session.
             renewals.computeIfAbsent(after.lease(), _ -> new HashSet<>()).add(holder.token());
-            heldIn(after.lease(), Set.of(holder.token())).forEach(object -> prolonged(object, lifeOf(object)));
+            heldIn(after.lease(), Set.of(holder.token())).forEach(object -> prolonged(object, generationOf(object)));
         } else if (before.belongsTo(holder, after.transitions())) {
-            prolonged(after, life);
+            prolonged(after, generation);
         } else {
-            stage.witness().granted(after.lease(), Session.bare(holder), after.transitions(), life);
-            prolonged(after, life);
+            context.checker().granted(after.lease(), Session.bare(holder), after.transitions(), generation);
+            prolonged(after, generation);
         }
     }
 
-    private void prolonged(LeaseObject object, Life life) {
+    private void prolonged(LeaseObject object, StoreGeneration generation) {
         HolderId holder = Objects.requireNonNull(object.holder());
         Session session = Session.of(holder);
-        Life proven = life;
+        StoreGeneration proven = generation;
         if (session != null && !renewals.getOrDefault(session.lease(), Set.of()).contains(session.token())) {
-            stage.witness().unheard(object.lease());
-            proven = life.hurried();
+            context.checker().unheard(object.lease());
+            proven = generation.expiringEarly();
         }
-        stage.witness().prolonged(object.lease(), Session.bare(holder), object.transitions(), proven);
+        context.checker().prolonged(object.lease(), Session.bare(holder), object.transitions(), proven);
     }
 
-    private Life lifeOf(LeaseObject object) {
-        return Objects.requireNonNull(lives.get(object.lease()));
+    private StoreGeneration generationOf(LeaseObject object) {
+        return Objects.requireNonNull(generations.get(object.lease()));
     }
 
     private List<LeaseObject> heldIn(LeaseName session, Set<String> tokens) {
@@ -182,21 +182,21 @@ final class KubernetesStore implements StoreModel {
     }
 
     /** Records that a lease may expire early. For a session lease, that applies to all leases held in it. */
-    private void hurry(LeaseName lease) {
-        if (lives.containsKey(lease)) {
-            lives.computeIfPresent(lease, stage.witness()::hurried);
+    private void markExpiringEarly(LeaseName lease) {
+        if (generations.containsKey(lease)) {
+            generations.computeIfPresent(lease, context.checker()::expiringEarly);
             return;
         }
         Set<String> tokens = renewals.remove(lease);
         if (tokens != null) {
-            heldIn(lease, tokens).forEach(object -> prolonged(object, lifeOf(object)));
+            heldIn(lease, tokens).forEach(object -> prolonged(object, generationOf(object)));
         }
     }
 
     private void pause(long duration) {
         world.note(() -> "api      pauses for " + duration / 1_000_000 + " ms");
         world.count(Occurrence.STORE_PAUSES);
-        machine.standStill(duration);
+        machine.pause(duration);
     }
 
     private void restart(long away) {
@@ -224,7 +224,7 @@ final class KubernetesStore implements StoreModel {
         for (LeaseName lease : List.copyOf(objects.keySet())) {
             LeaseObject back = restored.getOrDefault(lease, LeaseObject.absent(lease));
             if (!back.equals(get(lease))) {
-                endLife(lease, back.transitions());
+                endGeneration(lease, back.transitions());
             }
         }
         objects.clear();
@@ -235,11 +235,11 @@ final class KubernetesStore implements StoreModel {
         goDown(away);
     }
 
-    private void endLife(LeaseName lease, Epoch kept) {
-        if (lives.containsKey(lease)) {
-            lives.computeIfPresent(lease, (_, life) -> stage.witness().rolledBack(lease, life, kept));
+    private void endGeneration(LeaseName lease, Epoch kept) {
+        if (generations.containsKey(lease)) {
+            generations.computeIfPresent(lease, (_, generation) -> context.checker().rolledBack(lease, generation, kept));
         } else {
-            hurry(lease);
+            markExpiringEarly(lease);
         }
     }
 
@@ -249,14 +249,14 @@ final class KubernetesStore implements StoreModel {
             world.note(() -> "api      watch of " + client.machine().name() + " disconnects");
             world.count(Occurrence.WATCH_BREAKS);
             watching.remove(client);
-            client.reconnect(world.between(0, stage.scenario().ttl() / 2));
+            client.reconnect(world.between(0, context.scenario().ttl() / 2));
         }
     }
 
     private void goDown(long away) {
         machine.crash();
         watching.clear();
-        world.fate(away, () -> {
+        world.scheduleGlobal(away, () -> {
             if (!machine.isUp()) {
                 comeUp();
             }
@@ -266,6 +266,6 @@ final class KubernetesStore implements StoreModel {
     private void comeUp() {
         world.note(() -> "api      comes up");
         machine.start();
-        clients.forEach(client -> client.reconnect(world.between(0, stage.scenario().ttl() / 4)));
+        clients.forEach(client -> client.reconnect(world.between(0, context.scenario().ttl() / 4)));
     }
 }

@@ -15,7 +15,7 @@ interface LeaseServer {
      * @param session the session on which it was sent
      * @param answer receives the responses once they may be sent
      */
-    void carryOut(List<LeaseRequest> batch, Session session, Consumer<List<LeaseAnswer>> answer);
+    void execute(List<LeaseRequest> batch, Session session, Consumer<List<LeaseAnswer>> answer);
 
     /** Opens a session. */
     void open(Session session);

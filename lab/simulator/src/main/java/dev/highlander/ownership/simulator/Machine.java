@@ -25,11 +25,11 @@ final class Machine implements TimeSource {
     private long origin;
     /** The error of the wall clock. */
     private long wallOffset;
-    private final List<EventQueue.Event> heldUp = new ArrayList<>(0);
+    private final List<EventQueue.Event> deferred = new ArrayList<>(0);
     private int incarnation;
     private boolean up = true;
-    private boolean clockStoodStill;
-    private long standsStillUntil;
+    private boolean wasSuspended;
+    private long pausedUntil;
     /** How far the monotonic clock will have fallen behind when a suspended machine resumes. */
     private long clockLoses;
     private long slowness;
@@ -66,18 +66,18 @@ final class Machine implements TimeSource {
         if (!up || (event.incarnation != incarnation && event.incarnation != ANY)) {
             return false;
         }
-        if (world.now() < standsStillUntil) {
-            heldUp.add(event);
+        if (world.now() < pausedUntil) {
+            deferred.add(event);
             return false;
         }
         return true;
     }
 
-    void standStill(long duration) {
-        standsStillUntil = Math.max(standsStillUntil, world.now() + duration);
-        world.fate(duration, () -> {
-            if (world.now() >= standsStillUntil) {
-                goOn();
+    void pause(long duration) {
+        pausedUntil = Math.max(pausedUntil, world.now() + duration);
+        world.scheduleGlobal(duration, () -> {
+            if (world.now() >= pausedUntil) {
+                resume();
             }
         });
     }
@@ -87,9 +87,9 @@ final class Machine implements TimeSource {
      * existing leases.
      */
     void suspend(long duration) {
-        clockStoodStill = true;
+        wasSuspended = true;
         clockLoses += duration;
-        standStill(duration);
+        pause(duration);
     }
 
     /** Delays each later timer and disk write by between half of this delay and all of it, as on an overloaded host. */
@@ -103,26 +103,26 @@ final class Machine implements TimeSource {
     }
 
     /** Whether this incarnation's clock was ever suspended. */
-    boolean clockStoodStill() {
-        return clockStoodStill;
+    boolean wasSuspended() {
+        return wasSuspended;
     }
 
-    void goOn() {
-        standsStillUntil = world.now();
+    void resume() {
+        pausedUntil = world.now();
         origin -= clockLoses;
         clockLoses = 0;
-        heldUp.forEach(world::again);
-        heldUp.clear();
+        deferred.forEach(world::again);
+        deferred.clear();
     }
 
     /** Crashes the process, and drops its pending events. */
     void crash() {
         up = false;
         incarnation++;
-        clockStoodStill = false;
+        wasSuspended = false;
         clockLoses = 0;
-        standsStillUntil = 0;
-        heldUp.clear();
+        pausedUntil = 0;
+        deferred.clear();
     }
 
     void start() {

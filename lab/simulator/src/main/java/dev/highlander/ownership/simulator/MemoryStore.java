@@ -15,25 +15,25 @@ import java.util.function.Consumer;
 
 /** Runs the real in-process store on a simulated server behind the network. */
 final class MemoryStore implements StoreModel, LeaseServer {
-    private final Stage stage;
+    private final SimulationContext context;
     private final World world;
     private final Machine machine;
-    private final Map<LeaseName, Life> lives = new HashMap<>();
+    private final Map<LeaseName, StoreGeneration> generations = new HashMap<>();
     private final List<Session> sessions = new ArrayList<>();
     private final List<RemoteStore> connections = new ArrayList<>();
     private LeaseStore store;
 
-    MemoryStore(Stage stage) {
-        this.stage = stage;
-        this.world = stage.world();
-        this.machine = new Machine(world, "store", stage.scenario().drawDrift(world), 0);
-        stage.leases().forEach(lease -> lives.put(lease, new Life()));
+    MemoryStore(SimulationContext context) {
+        this.context = context;
+        this.world = context.world();
+        this.machine = new Machine(world, "store", context.scenario().drawDrift(world), 0);
+        context.leases().forEach(lease -> generations.put(lease, new StoreGeneration()));
         this.store = begin();
     }
 
     @Override
     public Connection connect(Machine client, Network.Link toStore, Network.Link fromStore) {
-        RemoteStore connection = new RemoteStore(stage, client, this, toStore, fromStore, connections);
+        RemoteStore connection = new RemoteStore(context, client, this, toStore, fromStore, connections);
         connections.add(connection);
         return connection;
     }
@@ -44,8 +44,8 @@ final class MemoryStore implements StoreModel, LeaseServer {
     }
 
     @Override
-    public void carryOut(List<LeaseRequest> batch, Session session, Consumer<List<LeaseAnswer>> answer) {
-        answer.accept(carryOut(batch));
+    public void execute(List<LeaseRequest> batch, Session session, Consumer<List<LeaseAnswer>> answer) {
+        answer.accept(execute(batch));
     }
 
     @Override
@@ -62,23 +62,23 @@ final class MemoryStore implements StoreModel, LeaseServer {
     @Override
     public void advance(LeaseName lease, Epoch atLeast) {
         if (machine.isUp()) {
-            carryOut(List.of(new LeaseRequest.Advance(lease, atLeast)));
+            execute(List.of(new LeaseRequest.Advance(lease, atLeast)));
         }
     }
 
     @Override
-    public void strike() {
-        long ttl = stage.scenario().ttl();
+    public void injectFault() {
+        long ttl = context.scenario().ttl();
         switch ((int) world.between(0, 2)) {
-            case 0 -> pause(world.skewed(ttl / 50, ttl));
-            case 1 -> restart(world.skewed(ttl / 50, ttl), false);
-            default -> restart(world.skewed(ttl / 50, ttl), stage.scenario().losesData());
+            case 0 -> pause(world.logUniform(ttl / 50, ttl));
+            case 1 -> restart(world.logUniform(ttl / 50, ttl), false);
+            default -> restart(world.logUniform(ttl / 50, ttl), context.scenario().losesData());
         }
     }
 
     @Override
     public void recover() {
-        machine.goOn();
+        machine.resume();
         if (!machine.isUp()) {
             comeUp();
         }
@@ -89,14 +89,14 @@ final class MemoryStore implements StoreModel, LeaseServer {
         return 0;
     }
 
-    private List<LeaseAnswer> carryOut(List<LeaseRequest> batch) {
-        batch.forEach(this::endLifeIfRevoked);
+    private List<LeaseAnswer> execute(List<LeaseRequest> batch) {
+        batch.forEach(this::endGenerationIfRevoked);
         List<LeaseAnswer> answers = store.submit(batch).toCompletableFuture().join();
         for (int i = 0; i < batch.size(); i++) {
             LeaseRequest request = batch.get(i);
             LeaseAnswer answer = answers.get(i);
             world.note(() -> "store    " + request + " -> " + answer);
-            stage.witness().answered(request, answer, Objects.requireNonNull(lives.get(request.lease())));
+            context.checker().answered(request, answer, Objects.requireNonNull(generations.get(request.lease())));
         }
         return answers;
     }
@@ -105,12 +105,12 @@ final class MemoryStore implements StoreModel, LeaseServer {
      * Starts a new store generation if the request advances the epoch past a current holder's, which revokes the lease
      * before it expires.
      */
-    private void endLifeIfRevoked(LeaseRequest request) {
+    private void endGenerationIfRevoked(LeaseRequest request) {
         if (request instanceof LeaseRequest.Advance(LeaseName lease, Epoch atLeast)) {
             LeaseAnswer.State held = (LeaseAnswer.State) store.submit(List.of(new LeaseRequest.Read(lease)))
                     .toCompletableFuture().join().getFirst();
             if (held.lease().holder() != null && atLeast.isAfter(held.lease().epoch())) {
-                lives.compute(lease, (name, life) -> stage.witness().hurried(name, Objects.requireNonNull(life)));
+                generations.compute(lease, (name, generation) -> context.checker().expiringEarly(name, Objects.requireNonNull(generation)));
             }
         }
     }
@@ -118,7 +118,7 @@ final class MemoryStore implements StoreModel, LeaseServer {
     private void pause(long duration) {
         world.note(() -> "store    pauses for " + duration / 1_000_000 + " ms");
         world.count(Occurrence.STORE_PAUSES);
-        machine.standStill(duration);
+        machine.pause(duration);
     }
 
     private void restart(long away, boolean losingData) {
@@ -133,9 +133,9 @@ final class MemoryStore implements StoreModel, LeaseServer {
         if (losingData) {
             store.close();
             store = begin();
-            lives.replaceAll((lease, life) -> stage.witness().rolledBack(lease, life, Epoch.NONE));
+            generations.replaceAll((lease, generation) -> context.checker().rolledBack(lease, generation, Epoch.NONE));
         }
-        world.fate(away, () -> {
+        world.scheduleGlobal(away, () -> {
             if (!machine.isUp()) {
                 comeUp();
             }
@@ -146,13 +146,13 @@ final class MemoryStore implements StoreModel, LeaseServer {
         world.note(() -> "store    comes up");
         machine.start();
         List.copyOf(connections).forEach(
-                connection -> connection.reconnect(() -> this, world.between(0, stage.scenario().ttl() / 4)));
+                connection -> connection.reconnect(() -> this, world.between(0, context.scenario().ttl() / 4)));
     }
 
     private LeaseStore begin() {
-        LeaseStore begun = new InProcessLeaseStore(machine, stage.candidates().table());
-        begun.changes(stage.leases(),
-                lease -> List.copyOf(sessions).forEach(session -> session.wake(lease, stage.network())));
+        LeaseStore begun = new InProcessLeaseStore(machine, context.candidates().table());
+        begun.changes(context.leases(),
+                lease -> List.copyOf(sessions).forEach(session -> session.wake(lease, context.network())));
         return begun;
     }
 }

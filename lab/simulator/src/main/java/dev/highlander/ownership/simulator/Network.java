@@ -7,7 +7,7 @@ package dev.highlander.ownership.simulator;
  */
 final class Network {
     private final World world;
-    private Weather weather = Weather.CALM;
+    private Conditions conditions = Conditions.HEALTHY;
 
     Network(World world) {
         this.world = world;
@@ -22,17 +22,17 @@ final class Network {
      * @param usual the usual maximum delay, in nanoseconds
      * @param latest the maximum delay of a late message, in nanoseconds
      */
-    record Weather(double loss, double doubling, double lateness, long usual, long latest) {
+    record Conditions(double loss, double doubling, double lateness, long usual, long latest) {
         /** Nothing is lost or late. */
-        static final Weather CALM = new Weather(0, 0, 0, 5_000_000, 5_000_000);
+        static final Conditions HEALTHY = new Conditions(0, 0, 0, 5_000_000, 5_000_000);
     }
 
-    void change(Weather next) {
-        weather = next;
+    void change(Conditions next) {
+        conditions = next;
     }
 
-    Weather weather() {
-        return weather;
+    Conditions conditions() {
+        return conditions;
     }
 
     /**
@@ -42,12 +42,12 @@ final class Network {
      * @param arrival runs on the receiver when the message arrives
      */
     void send(Link link, Machine receiver, int incarnation, Runnable arrival) {
-        if (link.isCut(world.now()) || world.chance(weather.loss)) {
+        if (link.isCut(world.now()) || world.chance(conditions.loss)) {
             world.count(Occurrence.MESSAGES_LOST);
             return;
         }
         world.schedule(world.now() + delay() + link.extra(world), receiver, incarnation, arrival);
-        if (world.chance(weather.doubling)) {
+        if (world.chance(conditions.doubling)) {
             world.count(Occurrence.MESSAGES_DOUBLED);
             world.schedule(world.now() + delay() + link.extra(world), receiver, incarnation, arrival);
         }
@@ -71,11 +71,11 @@ final class Network {
     }
 
     private long delay() {
-        if (world.chance(weather.lateness)) {
+        if (world.chance(conditions.lateness)) {
             world.count(Occurrence.MESSAGES_LATE);
-            return world.skewed(weather.usual, weather.latest);
+            return world.logUniform(conditions.usual, conditions.latest);
         }
-        return world.between(50_000, weather.usual);
+        return world.between(50_000, conditions.usual);
     }
 
     /** One direction between two machines. */
@@ -102,7 +102,7 @@ final class Network {
             return world.now() < slowUntil ? world.between(slowness / 2, slowness) : 0;
         }
 
-        void mend() {
+        void heal() {
             cutUntil = 0;
             slowUntil = 0;
         }

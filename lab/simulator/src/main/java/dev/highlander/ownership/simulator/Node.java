@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * the store and the target.
  */
 final class Node {
-    private final Stage stage;
+    private final SimulationContext context;
     private final World world;
     private final Network network;
     private final Machine machine;
     private final StoreModel store;
     private final Target target;
-    private final Witness witness;
+    private final InvariantChecker checker;
     private final Scenario scenario;
     private final int number;
 
@@ -39,17 +39,17 @@ final class Node {
     private StoreModel.@Nullable Connection connection;
 
     /** An elector and its listener. */
-    private record Candidacy(Scenario.Topic topic, Elector elector, Owner owner) {}
+    private record Candidacy(Scenario.LeaseSpec leaseSpec, Elector elector, Owner owner) {}
 
-    Node(Stage stage, StoreModel store, Target target, int number) {
-        this.stage = stage;
-        this.world = stage.world();
-        this.network = stage.network();
-        this.scenario = stage.scenario();
+    Node(SimulationContext context, StoreModel store, Target target, int number) {
+        this.context = context;
+        this.world = context.world();
+        this.network = context.network();
+        this.scenario = context.scenario();
         this.machine = new Machine(world, "node-" + number, scenario.drawDrift(world), scenario.drawWallOffset(world));
         this.store = store;
         this.target = target;
-        this.witness = stage.witness();
+        this.checker = context.checker();
         this.number = number;
     }
 
@@ -63,15 +63,15 @@ final class Node {
         StoreModel.Connection opened = store.connect(machine, toStore, fromStore);
         connection = opened;
         Surroundings around = new Surroundings(opened, machine, this::raise, world.random(), this::announce,
-                new WitnessLog(world, witness, machine.name()));
-        for (Scenario.Topic topic : scenario.topics()) {
-            if (topic.candidates().contains(number)) {
-                Owner owner = new Owner(world, witness, this, scenario, topic);
-                Elector elector = stage.candidates().start(topic.config(number, machine.name(), scenario.drift()),
+                new ViolationLogger(world, checker, machine.name()));
+        for (Scenario.LeaseSpec leaseSpec : scenario.leaseSpecs()) {
+            if (leaseSpec.candidates().contains(number)) {
+                Owner owner = new Owner(world, checker, this, scenario, leaseSpec);
+                Elector elector = context.candidates().start(leaseSpec.config(number, machine.name(), scenario.drift()),
                         around,
                         owner);
-                opened.elects(topic.lease(), elector);
-                candidacies.add(new Candidacy(topic, elector, owner));
+                opened.elects(leaseSpec.lease(), elector);
+                candidacies.add(new Candidacy(leaseSpec, elector, owner));
             }
         }
     }
@@ -85,13 +85,13 @@ final class Node {
             connection = null;
         }
         candidacies.clear();
-        witness.crashed(machine);
+        checker.crashed(machine);
     }
 
     void pause(long duration) {
         world.note(() -> machine.name() + "   pauses for " + duration / 1_000_000 + " ms");
         world.count(Occurrence.PAUSES);
-        machine.standStill(duration);
+        machine.pause(duration);
     }
 
     void suspend(long duration) {
@@ -127,17 +127,17 @@ final class Node {
 
     /** Heals the node's links, and resumes or restarts it. */
     void recover() {
-        List.of(toStore, fromStore, toTarget, fromTarget).forEach(Network.Link::mend);
-        machine.goOn();
+        List.of(toStore, fromStore, toTarget, fromTarget).forEach(Network.Link::heal);
+        machine.resume();
         if (!machine.isUp()) {
             boot();
         }
     }
 
-    void wakeForNothing() {
+    void wakeSpuriously() {
         if (connection != null) {
             world.count(Occurrence.FALSE_WAKES);
-            connection.wakeForNothing();
+            connection.wakeSpuriously();
         }
     }
 
@@ -156,7 +156,7 @@ final class Node {
                     world.count(Occurrence.HAND_OVERS);
                     boolean named = world.chance(0.5);
                     String successor = successors.get((int) world.between(0, successors.size() - 1));
-                    world.note(() -> machine.name() + "   hands over " + candidacy.topic.lease()
+                    world.note(() -> machine.name() + "   hands over " + candidacy.leaseSpec.lease()
                             + (named ? " to " + successor : ""));
                     CompletionStage<Void> _ = named
                             ? candidacy.elector.handOver(successor)
@@ -192,13 +192,13 @@ final class Node {
         for (Candidacy candidacy : candidacies) {
             ElectorState state = candidacy.elector.status().state();
             if (state != ElectorState.STOPPED) {
-                witness.violated(Violation.Rule.STOPS,
-                        machine.name() + ": elector of " + candidacy.topic.lease() + " is "
+                checker.violated(Violation.Rule.STOPS,
+                        machine.name() + ": elector of " + candidacy.leaseSpec.lease() + " is "
                                 + state + " long after it was told to stop");
             }
             if (candidacy.owner.isToldToOwn()) {
-                witness.violated(Violation.Rule.TOLD_IN_PAIRS,
-                        machine.name() + ": was never told that it lost " + candidacy.topic.lease());
+                checker.violated(Violation.Rule.TOLD_IN_PAIRS,
+                        machine.name() + ": was never told that it lost " + candidacy.leaseSpec.lease());
             }
         }
     }
@@ -216,6 +216,6 @@ final class Node {
 
     /** Runs a listener callback after a short random delay. */
     private void announce(Runnable task) {
-        machine.later(world.skewed(10_000, 5_000_000), task);
+        machine.later(world.logUniform(10_000, 5_000_000), task);
     }
 }

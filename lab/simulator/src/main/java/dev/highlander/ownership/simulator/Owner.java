@@ -11,44 +11,44 @@ import org.jspecify.annotations.Nullable;
 /** The simulated application. While it owns the lease, it repeatedly writes to the target with its epoch. */
 final class Owner implements OwnershipListener {
     private final World world;
-    private final Witness witness;
+    private final InvariantChecker checker;
     private final Node node;
     private final Scenario scenario;
     private final long ttl;
     private final boolean ttlsAlike;
-    private @Nullable Tenancy tenancy;
+    private @Nullable Tenure tenure;
 
-    Owner(World world, Witness witness, Node node, Scenario scenario, Scenario.Topic topic) {
+    Owner(World world, InvariantChecker checker, Node node, Scenario scenario, Scenario.LeaseSpec leaseSpec) {
         this.world = world;
-        this.witness = witness;
+        this.checker = checker;
         this.node = node;
         this.scenario = scenario;
-        this.ttl = topic.ttl().toNanos();
-        this.ttlsAlike = topic.ttlsAlike();
+        this.ttl = leaseSpec.ttl().toNanos();
+        this.ttlsAlike = leaseSpec.ttlsAlike();
     }
 
     boolean isToldToOwn() {
-        return tenancy != null;
+        return tenure != null;
     }
 
     @Override
     public void gained(Ownership ownership) {
         world.note(() -> node.machine().name() + "   gained " + ownership);
         world.count(Occurrence.ELECTIONS);
-        if (tenancy != null) {
-            witness.violated(Violation.Rule.TOLD_IN_PAIRS, ownership + " was gained before the loss of " + tenancy);
+        if (tenure != null) {
+            checker.violated(Violation.Rule.TOLD_IN_PAIRS, ownership + " was gained before the loss of " + tenure);
         }
-        Tenancy gained = witness.gained(node.machine(), ownership);
-        tenancy = gained;
+        Tenure gained = checker.gained(node.machine(), ownership);
+        tenure = gained;
         actSoon(gained);
     }
 
     @Override
     public void lost(Ownership ownership, Loss loss) {
         world.note(() -> node.machine().name() + "   lost " + ownership + " " + loss);
-        Tenancy lost = tenancy;
+        Tenure lost = tenure;
         if (lost == null || lost.ownership() != ownership) {
-            witness.violated(Violation.Rule.TOLD_IN_PAIRS, ownership + " was lost but what was gained is " + lost);
+            checker.violated(Violation.Rule.TOLD_IN_PAIRS, ownership + " was lost but what was gained is " + lost);
             return;
         }
         if (loss == Loss.EXPIRED) {
@@ -56,33 +56,33 @@ final class Owner implements OwnershipListener {
         }
         if (loss == Loss.SUPERSEDED) {
             world.count(Occurrence.REFUSED_OWNERS);
-            witness.superseded(lost);
+            checker.superseded(lost);
         }
-        tenancy = null;
-        witness.lost(lost);
+        tenure = null;
+        checker.lost(lost);
     }
 
     @Override
     public void regressed(EpochRegression regression) {
         world.note(() -> node.machine().name() + "   " + regression);
-        witness.regression(node.machine(), regression.lease(), regression.message(), ttlsAlike);
+        checker.regression(node.machine(), regression.lease(), regression.message(), ttlsAlike);
         // Electors recover on their own, but sometimes an operator also advances the epoch manually.
         if (world.chance(0.1)) {
-            witness.excused(regression.lease());
+            checker.excused(regression.lease());
             node.advanceByHand(regression);
         }
     }
 
-    private void actSoon(Tenancy mine) {
+    private void actSoon(Tenure mine) {
         long usual = (long) (ttl * scenario.actEvery());
         node.machine().later(world.between(0, 2 * usual), () -> act(mine));
     }
 
-    private void act(Tenancy mine) {
+    private void act(Tenure mine) {
         if (!mine.ownership().isHeld()) {
             return;
         }
-        Duration bound = Duration.ofNanos(world.skewed(ttl / 100, ttl / 4));
+        Duration bound = Duration.ofNanos(world.logUniform(ttl / 100, ttl / 4));
         Ownership.Permit permit;
         try {
             permit = mine.ownership().begin(bound);
@@ -92,12 +92,12 @@ final class Owner implements OwnershipListener {
             return;
         }
         mine.begin(bound.toNanos());
-        witness.acting(mine);
-        if (world.now() < scenario.troubled() && world.chance(scenario.pauseInAct())) {
-            node.pause(world.skewed(ttl / 20, ttl * 2));
+        checker.acting(mine);
+        if (world.now() < scenario.faultsUntil() && world.chance(scenario.pauseInAct())) {
+            node.pause(world.logUniform(ttl / 20, ttl * 2));
         }
         node.machine().after(Duration.ofNanos(world.between(0, bound.toNanos())), () -> {
-            witness.acting(mine);
+            checker.acting(mine);
             node.send(mine.ownership());
             mine.end();
             permit.close();

@@ -108,7 +108,7 @@ public class PostgresStatements extends ServerRules<PostgresStatements.LeaseRow>
             if (!isOrphaned(row, micros, session)) {
                 return new LeaseAnswer.Held(untilGrace(row, now));
             }
-            ((DatabaseServer<?>) session.server()).takenFromTheDead(row.lease, row.session);
+            ((DatabaseServer<?>) session.server()).recordSessionTakeover(row.lease, row.session);
         } else if (row.isKept(micros) && !request.holder().name().equals(row.successor)) {
             return new LeaseAnswer.Held(read(row, now));
         }

@@ -31,22 +31,22 @@ final class RaftConnection implements StoreModel.Connection {
     private final World world;
     private final Machine machine;
     private final RaftPeer peer;
-    private final RaftKeeper keeper;
+    private final RaftLifecycle lifecycle;
     private final LeaseStore leases = new GroupLeases();
     private final LeaderLeaseStore leaderLeases;
     private final List<Elector> electors = new ArrayList<>();
-    private final List<Look> looks = new ArrayList<>();
+    private final List<PendingRead> pendingReads = new ArrayList<>();
 
     /** A read that waits until this process has applied its read index. */
-    private record Look(long index, Runnable then) {}
+    private record PendingRead(long index, Runnable then) {}
 
     RaftConnection(RaftGroup group, RaftGroup.Host host) {
         this.group = group;
         this.host = host;
-        this.world = group.stage().world();
+        this.world = group.context().world();
         this.machine = host.machine();
         this.peer = new RaftPeer(group, host);
-        this.keeper = new RaftKeeper(group, host, peer);
+        this.lifecycle = new RaftLifecycle(group, host, peer);
         this.leaderLeases = new LeaderLeaseStore(peer::leads, leases, peer::lease);
     }
 
@@ -55,11 +55,11 @@ final class RaftConnection implements StoreModel.Connection {
     }
 
     boolean isOut() {
-        return keeper.isOut();
+        return lifecycle.isOut();
     }
 
     void begin() {
-        keeper.begin();
+        lifecycle.begin();
         useMap();
     }
 
@@ -80,10 +80,10 @@ final class RaftConnection implements StoreModel.Connection {
     }
 
     void applied(RaftPeer changed) {
-        if (!looks.isEmpty()) {
-            List<Look> ready = looks.stream().filter(look -> look.index <= changed.applied()).toList();
-            looks.removeAll(ready);
-            ready.forEach(look -> look.then.run());
+        if (!pendingReads.isEmpty()) {
+            List<PendingRead> ready = pendingReads.stream().filter(read -> read.index <= changed.applied()).toList();
+            pendingReads.removeAll(ready);
+            ready.forEach(read -> read.then.run());
         }
     }
 
@@ -101,7 +101,7 @@ final class RaftConnection implements StoreModel.Connection {
     }
 
     @Override
-    public void wakeForNothing() {
+    public void wakeSpuriously() {
         machine.later(0, peer.listeners()::wakeAll);
     }
 
@@ -163,8 +163,8 @@ final class RaftConnection implements StoreModel.Connection {
 
     /** Repeatedly writes unique values to the map or reads it, to check linearizability. */
     private void useMap() {
-        machine.later(world.between(0, group.stage().scenario().ttl()), () -> {
-            if (world.now() < group.stage().scenario().troubled()) {
+        machine.later(world.between(0, group.context().scenario().ttl()), () -> {
+            if (world.now() < group.context().scenario().faultsUntil()) {
                 if (world.chance(0.4)) {
                     put();
                 } else {
@@ -179,49 +179,49 @@ final class RaftConnection implements StoreModel.Connection {
         MapEntry present = peer.state().get(KEY);
         Command put = new Command.Put(KEY, peer.id() + " at " + world.now(),
                 Command.Condition.unchangedSince(present == null ? 0 : present.revision()));
-        RaftAgreement agreement = group.agreement();
-        long life = agreement.life();
+        RaftSafetyChecker safety = group.safety();
+        long generation = safety.generation();
         CompletableFuture<Void> _ = propose(put).thenAccept(reply -> {
             if (reply instanceof Reply.Wrote(boolean _, MapEntry written) && written != null
-                    && life == agreement.life()) {
-                agreement.told(written.revision());
+                    && generation == safety.generation()) {
+                safety.told(written.revision());
             }
         });
     }
 
     private void read() {
-        RaftAgreement agreement = group.agreement();
-        long told = agreement.told();
-        long life = agreement.life();
-        Runnable look = () -> {
+        RaftSafetyChecker safety = group.safety();
+        long told = safety.told();
+        long generation = safety.generation();
+        Runnable read = () -> {
             MapEntry entry = peer.state().get(KEY);
-            if (life == agreement.life()) {
+            if (generation == safety.generation()) {
                 world.count(Occurrence.READS);
-                agreement.read(peer.id(), told, entry == null ? null : entry.revision());
+                safety.read(peer.id(), told, entry == null ? null : entry.revision());
             }
         };
         RaftLeadership leadership = peer.leadership();
         String leader = peer.leader();
         if (leadership != null) {
-            leadership.read(index -> lookAt(index, look));
+            leadership.read(index -> readAt(index, read));
         } else if (leader != null) {
             group.send(host, leader, its -> {
                 RaftLeadership other = its.leadership();
                 if (other != null) {
-                    other.read(index -> group.answer(its.host(), peer, () -> lookAt(index, look)));
+                    other.read(index -> group.answer(its.host(), peer, () -> readAt(index, read)));
                 }
             });
         }
     }
 
-    private void lookAt(long index, Runnable look) {
+    private void readAt(long index, Runnable read) {
         if (index < 0) {
             return;
         }
         if (peer.applied() >= index) {
-            look.run();
+            read.run();
         } else {
-            looks.add(new Look(index, look));
+            pendingReads.add(new PendingRead(index, read));
         }
     }
 }

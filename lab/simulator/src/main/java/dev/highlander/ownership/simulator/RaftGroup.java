@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class RaftGroup implements StoreModel {
     private static final int NAMED_PORT = 7070;
 
-    private final Stage stage;
+    private final SimulationContext context;
     private final World world;
     private final RaftRules rules;
-    private final RaftAgreement agreement;
+    private final RaftSafetyChecker safety;
     private final MembershipRules membership;
     private final Map<String, Host> hosts = new TreeMap<>();
     private final List<RaftMember> members = new ArrayList<>();
@@ -42,32 +42,32 @@ final class RaftGroup implements StoreModel {
     private final int snapshotEvery;
     private final int batch;
     /** The probability that a node crashes right after a vote, acknowledgement or commit, before weighting. */
-    private final double brittle;
+    private final double crashProbability;
     private List<Node> nodes = List.of();
 
     /** A group whose timeouts are drawn from the seed. */
-    RaftGroup(Stage stage) {
-        this(stage, null);
+    RaftGroup(SimulationContext context) {
+        this(context, null);
     }
 
     /** A group with logs on disk, the timeouts of this configuration, and election backoff. */
-    RaftGroup(Stage stage, @Nullable RaftConfig config) {
-        this.stage = stage;
-        this.world = stage.world();
-        this.rules = stage.candidates().raft();
-        this.agreement = new RaftAgreement(stage);
-        long ttl = stage.scenario().topics().stream().mapToLong(topic -> topic.ttl().toNanos()).min().orElseThrow();
-        this.electionMin = config == null ? world.skewed(ttl / 12, ttl / 5) : config.electionMin().toNanos();
+    RaftGroup(SimulationContext context, @Nullable RaftConfig config) {
+        this.context = context;
+        this.world = context.world();
+        this.rules = context.candidates().raft();
+        this.safety = new RaftSafetyChecker(context);
+        long ttl = context.scenario().leaseSpecs().stream().mapToLong(leaseSpec -> leaseSpec.ttl().toNanos()).min().orElseThrow();
+        this.electionMin = config == null ? world.logUniform(ttl / 12, ttl / 5) : config.electionMin().toNanos();
         this.electionMax = config == null ? electionMin * world.between(12, 20) / 10 : config.electionMax().toNanos();
-        this.requestTimeout = config == null ? world.skewed(electionMin, ttl) : config.requestTimeout().toNanos();
+        this.requestTimeout = config == null ? world.logUniform(electionMin, ttl) : config.requestTimeout().toNanos();
         this.backsOff = config != null;
         this.onDisk = config != null || world.chance(0.5);
         this.forgets = world.chance(0.4);
-        this.snapshotEvery = (int) world.skewed(4, 400);
-        this.batch = (int) world.skewed(1, 40);
-        this.brittle = world.chance(0.4) ? 0.1 * world.random().nextDouble() : 0;
+        this.snapshotEvery = (int) world.logUniform(4, 400);
+        this.batch = (int) world.logUniform(1, 40);
+        this.crashProbability = world.chance(0.4) ? 0.1 * world.random().nextDouble() : 0;
         this.membership = new MembershipRules(Duration.ofHours(1), Duration.ofNanos(4 * electionMax), 4);
-        for (int i = 0; i < stage.scenario().machines(); i++) {
+        for (int i = 0; i < context.scenario().machines(); i++) {
             members.add(new RaftMember("node-" + i, "node-" + i, NAMED_PORT));
         }
         world.note(() -> "group    of " + members.size() + ", elections after " + electionMin / 1_000_000 + " to "
@@ -109,8 +109,8 @@ final class RaftGroup implements StoreModel {
                 return 0;
             }
             return world.now() < writesSlowUntil
-                    ? world.skewed(1_000_000, electionMax)
-                    : world.skewed(50_000, 3_000_000) + machine.lateness();
+                    ? world.logUniform(1_000_000, electionMax)
+                    : world.logUniform(50_000, 3_000_000) + machine.lateness();
         }
 
         void leaderChanged(RaftPeer peer, String leader) {
@@ -131,16 +131,16 @@ final class RaftGroup implements StoreModel {
         }
     }
 
-    Stage stage() {
-        return stage;
+    SimulationContext context() {
+        return context;
     }
 
     RaftRules rules() {
         return rules;
     }
 
-    RaftAgreement agreement() {
-        return agreement;
+    RaftSafetyChecker safety() {
+        return safety;
     }
 
     MembershipRules membership() {
@@ -180,19 +180,19 @@ final class RaftGroup implements StoreModel {
 
     /** Whether a lease is granted only on the Raft leader. */
     boolean ownedByLeader(LeaseName lease) {
-        return stage.scenario().topics().stream().filter(topic -> topic.lease().equals(lease))
-                .allMatch(topic -> topic.candidates().size() == members.size());
+        return context.scenario().leaseSpecs().stream().filter(leaseSpec -> leaseSpec.lease().equals(lease))
+                .allMatch(leaseSpec -> leaseSpec.candidates().size() == members.size());
     }
 
     /** Sometimes crashes a node right after it has voted, acknowledged or committed, to test durability. */
-    void relied(Host host, double share) {
-        if (brittle > 0 && world.now() < stage.scenario().troubled() && world.chance(brittle * share)) {
+    void maybeCrash(Host host, double share) {
+        if (crashProbability > 0 && world.now() < context.scenario().faultsUntil() && world.chance(crashProbability * share)) {
             nodes.stream().filter(node -> node.machine() == host.machine).forEach(node -> {
                 int incarnation = host.machine.incarnation();
-                world.fate(world.skewed(1_000, 1_000_000), () -> {
+                world.scheduleGlobal(world.logUniform(1_000, 1_000_000), () -> {
                     if (host.machine.incarnation() == incarnation) {
                         crash(node);
-                        bootAfter(node, world.chance(0.7) ? world.skewed(10_000, 2_000_000) : 2 * electionMax);
+                        bootAfter(node, world.chance(0.7) ? world.logUniform(10_000, 2_000_000) : 2 * electionMax);
                     }
                 });
             });
@@ -207,7 +207,7 @@ final class RaftGroup implements StoreModel {
             world.count(Occurrence.MESSAGES_LOST);
             return;
         }
-        stage.network().send(receiver.machine, receiver.machine.incarnation(), () -> {
+        context.network().send(receiver.machine, receiver.machine.incarnation(), () -> {
             if (receiver.process != null) {
                 arrival.accept(receiver.process.peer());
             }
@@ -229,8 +229,8 @@ final class RaftGroup implements StoreModel {
 
 
     @Override
-    public void inhabit(List<Node> inhabitants) {
-        nodes = List.copyOf(inhabitants);
+    public void setNodes(List<Node> all) {
+        nodes = List.copyOf(all);
     }
 
     @Override
@@ -260,7 +260,7 @@ final class RaftGroup implements StoreModel {
         for (Host other : hosts.values()) {
             RaftConnection process = other.process;
             if (other != host && process != null) {
-                other.machine.later(world.skewed(1_000_000, electionMax), () -> {
+                other.machine.later(world.logUniform(1_000_000, electionMax), () -> {
                     if (!host.machine.isUp() && !link(other.machine.name(), gone).isCut(world.now())
                             && !other.out.isCut(world.now())) {
                         process.peer().refused(gone);
@@ -281,7 +281,7 @@ final class RaftGroup implements StoreModel {
                 .allMatch(conf -> conf.listeners().isEmpty() && conf.majority(id -> open.stream()
                         .anyMatch(other -> other != host && other.machine.name().equals(id)
                                 && other.log.conf().votes(id))));
-        boolean first = open.size() == 1 && !agreement.hasBegun();
+        boolean first = open.size() == 1 && !safety.hasBegun();
         if (spared || first) {
             world.note(() -> host.machine.name() + "   loses its log");
             world.count(Occurrence.LOGS_LOST);
@@ -308,34 +308,34 @@ final class RaftGroup implements StoreModel {
 
     /** Retries the operator's command, which found no leader or was not confirmed. */
     private void advanceAgain(LeaseName lease, Epoch atLeast) {
-        long life = agreement.life();
-        world.fate(electionMax, () -> {
-            if (life == agreement.life()) {
+        long generation = safety.generation();
+        world.scheduleGlobal(electionMax, () -> {
+            if (generation == safety.generation()) {
                 advance(lease, atLeast);
             }
         });
     }
 
     @Override
-    public void strike() {
-        long ttl = stage.scenario().ttl();
+    public void injectFault() {
+        long ttl = context.scenario().ttl();
         switch ((int) world.between(0, 13)) {
-            case 0, 1 -> crashLeader(world.skewed(electionMin, ttl));
+            case 0, 1 -> crashLeader(world.logUniform(electionMin, ttl));
             case 12, 13 -> flutter();
             case 2, 3 -> transfer();
-            case 4, 5 -> split(world.skewed(electionMin / 2, 2 * ttl));
-            case 6 -> cutOne(world.skewed(electionMin / 2, 2 * ttl));
-            case 7 -> crashAll(world.skewed(electionMin, ttl), false);
-            case 8 -> crashAll(world.skewed(electionMin, ttl), stage.scenario().losesData());
-            case 9 -> slowWrites(world.skewed(electionMin, ttl));
+            case 4, 5 -> split(world.logUniform(electionMin / 2, 2 * ttl));
+            case 6 -> cutOne(world.logUniform(electionMin / 2, 2 * ttl));
+            case 7 -> crashAll(world.logUniform(electionMin, ttl), false);
+            case 8 -> crashAll(world.logUniform(electionMin, ttl), context.scenario().losesData());
+            case 9 -> slowWrites(world.logUniform(electionMin, ttl));
             case 10 -> refuse();
-            default -> pauseLeader(world.skewed(electionMin / 2, ttl));
+            default -> pauseLeader(world.logUniform(electionMin / 2, ttl));
         }
     }
 
     @Override
     public void recover() {
-        links.values().forEach(Network.Link::mend);
+        links.values().forEach(Network.Link::heal);
         hosts.values().forEach(host -> host.writesSlowUntil = 0);
     }
 
@@ -345,25 +345,25 @@ final class RaftGroup implements StoreModel {
     }
 
     @Override
-    public void checkWell() {
+    public void checkRecovered() {
         List<String> leading = hosts.values().stream().map(Host::process).filter(Objects::nonNull)
                 .map(RaftConnection::peer).filter(RaftPeer::leads).map(RaftPeer::id).toList();
         if (leading.size() != 1) {
-            stage.witness().violated(Rule.SOMEBODY_LEADS, "long after the last fault " + leading + " lead");
+            context.checker().violated(Rule.SOMEBODY_LEADS, "long after the last fault " + leading + " lead");
             return;
         }
-        for (LeaseName lease : stage.leases()) {
-            List<String> owners = stage.witness().owners(lease).stream().map(Machine::name).toList();
+        for (LeaseName lease : context.leases()) {
+            List<String> owners = context.checker().owners(lease).stream().map(Machine::name).toList();
             if (ownedByLeader(lease) && !leading.containsAll(owners)) {
-                stage.witness().violated(Rule.OWNER_LEADS, lease + ": owned by " + owners + ", led by " + leading);
+                context.checker().violated(Rule.OWNER_LEADS, lease + ": owned by " + owners + ", led by " + leading);
             }
         }
         TreeSet<String> expected = new TreeSet<>();
         hosts.values().stream().filter(host -> host.process == null || !host.process.isOut())
                 .forEach(host -> expected.add(host.machine.name()));
-        RaftConf conf = agreement.conf();
-        if (agreement.size() > 0 && !conf.equals(RaftConf.NOBODY) && !conf.voters().containsAll(expected)) {
-            stage.witness().violated(Rule.SOMEBODY_LEADS,
+        RaftConf conf = safety.conf();
+        if (safety.size() > 0 && !conf.equals(RaftConf.NOBODY) && !conf.voters().containsAll(expected)) {
+            context.checker().violated(Rule.SOMEBODY_LEADS,
                     "long after the last fault only " + conf.voters() + " vote, expected " + expected);
         }
     }
@@ -387,7 +387,7 @@ final class RaftGroup implements StoreModel {
     }
 
     private void bootAfter(Node node, long away) {
-        world.fate(away, () -> {
+        world.scheduleGlobal(away, () -> {
             if (!node.machine().isUp()) {
                 node.boot();
             }
@@ -414,7 +414,7 @@ final class RaftGroup implements StoreModel {
 
     private void forgetAll() {
         hosts.values().forEach(host -> host.log.forget());
-        agreement.forgotten();
+        safety.forgotten();
     }
 
     private void pauseLeader(long duration) {
@@ -486,8 +486,8 @@ final class RaftGroup implements StoreModel {
             }
         }
         if (all && world.chance(0.5)) {
-            world.fate(world.between(0, duration), () -> {
-                if (world.now() < stage.scenario().troubled()) {
+            world.scheduleGlobal(world.between(0, duration), () -> {
+                if (world.now() < context.scenario().faultsUntil()) {
                     crashAll(electionMin, false);
                 }
             });
@@ -506,7 +506,7 @@ final class RaftGroup implements StoreModel {
         world.count(Occurrence.FLUTTERS);
         String gone = leader.machine().name();
         crash(leader);
-        bootAfter(leader, world.skewed(10_000, 3_000_000));
+        bootAfter(leader, world.logUniform(10_000, 3_000_000));
         for (Host host : hosts.values()) {
             RaftConnection process = host.process;
             if (process != null && world.chance(0.8)) {
@@ -520,10 +520,10 @@ final class RaftGroup implements StoreModel {
         }
         for (int i = 0; i < nodes.size(); i++) {
             Node node = world.chance(0.5) ? leader : any();
-            world.fate(world.between(3_000_000, 20_000_000), () -> {
-                if (world.now() < stage.scenario().troubled() && node.machine().isUp()) {
+            world.scheduleGlobal(world.between(3_000_000, 20_000_000), () -> {
+                if (world.now() < context.scenario().faultsUntil() && node.machine().isUp()) {
                     crash(node);
-                    bootAfter(node, world.skewed(10_000, 2_000_000));
+                    bootAfter(node, world.logUniform(10_000, 2_000_000));
                 }
             });
         }

@@ -67,7 +67,7 @@ final class RaftLeadership {
     RaftLeadership(RaftPeer peer) {
         this.peer = peer;
         this.group = peer.group();
-        this.world = group.stage().world();
+        this.world = group.context().world();
         this.machine = peer.machine();
         this.log = peer.log();
         this.id = peer.id();
@@ -210,7 +210,7 @@ final class RaftLeadership {
                     : progressOf(other).match >= place;
             if (log.conf().majority(has)) {
                 peer.commit(index);
-                group.relied(peer.host(), 0.1);
+                group.maybeCrash(peer.host(), 0.1);
                 break;
             }
         }

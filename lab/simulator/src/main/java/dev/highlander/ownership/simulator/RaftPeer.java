@@ -52,7 +52,7 @@ final class RaftPeer {
     private long committed;
     private boolean applying;
     private Role role = Role.FOLLOWER;
-    private boolean canvassing;
+    private boolean inPreVote;
     private int round;
     private @Nullable RaftLeadership leadership;
     private @Nullable String leader;
@@ -80,7 +80,7 @@ final class RaftPeer {
     RaftPeer(RaftGroup group, RaftGroup.Host host) {
         this.group = group;
         this.host = host;
-        this.world = group.stage().world();
+        this.world = group.context().world();
         this.rules = group.rules();
         this.machine = host.machine();
         this.log = host.log();
@@ -190,7 +190,7 @@ final class RaftPeer {
         clock.restored(state.nanos(), machine.nanos());
         applied = log.base();
         committed = log.base();
-        group.agreement().restored(applied, kept, id);
+        group.safety().restored(applied, kept, id);
     }
 
 
@@ -217,7 +217,7 @@ final class RaftPeer {
             }
             if (electionDue - machine.nanos() <= 0) {
                 leader = null;
-                stand(true);
+                campaign(true);
             }
             watch();
         });
@@ -228,7 +228,7 @@ final class RaftPeer {
         watch();
     }
 
-    private void waitAnElection() {
+    private void resetElectionTimer() {
         wait(timeouts.shortest().toNanos(), timeouts.longest().toNanos());
     }
 
@@ -237,53 +237,53 @@ final class RaftPeer {
         if (log.isOpen() && role == Role.FOLLOWER && by.equals(leader)) {
             world.note(() -> id + "   is refused by " + by);
             leader = null;
-            stand(false);
+            campaign(false);
         }
     }
 
     /** Handles the leader's TimeoutNow request. */
     void takeOver(String from, long term) {
         if (log.isOpen() && role == Role.FOLLOWER && term == log.term() && from.equals(leader)) {
-            stand(false);
+            campaign(false);
         }
     }
 
     /**
      * Starts an election.
      *
-     * @param asksFirst whether to run a pre-vote first, so that a node that cannot win does not raise the term
+     * @param preVote whether to run a pre-vote first, so that a node that cannot win does not raise the term
      */
-    private void stand(boolean asksFirst) {
-        waitAnElection();
+    private void campaign(boolean preVote) {
+        resetElectionTimer();
         RaftConf conf = log.conf();
         if (!conf.votes(id)) {
             return;
         }
         role = Role.CANDIDATE;
         leader = null;
-        canvassing = asksFirst;
+        inPreVote = preVote;
         granted.clear();
         granted.add(id);
         int mine = ++round;
-        if (!asksFirst) {
+        if (!preVote) {
             log.raise(log.term() + 1);
             log.vote(id);
             world.count(Occurrence.TERMS);
         }
-        long term = asksFirst ? log.term() + 1 : log.term();
+        long term = preVote ? log.term() + 1 : log.term();
         long lastTerm = log.lastTerm();
         long last = log.last();
-        world.note(() -> id + "   " + (asksFirst ? "starts a pre-vote" : "campaigns") + " in term " + term + ", log ends at "
+        world.note(() -> id + "   " + (preVote ? "starts a pre-vote" : "campaigns") + " in term " + term + ", log ends at "
                 + lastTerm + "." + last);
         for (String other : conf.electors()) {
             if (!other.equals(id)) {
-                group.send(host, other, peer -> peer.onAskedForVote(this, term, asksFirst, lastTerm, last, mine));
+                group.send(host, other, peer -> peer.onAskedForVote(this, term, preVote, lastTerm, last, mine));
             }
         }
         count();
     }
 
-    private void onAskedForVote(RaftPeer from, long term, boolean canvass, long lastTerm, long last,
+    private void onAskedForVote(RaftPeer from, long term, boolean preVote, long lastTerm, long last,
             int itsRound) {
         if (!log.isOpen()) {
             return;
@@ -295,7 +295,7 @@ final class RaftPeer {
                 || (lastTerm == log.lastTerm() && last >= log.last());
         boolean known = conf.votes(candidate) && conf.votes(id);
         boolean yes;
-        if (canvass) {
+        if (preVote) {
             yes = known && asGood && term > log.term() && !hearsLeader();
         } else {
             if (conf.votes(candidate) && term > log.term()) {
@@ -305,15 +305,15 @@ final class RaftPeer {
                     && (log.vote() == null || candidate.equals(log.vote()));
             if (yes) {
                 log.vote(candidate);
-                waitAnElection();
+                resetElectionTimer();
             }
         }
         boolean grants = yes;
         long mine = log.term();
         world.note(() -> id + "   " + (grants ? "votes" : "does not vote") + " for " + candidate + " in term " + term);
         group.answer(host, from, () -> from.onVote(id, itsRound, grants, mine));
-        if (grants && !canvass) {
-            group.relied(host, 4);
+        if (grants && !preVote) {
+            group.maybeCrash(host, 4);
         }
     }
 
@@ -337,8 +337,8 @@ final class RaftPeer {
         if (!log.conf().majority(granted::contains)) {
             return;
         }
-        if (canvassing) {
-            stand(false);
+        if (inPreVote) {
+            campaign(false);
         } else {
             lead();
         }
@@ -347,7 +347,7 @@ final class RaftPeer {
     private void lead() {
         role = Role.LEADER;
         setLeader(id);
-        group.agreement().leads(id, log);
+        group.safety().leads(id, log);
         RaftLeadership mine = new RaftLeadership(this);
         leadership = mine;
         mine.begin();
@@ -371,13 +371,13 @@ final class RaftPeer {
         if (whom != null) {
             setLeader(whom);
             heardAt = machine.nanos();
-            waitAnElection();
+            resetElectionTimer();
         } else {
             if (higher || id.equals(leader)) {
                 leader = null;
             }
             if (!watching) {
-                waitAnElection();
+                resetElectionTimer();
             }
         }
     }
@@ -436,7 +436,7 @@ final class RaftPeer {
             RaftEntry mine = log.entry(entry.index());
             if (mine != null && mine.term() != entry.term()) {
                 if (entry.index() <= committed) {
-                    group.agreement().replaced(id, mine, entry);
+                    group.safety().replaced(id, mine, entry);
                 }
                 log.truncate(entry.index());
                 mine = null;
@@ -481,7 +481,7 @@ final class RaftPeer {
         long term = log.term();
         group.answer(host, to, () -> to.onAcknowledged(term, yes, index, sent));
         if (yes && index > committed) {
-            group.relied(host, 0.1);
+            group.maybeCrash(host, 0.1);
         }
     }
 
@@ -520,7 +520,7 @@ final class RaftPeer {
             return;
         }
         for (long i = committed + 1; i <= index; i++) {
-            group.agreement().committed(id, log.term(), Objects.requireNonNull(log.entry(i)));
+            group.safety().committed(id, log.term(), Objects.requireNonNull(log.entry(i)));
         }
         committed = index;
         if (applying) {
@@ -547,7 +547,7 @@ final class RaftPeer {
             GroupState.Outcome outcome = state.apply(logged.command(), stamp);
             rules.carriedOut(clock, stamp, entry.isBy(this), arrival == null ? machine.nanos() : arrival);
             reply = outcome.reply();
-            group.agreement().applied(id, entry, reply, state);
+            group.safety().applied(id, entry, reply, state);
             outcome.freed().forEach(lease -> machine.later(0, () -> listeners.wake(lease)));
         }
         if (leadership != null) {

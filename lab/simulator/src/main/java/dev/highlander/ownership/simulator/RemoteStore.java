@@ -31,10 +31,10 @@ final class RemoteStore implements StoreModel.Connection {
     private final Map<LeaseName, Epoch> seen = new HashMap<>();
     private Session session;
 
-    RemoteStore(Stage stage, Machine machine, LeaseServer server, Network.Link toStore, Network.Link fromStore,
+    RemoteStore(SimulationContext context, Machine machine, LeaseServer server, Network.Link toStore, Network.Link fromStore,
             List<RemoteStore> connections) {
-        this.world = stage.world();
-        this.network = stage.network();
+        this.world = context.world();
+        this.network = context.network();
         this.machine = machine;
         this.incarnation = machine.incarnation();
         this.toStore = toStore;
@@ -58,7 +58,7 @@ final class RemoteStore implements StoreModel.Connection {
             return answer;
         }
         Session sentOn = session;
-        network.send(toStore, server.machine(), Machine.ANY, () -> server.carryOut(batch, sentOn,
+        network.send(toStore, server.machine(), Machine.ANY, () -> server.execute(batch, sentOn,
                 answers -> network.send(fromStore, machine, incarnation, () -> {
                     for (int i = 0; i < answers.size(); i++) {
                         seen.merge(batch.get(i).lease(), epochOf(answers.get(i)), Epoch::max);
@@ -116,7 +116,7 @@ final class RemoteStore implements StoreModel.Connection {
     }
 
     @Override
-    public void wakeForNothing() {
+    public void wakeSpuriously() {
         machine.later(0, this::wakeAll);
     }
 

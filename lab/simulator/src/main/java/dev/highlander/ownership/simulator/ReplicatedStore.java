@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the record stored for each lease
  */
 final class ReplicatedStore<R> implements StoreModel {
-    private final Stage stage;
+    private final SimulationContext context;
     private final World world;
     private final ServerRules<R> rules;
     private final List<RemoteStore> connections = new ArrayList<>();
@@ -22,16 +22,16 @@ final class ReplicatedStore<R> implements StoreModel {
     private @Nullable DatabaseServer<R> deposed;
     private int servers = 1;
 
-    ReplicatedStore(Stage stage, ServerRules<R> rules) {
-        this.stage = stage;
-        this.world = stage.world();
+    ReplicatedStore(SimulationContext context, ServerRules<R> rules) {
+        this.context = context;
+        this.world = context.world();
         this.rules = rules;
-        this.primary = new DatabaseServer<>(stage, rules, "store-1", 0);
+        this.primary = new DatabaseServer<>(context, rules, "store-1", 0);
     }
 
     @Override
     public Connection connect(Machine client, Network.Link toStore, Network.Link fromStore) {
-        RemoteStore connection = new RemoteStore(stage, client, primary, toStore, fromStore, connections);
+        RemoteStore connection = new RemoteStore(context, client, primary, toStore, fromStore, connections);
         connections.add(connection);
         return connection;
     }
@@ -42,17 +42,17 @@ final class ReplicatedStore<R> implements StoreModel {
     }
 
     @Override
-    public void strike() {
-        long ttl = stage.scenario().ttl();
-        Scenario.Servers servers = stage.scenario().servers();
+    public void injectFault() {
+        long ttl = context.scenario().ttl();
+        Scenario.Servers servers = context.scenario().servers();
         switch ((int) world.between(0, 11)) {
-            case 0 -> pause(world.skewed(ttl / 50, ttl));
-            case 1 -> restart(world.skewed(ttl / 50, ttl), false);
-            case 2 -> restart(world.skewed(ttl / 50, ttl), stage.scenario().losesData());
-            case 3, 4 -> failOver(world.skewed(ttl / 50, ttl), servers.failsOver());
-            case 5 -> split(world.skewed(ttl / 20, 2 * ttl), servers.failsOver());
+            case 0 -> pause(world.logUniform(ttl / 50, ttl));
+            case 1 -> restart(world.logUniform(ttl / 50, ttl), false);
+            case 2 -> restart(world.logUniform(ttl / 50, ttl), context.scenario().losesData());
+            case 3, 4 -> failOver(world.logUniform(ttl / 50, ttl), servers.failsOver());
+            case 5 -> split(world.logUniform(ttl / 20, 2 * ttl), servers.failsOver());
             case 6, 7 -> jump(servers.jumps());
-            case 8 -> stallReplica(world.skewed(ttl / 20, 2 * ttl));
+            case 8 -> stallReplica(world.logUniform(ttl / 20, 2 * ttl));
             case 9 -> endSession(false);
             case 10 -> endSession(servers.cutsSessions());
             default -> sweep();
@@ -61,22 +61,22 @@ final class ReplicatedStore<R> implements StoreModel {
 
     @Override
     public void recover() {
-        primary.machine().goOn();
+        primary.machine().resume();
         retireDeposed();
         if (!primary.machine().isUp()) {
             comeUp();
         }
-        primary.calmReplica();
+        primary.healReplica();
     }
 
     @Override
     public long overhang() {
-        return primary.overhang(stage.scenario().ttl());
+        return primary.overhang(context.scenario().ttl());
     }
 
     private void pause(long duration) {
         note("pauses for " + duration / 1_000_000 + " ms", Occurrence.STORE_PAUSES);
-        primary.machine().standStill(duration);
+        primary.machine().pause(duration);
     }
 
     private void restart(long away, boolean losingData) {
@@ -118,7 +118,7 @@ final class ReplicatedStore<R> implements StoreModel {
                 reconnect(connection, until);
             }
         }
-        world.fate(until, () -> {
+        world.scheduleGlobal(until, () -> {
             if (deposed == old) {
                 retireDeposed();
             }
@@ -128,7 +128,7 @@ final class ReplicatedStore<R> implements StoreModel {
     private DatabaseServer<R> promote(boolean oldGoesOn) {
         DatabaseServer<R> old = primary;
         // The two servers' clocks agree unless this scenario includes clock steps.
-        long ahead = stage.scenario().servers().jumps() && world.chance(0.5) ? stage.scenario().drawJump(world) : 0;
+        long ahead = context.scenario().servers().jumps() && world.chance(0.5) ? context.scenario().drawJump(world) : 0;
         primary = new DatabaseServer<>(old, "store-" + ++servers, 0);
         primary.machine().jump(old.machine().wall() - primary.machine().wall() + ahead);
         primary.takeOver(old, oldGoesOn);
@@ -148,14 +148,14 @@ final class ReplicatedStore<R> implements StoreModel {
         deposed = null;
         for (RemoteStore connection : List.copyOf(connections)) {
             if (connection.session().server() == old) {
-                reconnect(connection, stage.scenario().ttl() / 4);
+                reconnect(connection, context.scenario().ttl() / 4);
             }
         }
     }
 
     private void jump(boolean may) {
         if (may) {
-            long ahead = stage.scenario().drawJump(world);
+            long ahead = context.scenario().drawJump(world);
             note("wall clock set by " + ahead / 1_000_000 + " ms", Occurrence.CLOCK_JUMPS);
             primary.jump(ahead);
         }
@@ -186,7 +186,7 @@ final class ReplicatedStore<R> implements StoreModel {
             note("session of " + session.client().name() + " is killed", Occurrence.SESSION_KILLS);
             primary.killSession(session);
         }
-        reconnect(connection, stage.scenario().ttl() / 2);
+        reconnect(connection, context.scenario().ttl() / 2);
     }
 
     private void sweep() {
@@ -199,7 +199,7 @@ final class ReplicatedStore<R> implements StoreModel {
 
     private void comeUpAfter(long away) {
         DatabaseServer<R> down = primary;
-        world.fate(away, () -> {
+        world.scheduleGlobal(away, () -> {
             if (down == primary && !down.machine().isUp()) {
                 comeUp();
             }
@@ -213,7 +213,7 @@ final class ReplicatedStore<R> implements StoreModel {
     }
 
     private void reconnectAll() {
-        List.copyOf(connections).forEach(connection -> reconnect(connection, stage.scenario().ttl() / 4));
+        List.copyOf(connections).forEach(connection -> reconnect(connection, context.scenario().ttl() / 4));
     }
 
     private void reconnect(RemoteStore connection, long latest) {

@@ -11,18 +11,18 @@ import java.util.List;
  *
  * @param machines the number of nodes, from 2 to 7
  * @param drift the bound on relative clock drift with which the electors are configured
- * @param topics the leases
- * @param storm the network conditions during the fault phase
+ * @param leaseSpecs the leases
+ * @param faultyNetwork the network conditions during the fault phase
  * @param faultEvery the mean interval between faults, in nanoseconds
  * @param actEvery the mean interval between an owner's actions, as a fraction of the TTL
  * @param pauseInAct the probability of a pause between an ownership check and its write
  * @param suspends whether hosts can be suspended, which breaks the drift bound
  * @param losesData whether the store can lose data
- * @param troubled the length of the fault phase, in nanoseconds
+ * @param faultsUntil the length of the fault phase, in nanoseconds
  * @param servers the settings and faults of replicated stores
  */
-record Scenario(int machines, double drift, List<Topic> topics, Network.Weather storm, long faultEvery, double actEvery,
-        double pauseInAct, boolean suspends, boolean losesData, long troubled,
+record Scenario(int machines, double drift, List<LeaseSpec> leaseSpecs, Network.Conditions faultyNetwork, long faultEvery, double actEvery,
+        double pauseInAct, boolean suspends, boolean losesData, long faultsUntil,
         Servers servers) {
     private static final long MILLI = 1_000_000;
     private static final List<Long> TTLS = List.of(500L, 500L, 1_000L, 2_000L, 5_000L, 15_000L, 30_000L);
@@ -38,7 +38,7 @@ record Scenario(int machines, double drift, List<Topic> topics, Network.Weather 
      * @param priorities their priorities
      * @param ttls their TTLs, which are usually equal
      */
-    record Topic(LeaseName lease, Duration ttl, Duration margin, Duration drain, List<Integer> candidates,
+    record LeaseSpec(LeaseName lease, Duration ttl, Duration margin, Duration drain, List<Integer> candidates,
             List<Integer> priorities, List<Duration> ttls) {
         boolean ttlsAlike() {
             return ttls.stream().distinct().count() == 1;
@@ -64,7 +64,7 @@ record Scenario(int machines, double drift, List<Topic> topics, Network.Weather 
     record Servers(boolean synchronous, long lag, boolean failsOver, boolean jumps, boolean sessions,
             boolean cutsSessions) {
         static Servers draw(World world, long ttl) {
-            return new Servers(world.chance(0.3), world.skewed(100_000, ttl / 2), world.chance(0.5), world.chance(0.3),
+            return new Servers(world.chance(0.3), world.logUniform(100_000, ttl / 2), world.chance(0.5), world.chance(0.3),
                     world.chance(0.8), world.chance(0.2));
         }
     }
@@ -73,22 +73,22 @@ record Scenario(int machines, double drift, List<Topic> topics, Network.Weather 
         int machines = store.drawNodes(world);
         // All leases use similar TTLs, so that the same faults affect them all.
         long ttl = TTLS.get((int) world.between(0, TTLS.size() - 1)) * MILLI;
-        List<Topic> topics = new ArrayList<>();
+        List<LeaseSpec> leaseSpecs = new ArrayList<>();
         int count = world.chance(0.6) ? 1 : (int) world.between(2, 3);
         for (int i = 0; i < count; i++) {
-            topics.add(topic(world, store, i, machines,
+            leaseSpecs.add(leaseSpec(world, store, i, machines,
                     i == 0 ? ttl : Math.max(500 * MILLI, world.between(ttl / 2, ttl))));
         }
         double[] drifts = {0.001, 0.01, 0.01, 0.05};
-        return new Scenario(machines, drifts[(int) world.between(0, 3)], List.copyOf(topics), storm(world, ttl),
-                world.skewed(ttl / 6, ttl * 2), 0.05 + world.random().nextDouble() * 0.4,
+        return new Scenario(machines, drifts[(int) world.between(0, 3)], List.copyOf(leaseSpecs), faultyNetwork(world, ttl),
+                world.logUniform(ttl / 6, ttl * 2), 0.05 + world.random().nextDouble() * 0.4,
                 world.chance(0.5) ? 0.03 : 0, world.chance(0.15), world.chance(0.15), world.between(4, 10) * ttl,
                 Servers.draw(world, ttl));
     }
 
     /** The longest TTL, in nanoseconds. */
     long ttl() {
-        return topics.stream().mapToLong(topic -> topic.ttl().toNanos()).max().orElseThrow();
+        return leaseSpecs.stream().mapToLong(leaseSpec -> leaseSpec.ttl().toNanos()).max().orElseThrow();
     }
 
     /**
@@ -107,11 +107,11 @@ record Scenario(int machines, double drift, List<Topic> topics, Network.Weather 
 
     /** Draws the size of a wall clock step. */
     long drawJump(World world) {
-        long amount = world.skewed(ttl() / 50, 2 * ttl());
+        long amount = world.logUniform(ttl() / 50, 2 * ttl());
         return world.chance(0.5) ? amount : -amount;
     }
 
-    private static Topic topic(World world, StoreKind store, int number, int machines, long ttl) {
+    private static LeaseSpec leaseSpec(World world, StoreKind store, int number, int machines, long ttl) {
         List<Integer> candidates = new ArrayList<>();
         List<Integer> priorities = new ArrayList<>();
         List<Duration> ttls = new ArrayList<>();
@@ -126,17 +126,17 @@ record Scenario(int machines, double drift, List<Topic> topics, Network.Weather 
             }
         }
         long margin = world.chance(0.5) ? 0 : ttl / 50;
-        return new Topic(LeaseName.of("lease-" + number), Duration.ofNanos(ttl), Duration.ofNanos(margin),
-                Duration.ofNanos(world.skewed(ttl / 20, ttl * 2)), List.copyOf(candidates), List.copyOf(priorities),
+        return new LeaseSpec(LeaseName.of("lease-" + number), Duration.ofNanos(ttl), Duration.ofNanos(margin),
+                Duration.ofNanos(world.logUniform(ttl / 20, ttl * 2)), List.copyOf(candidates), List.copyOf(priorities),
                 List.copyOf(ttls));
     }
 
-    private static Network.Weather storm(World world, long ttl) {
+    private static Network.Conditions faultyNetwork(World world, long ttl) {
         if (world.chance(0.2)) {
-            return Network.Weather.CALM;
+            return Network.Conditions.HEALTHY;
         }
-        long usual = world.skewed(200_000, Math.max(MILLI, ttl / 20));
-        return new Network.Weather(world.chance(0.5) ? 0 : world.random().nextDouble() * 0.3,
+        long usual = world.logUniform(200_000, Math.max(MILLI, ttl / 20));
+        return new Network.Conditions(world.chance(0.5) ? 0 : world.random().nextDouble() * 0.3,
                 world.chance(0.5) ? 0 : world.random().nextDouble() * 0.3,
                 world.chance(0.5) ? 0 : world.random().nextDouble() * 0.3, usual, ttl + ttl / 5);
     }

@@ -64,7 +64,7 @@ final class Session {
         return listed;
     }
 
-    void struckOff() {
+    void delisted() {
         listed = false;
     }
 

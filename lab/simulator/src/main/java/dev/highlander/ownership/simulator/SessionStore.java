@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 final class SessionStore implements StoreModel {
     private static final Duration WINDOW = Duration.ofMillis(50);
 
-    private final Stage stage;
+    private final SimulationContext context;
     private final KubernetesStore api;
     private final LeaseStore operator;
 
-    SessionStore(Stage stage) {
-        this.stage = stage;
-        this.api = new KubernetesStore(stage);
-        stage.leases().forEach(stage.witness()::excused);
-        Machine desk = new Machine(stage.world(), "operator", 0, 0);
+    SessionStore(SimulationContext context) {
+        this.context = context;
+        this.api = new KubernetesStore(context);
+        context.leases().forEach(context.checker()::excused);
+        Machine desk = new Machine(context.world(), "operator", 0, 0);
         this.operator = inSessions(api.connect(desk, new Network.Link(), new Network.Link()), desk);
     }
 
@@ -45,8 +45,8 @@ final class SessionStore implements StoreModel {
     }
 
     @Override
-    public void strike() {
-        api.strike();
+    public void injectFault() {
+        api.injectFault();
     }
 
     @Override
@@ -60,8 +60,8 @@ final class SessionStore implements StoreModel {
     }
 
     private LeaseStore inSessions(Connection connection, Machine machine) {
-        return new SessionLeaseStore(stage.candidates().beneathSessions(connection), machine, machine.name(),
-                stage.world().random(), WINDOW);
+        return new SessionLeaseStore(context.candidates().beneathSessions(connection), machine, machine.name(),
+                context.world().random(), WINDOW);
     }
 
     /** A process's connection, and the session store on top of it that its electors use. */
@@ -92,8 +92,8 @@ final class SessionStore implements StoreModel {
         }
 
         @Override
-        public void wakeForNothing() {
-            connection.wakeForNothing();
+        public void wakeSpuriously() {
+            connection.wakeSpuriously();
         }
     }
 }

@@ -20,9 +20,9 @@ public final class Simulation {
     private final StoreKind kind;
     private final World world;
     private final Scenario scenario;
-    private final Witness witness;
+    private final InvariantChecker checker;
     private final StoreModel store;
-    private final Disturbances disturbances;
+    private final FaultInjector faults;
     private final List<Node> nodes = new ArrayList<>();
 
     private Simulation(long seed, SimulationOptions options) {
@@ -30,16 +30,16 @@ public final class Simulation {
         this.kind = options.store();
         world = new World(seed, options.history());
         scenario = Scenario.draw(world, kind);
-        witness = new Witness(world);
+        checker = new InvariantChecker(world);
         Network network = new Network(world);
-        Stage stage = new Stage(world, network, witness, scenario, options.candidates());
-        store = options.store().open(stage);
-        Target target = new Target(world, new Machine(world, "target", 0, 0), witness);
+        SimulationContext context = new SimulationContext(world, network, checker, scenario, options.candidates());
+        store = options.store().open(context);
+        Target target = new Target(world, new Machine(world, "target", 0, 0), checker);
         for (int i = 0; i < scenario.machines(); i++) {
-            nodes.add(new Node(stage, store, target, i));
+            nodes.add(new Node(context, store, target, i));
         }
-        store.inhabit(nodes);
-        disturbances = new Disturbances(stage, store, nodes);
+        store.setNodes(nodes);
+        faults = new FaultInjector(context, store, nodes);
     }
 
     /** Runs the schedule of a seed. The same seed and options always give the same result. */
@@ -50,7 +50,7 @@ public final class Simulation {
         } catch (RuntimeException e) {
             // Any exception is a violation, which the seed reproduces.
             StackTraceElement[] trace = e.getStackTrace();
-            simulation.witness.violated(Violation.Rule.NO_ERROR, e + (trace.length > 0 ? " at " + trace[0] : ""));
+            simulation.checker.violated(Violation.Rule.NO_ERROR, e + (trace.length > 0 ? " at " + trace[0] : ""));
         }
         return simulation.result();
     }
@@ -60,24 +60,24 @@ public final class Simulation {
         for (Node node : nodes) {
             node.machine().later(world.between(0, ttl / 10), node::boot);
         }
-        disturbances.begin();
-        world.runUntil(scenario.troubled());
+        faults.begin();
+        world.runUntil(scenario.faultsUntil());
 
-        disturbances.end();
+        faults.end();
         // Wait for messages in flight, and for leases that a backward clock step has extended.
         long overhang = store.overhang();
-        world.runUntil(world.now() + Math.max(scenario.storm().latest(), ttl) + overhang);
+        world.runUntil(world.now() + Math.max(scenario.faultyNetwork().latest(), ttl) + overhang);
         world.runUntil(world.now() + 2 * ttl + ttl / 20 + SETTLING);
-        if (witness.anyDisturbed()) {
+        if (checker.anyDisturbed()) {
             // Candidates wait one TTL for the epoch that they remember, and another if the target has seen a higher
             // one.
             world.runUntil(world.now() + 2 * ttl + ttl / 5 + SETTLING);
         }
-        store.checkWell();
-        scenario.topics().forEach(topic -> witness.checkOwned(topic.lease()));
+        store.checkRecovered();
+        scenario.leaseSpecs().forEach(leaseSpec -> checker.checkOwned(leaseSpec.lease()));
         world.runUntil(world.now() + ttl);
 
-        scenario.topics().forEach(topic -> witness.release(topic.lease()));
+        scenario.leaseSpecs().forEach(leaseSpec -> checker.release(leaseSpec.lease()));
         nodes.forEach(Node::stop);
         world.runUntil(world.now() + 3 * ttl + SETTLING);
         nodes.forEach(Node::checkStopped);
@@ -85,7 +85,7 @@ public final class Simulation {
 
     private SimulationResult result() {
         return new SimulationResult(seed, kind, scenario.toString(), world.now() / 1e9,
-                List.copyOf(witness.violations()),
+                List.copyOf(checker.violations()),
                 world.tally(), world.history());
     }
 }

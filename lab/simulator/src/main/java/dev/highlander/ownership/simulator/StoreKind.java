@@ -35,14 +35,14 @@ public enum StoreKind {
         return this == RAFT && world.chance(0.7) ? 1 : 0.8;
     }
 
-    StoreModel open(Stage stage) {
+    StoreModel open(SimulationContext context) {
         return switch (this) {
-            case MEMORY -> new MemoryStore(stage);
-            case REDIS -> new ReplicatedStore<>(stage, stage.candidates().scripts());
-            case POSTGRES -> new ReplicatedStore<>(stage, stage.candidates().statements());
-            case KUBERNETES -> new KubernetesStore(stage);
-            case SESSIONS -> new SessionStore(stage);
-            case RAFT -> new RaftGroup(stage);
+            case MEMORY -> new MemoryStore(context);
+            case REDIS -> new ReplicatedStore<>(context, context.candidates().scripts());
+            case POSTGRES -> new ReplicatedStore<>(context, context.candidates().statements());
+            case KUBERNETES -> new KubernetesStore(context);
+            case SESSIONS -> new SessionStore(context);
+            case RAFT -> new RaftGroup(context);
         };
     }
 }

@@ -21,7 +21,7 @@ interface StoreModel {
     void advance(LeaseName lease, Epoch atLeast);
 
     /** Injects a random fault that is typical of this store. */
-    void strike();
+    void injectFault();
 
     /** Heals all faults, leaving a single healthy primary. */
     void recover();
@@ -33,10 +33,10 @@ interface StoreModel {
     long overhang();
 
     /** Provides the nodes to a store that runs on them. */
-    default void inhabit(List<Node> inhabitants) {}
+    default void setNodes(List<Node> all) {}
 
     /** Checks the store's liveness invariants after the recovery phase. */
-    default void checkWell() {}
+    default void checkRecovered() {}
 
     /** A process's connection to the store. */
     interface Connection extends LeaseStore {
@@ -47,6 +47,6 @@ interface StoreModel {
         default void elects(LeaseName lease, Elector elector) {}
 
         /** Sends a spurious wake-up to all waiting candidates. */
-        void wakeForNothing();
+        void wakeSpuriously();
     }
 }

@@ -13,13 +13,13 @@ import dev.highlander.ownership.LocalFence;
 final class Target {
     private final World world;
     private final Machine machine;
-    private final Witness witness;
+    private final InvariantChecker checker;
     private final LocalFence fence = new LocalFence();
 
-    Target(World world, Machine machine, Witness witness) {
+    Target(World world, Machine machine, InvariantChecker checker) {
         this.world = world;
         this.machine = machine;
-        this.witness = witness;
+        this.checker = checker;
     }
 
     Machine machine() {
@@ -39,7 +39,7 @@ final class Target {
                 + (accepted ? " accepted" : " refused"));
         world.count(accepted ? Occurrence.EFFECTS_ACCEPTED : Occurrence.EFFECTS_FENCED);
         if (accepted) {
-            witness.effectAccepted(lease, holder, epoch);
+            checker.effectAccepted(lease, holder, epoch);
         }
         return accepted;
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class World {
     /** The number of trace lines to keep: enough to explain a violation, without holding a whole run in memory. */
-    private static final int REMEMBERED = 4000;
+    private static final int MAX_HISTORY = 4000;
 
     private final SplittableRandom random;
     private final EventQueue queue = new EventQueue();
@@ -48,7 +48,7 @@ final class World {
     /** Adds a line to the trace, if one is being recorded. */
     void note(Supplier<String> line) {
         if (recording) {
-            if (history.size() == REMEMBERED) {
+            if (history.size() == MAX_HISTORY) {
                 history.removeFirst();
             }
             history.addLast(String.format("%12.6f %s", now / 1e9, line.get()));
@@ -66,7 +66,7 @@ final class World {
     }
 
     /** Schedules an action that belongs to no machine, so pauses and crashes do not affect it. */
-    void fate(long delay, Runnable action) {
+    void scheduleGlobal(long delay, Runnable action) {
         schedule(now + delay, null, 0, action);
     }
 
@@ -103,7 +103,7 @@ final class World {
      * A log-uniformly distributed value from {@code from} to {@code to}. It uses StrictMath, so that a seed gives the
      * same result on every platform.
      */
-    long skewed(long from, long to) {
+    long logUniform(long from, long to) {
         return from >= to ? from : (long) (from * StrictMath.pow((double) to / from, random.nextDouble()));
     }
 }

@@ -27,16 +27,16 @@ class SlowRaftGroupTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             SlowGroup group = new SlowGroup(seed, config(ttl, election), Duration.ofMillis(delayMillis));
             group.runDelays(200);
-            List<Machine> owners = group.witness.owners(LEASE);
+            List<Machine> owners = group.checker.owners(LEASE);
             long terms = group.count(Occurrence.TERMS);
             long gains = group.count(Occurrence.ELECTIONS);
 
             group.runDelays(600);
 
-            assertThat(group.witness.owners(LEASE)).as("owners, seed %d", seed).hasSize(1).isEqualTo(owners);
+            assertThat(group.checker.owners(LEASE)).as("owners, seed %d", seed).hasSize(1).isEqualTo(owners);
             assertThat(group.count(Occurrence.TERMS)).as("terms, seed %d", seed).isEqualTo(terms);
             assertThat(group.count(Occurrence.ELECTIONS)).as("gains, seed %d", seed).isEqualTo(gains);
-            assertThat(group.witness.violations()).as("seed %d", seed).isEmpty();
+            assertThat(group.checker.violations()).as("seed %d", seed).isEmpty();
         }
     }
 
@@ -51,9 +51,9 @@ class SlowRaftGroupTest {
 
             group.runDelays(600);
 
-            assertThat(group.witness.owners(LEASE)).as("owners, seed %d", seed).hasSize(1);
+            assertThat(group.checker.owners(LEASE)).as("owners, seed %d", seed).hasSize(1);
             assertThat(group.count(Occurrence.ELECTIONS) - gains).as("gains, seed %d", seed).isLessThanOrEqualTo(1);
-            assertThat(group.witness.violations()).as("seed %d", seed).isEmpty();
+            assertThat(group.checker.violations()).as("seed %d", seed).isEmpty();
         }
     }
 
@@ -64,13 +64,13 @@ class SlowRaftGroupTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             SlowGroup group = new SlowGroup(seed, config("500ms", ""), Duration.ofMillis(delayMillis));
             group.runDelays(100);
-            assertThat(group.witness.owners(LEASE)).as("seed %d", seed).isEmpty();
+            assertThat(group.checker.owners(LEASE)).as("seed %d", seed).isEmpty();
 
             group.slowDown(0);
             group.run(Duration.ofSeconds(30));
 
-            assertThat(group.witness.owners(LEASE)).as("seed %d", seed).hasSize(1);
-            assertThat(group.witness.violations()).as("seed %d", seed).isEmpty();
+            assertThat(group.checker.owners(LEASE)).as("seed %d", seed).hasSize(1);
+            assertThat(group.checker.violations()).as("seed %d", seed).isEmpty();
         }
     }
 
@@ -83,7 +83,7 @@ class SlowRaftGroupTest {
     /** A group that has an owner, and then turns slow. With an even seed the owner dies at that moment. */
     private static final class SlowGroup {
         final World world;
-        final Witness witness;
+        final InvariantChecker checker;
         final Network network;
         final Duration delay;
         final List<Node> nodes = new ArrayList<>();
@@ -91,24 +91,24 @@ class SlowRaftGroupTest {
         SlowGroup(long seed, RaftConfig config, Duration delay) {
             this.delay = delay;
             world = new World(seed, false);
-            witness = new Witness(world);
+            checker = new InvariantChecker(world);
             Duration ttl = config.leaseTtl();
-            Scenario.Topic topic = new Scenario.Topic(LEASE, ttl, ttl.dividedBy(50), ttl, List.of(0, 1, 2),
+            Scenario.LeaseSpec leaseSpec = new Scenario.LeaseSpec(LEASE, ttl, ttl.dividedBy(50), ttl, List.of(0, 1, 2),
                     List.of(9, 9, 9), List.of(ttl, ttl, ttl));
-            Scenario scenario = new Scenario(3, 0.01, List.of(topic), Network.Weather.CALM, 0, 0.4, 0, false, false, 0,
+            Scenario scenario = new Scenario(3, 0.01, List.of(leaseSpec), Network.Conditions.HEALTHY, 0, 0.4, 0, false, false, 0,
                     Scenario.Servers.draw(world, ttl.toNanos()));
             network = new Network(world);
-            Stage stage = new Stage(world, network, witness, scenario, Candidates.REAL);
-            RaftGroup group = new RaftGroup(stage, config);
-            Target target = new Target(world, new Machine(world, "target", 0, 0), witness);
+            SimulationContext context = new SimulationContext(world, network, checker, scenario, Candidates.REAL);
+            RaftGroup group = new RaftGroup(context, config);
+            Target target = new Target(world, new Machine(world, "target", 0, 0), checker);
             for (int i = 0; i < scenario.machines(); i++) {
-                nodes.add(new Node(stage, group, target, i));
+                nodes.add(new Node(context, group, target, i));
             }
-            group.inhabit(nodes);
+            group.setNodes(nodes);
             nodes.forEach(Node::boot);
             run(ttl.multipliedBy(3).plusSeconds(5));
-            assertThat(witness.owners(LEASE)).hasSize(1);
-            Machine first = witness.owners(LEASE).getFirst();
+            assertThat(checker.owners(LEASE)).hasSize(1);
+            Machine first = checker.owners(LEASE).getFirst();
 
             slowDown(delay.toNanos());
             if (seed % 2 == 0) {
@@ -118,7 +118,7 @@ class SlowRaftGroupTest {
 
         void slowDown(long nanos) {
             nodes.forEach(node -> node.machine().slowDown(nanos));
-            network.change(nanos == 0 ? Network.Weather.CALM : new Network.Weather(0, 0, 1, nanos / 2, nanos));
+            network.change(nanos == 0 ? Network.Conditions.HEALTHY : new Network.Conditions(0, 0, 1, nanos / 2, nanos));
         }
 
         void runDelays(int count) {

@@ -171,9 +171,9 @@ enum StoreMutant implements Candidates {
         @Override
         Observation observe(LeaseObject seen, long now) {
             Observation real = super.observe(seen, now);
-            LeaseObject tenancy = new LeaseObject(seen.lease(), 0, seen.holder(), seen.released(), seen.transitions(),
+            LeaseObject tenure = new LeaseObject(seen.lease(), 0, seen.holder(), seen.released(), seen.transitions(),
                     Duration.ZERO, 0, null);
-            long since = Objects.requireNonNull(firsts.computeIfAbsent(tenancy, _ -> real)).since();
+            long since = Objects.requireNonNull(firsts.computeIfAbsent(tenure, _ -> real)).since();
             return new Observation(seen, since);
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM, Rule.OWNER_STAYS),
@@ -181,7 +181,7 @@ enum StoreMutant implements Candidates {
     /** A conflict is treated as a successful write. */
     CONFLICT_IGNORED(kubernetes(() -> new KubernetesProtocol() {
         @Override
-        boolean mindsConflicts() {
+        boolean retriesConflicts() {
             return false;
         }
     }), Rule.ONE_OWNER, Rule.EPOCHS_GROW, Rule.NO_FALSE_ALARM, Rule.NO_ERROR),
@@ -190,7 +190,7 @@ enum StoreMutant implements Candidates {
     WRITE_WITHOUT_VERSION(kubernetes(() -> new KubernetesProtocol() {
         @Override
         long precondition(LeaseObject object) {
-            return KubernetesStore.WHATEVER;
+            return KubernetesStore.ANY_VERSION;
         }
     }), Rule.ONE_OWNER, Rule.EPOCHS_GROW, Rule.NO_FALSE_ALARM),
 
@@ -199,7 +199,7 @@ enum StoreMutant implements Candidates {
         @Override
         Step acquire(LeaseRequest.Acquire request, Observation seen, long now, long wall) {
             return seen.object().isHeld() && request.holder().equals(seen.object().holder())
-                    ? new Step.Say(new LeaseAnswer.Granted(seen.object().transitions()))
+                    ? new Step.Respond(new LeaseAnswer.Granted(seen.object().transitions()))
                     : super.acquire(request, seen, now, wall);
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM),

@@ -33,11 +33,11 @@ final class EnvironmentSettings {
     private static final String ELECTION_TIMEOUT = "HIGHLANDER_RAFT_ELECTION_TIMEOUT";
 
     private static final String EXPECTED_MEMBERS = "expected id=host:port,… of all nodes, or dns:SERVICE:PORT";
-    private static final Pattern SPAN = Pattern.compile("(?<amount>[0-9]{1,9})(?<unit>ms|s|m|h|)");
+    private static final Pattern DURATION = Pattern.compile("(?<amount>[0-9]{1,9})(?<unit>ms|s|m|h|)");
     private static final Pattern COUNT = Pattern.compile("[1-9][0-9]?");
-    private static final int USUALLY_EXPECTED = 3;
+    private static final int DEFAULT_EXPECTED = 3;
     private static final Duration SHORTEST_GRACE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_SPAN = Duration.ofHours(1);
+    private static final Duration MAX_DURATION = Duration.ofHours(1);
 
     private final Map<String, String> environment;
 
@@ -50,12 +50,12 @@ final class EnvironmentSettings {
         security(builder);
         folder(DATA_DIR, builder::dataDir);
         value(BIND).ifPresent(builder::bind);
-        span(REMOVAL_GRACE, SHORTEST_GRACE).ifPresent(builder::removalGrace);
-        Optional<Duration> ttl = span(LEASE_TTL, ElectorConfig.SHORTEST_TTL);
+        duration(REMOVAL_GRACE, SHORTEST_GRACE).ifPresent(builder::removalGrace);
+        Optional<Duration> ttl = duration(LEASE_TTL, ElectorConfig.SHORTEST_TTL);
         ttl.ifPresent(builder::leaseTtl);
-        Optional<Duration> election = span(ELECTION_TIMEOUT, RaftConfig.SHORTEST_ELECTION);
+        Optional<Duration> election = duration(ELECTION_TIMEOUT, RaftConfig.SHORTEST_ELECTION);
         if (ttl.isPresent() && election.isPresent() && election.get().multipliedBy(2).compareTo(ttl.get()) > 0) {
-            throw wrong(ELECTION_TIMEOUT, value(ELECTION_TIMEOUT).orElseThrow(), "at most half of " + LEASE_TTL + " ("
+            throw invalid(ELECTION_TIMEOUT, value(ELECTION_TIMEOUT).orElseThrow(), "at most half of " + LEASE_TTL + " ("
                     + ttl.get().toMillis()
                     + "ms), so that the lease outlasts an election; a bare number is in seconds");
         }
@@ -70,7 +70,7 @@ final class EnvironmentSettings {
                 ID + ": missing, and so is " + HOSTNAME + "; expected this node's name, such as its pod's name"));
         String members = value(MEMBERS)
                 .orElseThrow(() -> new IllegalArgumentException(MEMBERS + ": missing, " + EXPECTED_MEMBERS));
-        int expected = value(EXPECTED).map(EnvironmentSettings::count).orElse(USUALLY_EXPECTED);
+        int expected = value(EXPECTED).map(EnvironmentSettings::count).orElse(DEFAULT_EXPECTED);
         try {
             if (DnsMembers.accepts(members)) {
                 DnsMembers found = new DnsMembers(members, id, expected, DnsNames.ofMachine());
@@ -107,7 +107,7 @@ final class EnvironmentSettings {
             try {
                 use.accept(Path.of(text));
             } catch (InvalidPathException e) {
-                throw wrong(variable, text, "the path of a directory");
+                throw invalid(variable, text, "the path of a directory");
             }
         });
     }
@@ -116,13 +116,13 @@ final class EnvironmentSettings {
         return switch (text) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw wrong(INSECURE, text, "true or false");
+            default -> throw invalid(INSECURE, text, "true or false");
         };
     }
 
     private static int count(String text) {
         if (!COUNT.matcher(text).matches()) {
-            throw wrong(EXPECTED, text, "a number of nodes from 1 to 99");
+            throw invalid(EXPECTED, text, "a number of nodes from 1 to 99");
         }
         return Integer.parseInt(text);
     }
@@ -135,33 +135,33 @@ final class EnvironmentSettings {
         return Duration.ofMillis(Math.clamp(ttl.toMillis() * 15 / 100, 150, 1500));
     }
 
-    private Optional<Duration> span(String variable, Duration least) {
-        return value(variable).map(text -> span(variable, text, least));
+    private Optional<Duration> duration(String variable, Duration least) {
+        return value(variable).map(text -> duration(variable, text, least));
     }
 
-    private static Duration span(String variable, String text, Duration least) {
-        Matcher span = SPAN.matcher(text);
-        if (span.matches()) {
-            long amount = Long.parseLong(span.group("amount"));
-            Duration length = switch (span.group("unit")) {
+    private static Duration duration(String variable, String text, Duration least) {
+        Matcher duration = DURATION.matcher(text);
+        if (duration.matches()) {
+            long amount = Long.parseLong(duration.group("amount"));
+            Duration length = switch (duration.group("unit")) {
                 case "ms" -> Duration.ofMillis(amount);
                 case "m" -> Duration.ofMinutes(amount);
                 case "h" -> Duration.ofHours(amount);
                 default -> Duration.ofSeconds(amount);
             };
-            if (length.compareTo(least) >= 0 && length.compareTo(LONGEST_SPAN) <= 0) {
+            if (length.compareTo(least) >= 0 && length.compareTo(MAX_DURATION) <= 0) {
                 return length;
             }
         }
         String from = least.toMillisPart() == 0 ? least.toSeconds() + "s" : least.toMillis() + "ms";
-        throw wrong(variable, text, "a number of seconds, or one with ms, s, m or h, from " + from + " to 1h");
+        throw invalid(variable, text, "a number of seconds, or one with ms, s, m or h, from " + from + " to 1h");
     }
 
     private Optional<String> value(String variable) {
         return Optional.ofNullable(environment.get(variable)).map(String::strip).filter(text -> !text.isEmpty());
     }
 
-    private static IllegalArgumentException wrong(String variable, String text, String expected) {
+    private static IllegalArgumentException invalid(String variable, String text, String expected) {
         return new IllegalArgumentException(variable + "='" + text + "': expected " + expected);
     }
 }

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  * <li>The thread whose write fails calls {@link #fail}, before anything is acknowledged. From then on {@link RequestGate} rejects all requests.
  * <li>Ratis' part of the group is closed, since its memory is ahead of its disk. A leader so stops its heartbeats.
- * <li>{@link GroupKeeper} calls {@link #open} until the files can be written again. The member continues from them, as after a crash.
+ * <li>{@link GroupLifecycle} calls {@link #open} until the files can be written again. The member continues from them, as after a crash.
  * </ol>
  */
 final class GroupStorage {
@@ -63,7 +63,7 @@ final class GroupStorage {
     private volatile RaftServer.@Nullable Division division;
     private volatile @Nullable LogLock lock;
     private volatile @Nullable DivisionInfo lastOpened;
-    // Confined to the thread of the {@link GroupKeeper}.
+    // Confined to the thread of the {@link GroupLifecycle}.
     private OptionalLong syncedAtClose = OptionalLong.empty();
 
     GroupStorage(String group, Path folder) {

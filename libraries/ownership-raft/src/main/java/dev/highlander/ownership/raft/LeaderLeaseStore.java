@@ -45,7 +45,7 @@ public final class LeaderLeaseStore implements LeaseStore {
     @Override
     public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch) {
         if (leads.getAsBoolean()) {
-            return leases.submit(batch).thenApply(answers -> heard(batch, answers));
+            return leases.submit(batch).thenApply(answers -> accepted(batch, answers));
         }
         List<LeaseRequest> sent = batch.stream().filter(step -> !(step instanceof LeaseRequest.Acquire)).toList();
         if (sent.isEmpty()) {
@@ -69,17 +69,17 @@ public final class LeaderLeaseStore implements LeaseStore {
      * request. The elector has already been notified of the leader change, so it would never hand such a lease over. To
      * the elector, this looks like a lost response.
      */
-    private List<LeaseAnswer> heard(List<LeaseRequest> batch, List<LeaseAnswer> answers) {
+    private List<LeaseAnswer> accepted(List<LeaseRequest> batch, List<LeaseAnswer> answers) {
         if (leads.getAsBoolean()) {
             return answers;
         }
-        List<LeaseAnswer> heard = new ArrayList<>(answers);
+        List<LeaseAnswer> accepted = new ArrayList<>(answers);
         for (int i = 0; i < batch.size(); i++) {
             if (batch.get(i) instanceof LeaseRequest.Acquire acquire && answers.get(i) instanceof LeaseAnswer.Granted) {
-                heard.set(i, new LeaseAnswer.Held(elsewhere(acquire)));
+                accepted.set(i, new LeaseAnswer.Held(heldElsewhere(acquire)));
             }
         }
-        return heard;
+        return accepted;
     }
 
     private List<LeaseAnswer> merge(List<LeaseRequest> batch, List<LeaseAnswer> answers) {
@@ -87,7 +87,7 @@ public final class LeaderLeaseStore implements LeaseStore {
         int next = 0;
         for (LeaseRequest step : batch) {
             if (step instanceof LeaseRequest.Acquire acquire) {
-                merged.add(new LeaseAnswer.Held(elsewhere(acquire)));
+                merged.add(new LeaseAnswer.Held(heldElsewhere(acquire)));
             } else {
                 merged.add(answers.get(next++));
             }
@@ -102,7 +102,7 @@ public final class LeaderLeaseStore implements LeaseStore {
      * from a grant whose response was lost, is therefore omitted: a repeated grant of that epoch would look like data
      * loss in the store.
      */
-    private Lease elsewhere(LeaseRequest.Acquire asked) {
+    private Lease heldElsewhere(LeaseRequest.Acquire asked) {
         Lease seen = known.apply(asked.lease());
         HolderId holder = seen.holder();
         return holder == null || holder.equals(asked.holder())

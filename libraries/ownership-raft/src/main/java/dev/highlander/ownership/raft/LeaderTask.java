@@ -34,14 +34,14 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderTask implements OwnershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTask.class);
-    static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+    static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
     /** The maximum backoff. A run that lasts longer than this resets the backoff. */
-    static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+    static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
 
     private final String group;
     private final OwnedTask task;
     private final TimeSource time;
-    private final Supplier<CompletionStage<Void>> giveWay;
+    private final Supplier<CompletionStage<Void>> transferLeadership;
     /** Accessed only by the listener callbacks, which never run concurrently. */
     private @Nullable Thread thread;
     // Accessed only by the task's thread, of which there is one at a time.
@@ -53,13 +53,13 @@ final class LeaderTask implements OwnershipListener {
      *
      * @param group the group's name, for logging
      * @param time the clock for the backoff
-     * @param giveWay transfers the leadership; completes when another node has taken over
+     * @param transferLeadership transfers the leadership; completes when another node has taken over
      */
-    LeaderTask(String group, OwnedTask task, TimeSource time, Supplier<CompletionStage<Void>> giveWay) {
+    LeaderTask(String group, OwnedTask task, TimeSource time, Supplier<CompletionStage<Void>> transferLeadership) {
         this.group = group;
         this.task = task;
         this.time = time;
-        this.giveWay = giveWay;
+        this.transferLeadership = transferLeadership;
         this.paused = time.nanos();
     }
 
@@ -111,7 +111,7 @@ final class LeaderTask implements OwnershipListener {
             if (!e.isOver()) {
                 LOG.info("group={} epoch={} event=leader-task-again reason=\"{}\"", group, ownership.epoch(),
                         e.getMessage());
-                pauseFor(FIRST_PAUSE);
+                pauseFor(INITIAL_BACKOFF);
             }
             return e.isOver();
         } catch (Exception | Error e) {
@@ -125,12 +125,12 @@ final class LeaderTask implements OwnershipListener {
     }
 
     private void fail(Ownership ownership, Throwable failure, Duration ran) {
-        boolean again = !pause.isZero() && ran.compareTo(LONGEST_PAUSE) <= 0;
-        pauseFor(ExponentialBackoff.doubling(FIRST_PAUSE, LONGEST_PAUSE).after(again ? pause : Duration.ZERO));
+        boolean again = !pause.isZero() && ran.compareTo(MAX_BACKOFF) <= 0;
+        pauseFor(ExponentialBackoff.doubling(INITIAL_BACKOFF, MAX_BACKOFF).after(again ? pause : Duration.ZERO));
         LOG.error(
                 "group={} epoch={} event=leader-task-failed here-again-after={}ms next=\"leadership is offered to others\"",
                 group, ownership.epoch(), pause.toMillis(), failure);
-        giveWay.get().whenComplete((ignored, nobody) -> {
+        transferLeadership.get().whenComplete((ignored, nobody) -> {
             if (nobody != null) {
                 LOG.info("group={} event=leader-task-stays reason=\"{}\"", group, RaftAdmin.reason(nobody));
             }

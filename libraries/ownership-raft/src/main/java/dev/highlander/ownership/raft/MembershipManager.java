@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Promotes and removes members while this node is the leader, as {@link MembershipRules} decides. Runs on the thread of
- * the {@link GroupKeeper}.
+ * the {@link GroupLifecycle}.
  */
 final class MembershipManager {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipManager.class);
@@ -32,7 +32,7 @@ final class MembershipManager {
     private final Function<List<RaftMember>, RaftAdmin> connect;
     private final MembershipRules rules;
     private final Absences absences = new Absences();
-    private String unread = "";
+    private String lastUnpromoted = "";
     private List<String> unreplicated = List.of();
 
     MembershipManager(RaftReplica replica, RaftConfig config, Function<List<RaftMember>, RaftAdmin> connect) {
@@ -53,10 +53,10 @@ final class MembershipManager {
         }
         List<String> ids = status.members().stream().map(RaftStatus.Peer::id).toList();
         long now = System.nanoTime();
-        List<RaftMember> named = List.of();
+        List<RaftMember> discovered = List.of();
         if (config.discovery().watched()) {
-            named = named();
-            Set<String> names = named.stream().map(RaftMember::id).collect(Collectors.toSet());
+            discovered = discovered();
+            Set<String> names = discovered.stream().map(RaftMember::id).collect(Collectors.toSet());
             List<String> voters = status.members().stream().filter(RaftStatus.Peer::votes).map(RaftStatus.Peer::id)
                     .toList();
             absences.answered(MembershipRules.believable(names, config.id(), voters) ? names : null, ids, now);
@@ -108,14 +108,14 @@ final class MembershipManager {
 
     /** Logs once that a member has caught up, but has not announced support for the group's format version. */
     private void waitToPromote(String member) {
-        if (!unread.equals(member)) {
-            unread = member;
+        if (!lastUnpromoted.equals(member)) {
+            lastUnpromoted = member;
             LOG.info("group={} event=raft-not-promoted member={} reads={} expected={}", group, member,
                     replica.versions().get(member), replica.version());
         }
     }
 
-    private List<RaftMember> named() {
+    private List<RaftMember> discovered() {
         try {
             return config.discovery().members();
         } catch (IOException e) {

@@ -59,7 +59,7 @@ public final class RaftAdmin implements AutoCloseable {
     private final RaftProperties properties;
     private final Parameters parameters;
     private final Duration timeout;
-    private final @Nullable RaftClient asking;
+    private final @Nullable RaftClient statusClient;
     /**
      * The address at which each member last responded. After a move, it differs from the one in the group's
      * configuration.
@@ -90,7 +90,7 @@ public final class RaftAdmin implements AutoCloseable {
         this.properties = properties;
         this.parameters = parameters;
         this.timeout = timeout;
-        this.asking = known.isEmpty()
+        this.statusClient = known.isEmpty()
                 ? null
                 : client(known.stream().map(RatisSettings::peer).toList(), null, RetryPolicies.noRetry());
     }
@@ -300,8 +300,8 @@ public final class RaftAdmin implements AutoCloseable {
 
     @Override
     public void close() {
-        if (asking != null) {
-            close(asking);
+        if (statusClient != null) {
+            close(statusClient);
         }
     }
 
@@ -311,7 +311,7 @@ public final class RaftAdmin implements AutoCloseable {
         List<Thread> threads = new ArrayList<>();
         for (RaftPeer peer : peers) {
             threads.add(Thread.ofVirtual().name("raft-ask-" + peer.getId()).start(() -> {
-                Answer answer = ask(Objects.requireNonNull(asking, "no seed members"), peer);
+                Answer answer = ask(Objects.requireNonNull(statusClient, "no seed members"), peer);
                 synchronized (answers) {
                     answers.put(answer.id(), answer);
                 }

@@ -32,8 +32,8 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
     /** With a shorter timeout, a GC pause would trigger an election. */
     static final Duration SHORTEST_ELECTION = Duration.ofMillis(50);
     /** Long enough for the owner to survive brief CPU throttling. */
-    private static final Duration USUAL_TTL = Duration.ofSeconds(1);
-    private static final Duration SHORTEST_USUAL_REQUEST = Duration.ofSeconds(1);
+    private static final Duration DEFAULT_TTL = Duration.ofSeconds(1);
+    private static final Duration MIN_DEFAULT_REQUEST_TIMEOUT = Duration.ofSeconds(1);
     /** With a shorter grace period, a rescheduled pod would be removed from the group. */
     private static final Duration SHORTEST_GRACE = Duration.ofSeconds(1);
 
@@ -237,23 +237,23 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
             if (tls != null && insecure) {
                 throw new IllegalArgumentException("raft: certificates and raft.insecure given; expected one of them");
             }
-            Duration ttl = leaseTtl == null ? usualTtl() : leaseTtl;
+            Duration ttl = leaseTtl == null ? defaultTtl() : leaseTtl;
             return new RaftConfig(self, bind, discovery, groups, dataDir, tls, electionMin, electionMax,
-                    requestTimeout == null ? usualRequestTimeout(ttl) : requestTimeout, ttl, removalGrace);
+                    requestTimeout == null ? defaultRequestTimeout(ttl) : requestTimeout, ttl, removalGrace);
         }
 
         /**
          * Allows a commit as much time as the lease and the election timeout permit, because a grant that arrives after
          * the request timeout is lost.
          */
-        private Duration usualRequestTimeout(Duration ttl) {
-            return Duration.ofMillis(Math.clamp(ttl.toMillis() / 2, SHORTEST_USUAL_REQUEST.toMillis(),
+        private Duration defaultRequestTimeout(Duration ttl) {
+            return Duration.ofMillis(Math.clamp(ttl.toMillis() / 2, MIN_DEFAULT_REQUEST_TIMEOUT.toMillis(),
                     ElectionBackoff.limit(electionMax).toMillis()));
         }
 
-        private Duration usualTtl() {
+        private Duration defaultTtl() {
             Duration twice = electionMax.multipliedBy(2);
-            return twice.compareTo(USUAL_TTL) < 0 ? USUAL_TTL : twice;
+            return twice.compareTo(DEFAULT_TTL) < 0 ? DEFAULT_TTL : twice;
         }
     }
 }

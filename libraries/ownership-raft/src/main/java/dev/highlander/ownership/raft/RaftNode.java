@@ -79,24 +79,24 @@ public final class RaftNode implements AutoCloseable {
     private final TimeSource time;
     private final RaftServer server;
     private final Map<String, RaftReplica> replicas;
-    private final List<GroupKeeper> keepers;
+    private final List<GroupLifecycle> lifecycles;
     private final PromptElections elections;
     private final ElectionTimeouts timeouts;
     private final PromptChannels channels;
-    private final LeaderRoute route;
+    private final LeaderForwarder route;
     private final PeerAddresses addresses;
-    private final Map<String, HealthWatch> health = new ConcurrentHashMap<>();
+    private final Map<String, HealthMonitor> health = new ConcurrentHashMap<>();
     private final Map<String, Elector> electors = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     private RaftNode(RaftConfig config, TimeSource time, RaftServer server, Map<String, RaftReplica> replicas,
-            List<GroupKeeper> keepers, PromptElections elections, ElectionTimeouts timeouts, PromptChannels channels,
-            LeaderRoute route, PeerAddresses addresses) {
+            List<GroupLifecycle> lifecycles, PromptElections elections, ElectionTimeouts timeouts, PromptChannels channels,
+            LeaderForwarder route, PeerAddresses addresses) {
         this.config = config;
         this.time = time;
         this.server = server;
         this.replicas = replicas;
-        this.keepers = List.copyOf(keepers);
+        this.lifecycles = List.copyOf(lifecycles);
         this.elections = elections;
         this.timeouts = timeouts;
         this.channels = channels;
@@ -123,12 +123,12 @@ public final class RaftNode implements AutoCloseable {
         Path folder = StorageFolder.of(config);
         RaftProperties properties = RatisSettings.properties(config);
         Parameters parameters = RatisSettings.parameters(tls);
-        Map<RaftGroupId, GroupMachine> machines = new ConcurrentHashMap<>();
+        Map<RaftGroupId, GroupStateMachine> machines = new ConcurrentHashMap<>();
         Map<RaftGroupId, GroupStorage> storages = new HashMap<>();
         for (String name : config.groups()) {
             GroupStorage storage = new GroupStorage(name, folder);
             storages.put(RatisSettings.groupId(name), storage);
-            machines.put(RatisSettings.groupId(name), new GroupMachine(name, config.id(), reads, storage, time, wall));
+            machines.put(RatisSettings.groupId(name), new GroupStateMachine(name, config.id(), reads, storage, time, wall));
         }
         Map<RaftGroupId, LeadershipSigns> signs = new HashMap<>();
         machines.forEach((id, machine) -> signs.put(id, machine.signs()));
@@ -149,23 +149,23 @@ public final class RaftNode implements AutoCloseable {
                 config.electionMin().dividedBy(2), config.electionMax());
         PromptChannels channels = new PromptChannels(server, elections::disconnected);
         PeerAddresses addresses = new PeerAddresses(server, channels::isConnected, time);
-        LeaderRoute route = new LeaderRoute(server, channels::to, config.requestTimeout(), time);
+        LeaderForwarder route = new LeaderForwarder(server, channels::to, config.requestTimeout(), time);
         Map<String, RaftReplica> replicas = new LinkedHashMap<>();
-        List<GroupKeeper> keepers = new ArrayList<>();
+        List<GroupLifecycle> lifecycles = new ArrayList<>();
         for (String name : config.groups()) {
             RaftReplica replica = new RaftReplica(name, server, machine(machines, RatisSettings.groupId(name)),
                     config.requestTimeout(), route, time);
             replicas.put(name, replica);
-            keepers.add(new GroupKeeper(replica, config, server, folder, parameters, addresses));
+            lifecycles.add(new GroupLifecycle(replica, config, server, folder, parameters, addresses));
             membership.register(replica, addresses);
         }
         ElectionTimeouts timeouts = new ElectionTimeouts(server.getProperties(), replicas.values(),
                 new ElectionBackoff.Timeouts(config.electionMin(), config.electionMax()));
-        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections, timeouts, channels, route,
+        RaftNode node = new RaftNode(config, time, server, replicas, lifecycles, elections, timeouts, channels, route,
                 addresses);
         try {
-            for (GroupKeeper keeper : keepers) {
-                keeper.resume();
+            for (GroupLifecycle lifecycle : lifecycles) {
+                lifecycle.resume();
             }
             server.start();
         } catch (ExitUtils.ExitException e) {
@@ -175,8 +175,8 @@ public final class RaftNode implements AutoCloseable {
             node.close();
             throw e;
         }
-        keepers.forEach(GroupKeeper::start);
-        node.keepPrompt();
+        lifecycles.forEach(GroupLifecycle::start);
+        node.maintainConnections();
         return node;
     }
 
@@ -241,9 +241,9 @@ public final class RaftNode implements AutoCloseable {
      */
     public void requireHealthy(String group, Callable<?> check) {
         RaftReplica replica = replica(group);
-        HealthWatch watch = new HealthWatch(group, check, time, THREADS, replica::leads,
+        HealthMonitor watch = new HealthMonitor(group, check, time, THREADS, replica::leads,
                 () -> replica.passOn(config.electionMax()));
-        Optional.ofNullable(health.put(group, watch)).ifPresent(HealthWatch::close);
+        Optional.ofNullable(health.put(group, watch)).ifPresent(HealthMonitor::close);
         watch.poll();
     }
 
@@ -257,7 +257,7 @@ public final class RaftNode implements AutoCloseable {
         if (status.members().stream().noneMatch(peer -> peer.votes() && peer.id().equals(config.id()))) {
             return Optional.of("this Raft member is catching up, and does not vote yet");
         }
-        return Optional.ofNullable(health.get(group)).flatMap(HealthWatch::failure);
+        return Optional.ofNullable(health.get(group)).flatMap(HealthMonitor::failure);
     }
 
     /** Whether this process holds the group's leader lease now, through {@link #lead} or {@link #whileLeader}. */
@@ -285,7 +285,7 @@ public final class RaftNode implements AutoCloseable {
     /** What keeps this node from taking part in a group, such as a disk that fails; otherwise empty. */
     public String waitingFor(String group) {
         RaftReplica replica = replica(group);
-        return keepers.stream().filter(keeper -> keeper.keeps(replica)).map(GroupKeeper::waiting).findFirst()
+        return lifecycles.stream().filter(lifecycle -> lifecycle.manages(replica)).map(GroupLifecycle::waiting).findFirst()
                 .orElse("");
     }
 
@@ -300,7 +300,7 @@ public final class RaftNode implements AutoCloseable {
         if (closed) {
             return;
         }
-        health.values().forEach(HealthWatch::close);
+        health.values().forEach(HealthMonitor::close);
         // If one of two voters left, and lost its log, the group could never finish adding the third.
         if (!awaitNone(RaftReplica::isNeededForChange)) {
             LOG.warn("event=raft-stops-during-membership-change node={} next=\"start it again with its log\"",
@@ -308,7 +308,7 @@ public final class RaftNode implements AutoCloseable {
         }
         closed = true;
         elections.close();
-        keepers.forEach(GroupKeeper::close);
+        lifecycles.forEach(GroupLifecycle::close);
         handOver();
         replicas.values().forEach(RaftReplica::close);
         route.close();
@@ -356,8 +356,8 @@ public final class RaftNode implements AutoCloseable {
         electors.values().forEach(Elector::close);
     }
 
-    private static GroupMachine machine(Map<RaftGroupId, GroupMachine> machines, RaftGroupId id) {
-        GroupMachine machine = machines.get(id);
+    private static GroupStateMachine machine(Map<RaftGroupId, GroupStateMachine> machines, RaftGroupId id) {
+        GroupStateMachine machine = machines.get(id);
         if (machine == null) {
             throw new IllegalStateException("raft group " + id.getUuid()
                     + " has a log on this node but is not configured; add it to the configured groups");
@@ -369,7 +369,7 @@ public final class RaftNode implements AutoCloseable {
      * Periodically adjusts the election timeouts and reconnects to peers, since an election can start at any time. Runs
      * less often while all peers are connected. See {@link PromptChannels}.
      */
-    private void keepPrompt() {
+    private void maintainConnections() {
         if (closed) {
             return;
         }
@@ -381,7 +381,7 @@ public final class RaftNode implements AutoCloseable {
             LOG.warn("event=raft-maintenance-failed node={}", config.id(), e);
         }
         time.after(open ? WHILE_CONNECTED : config.electionMin().dividedBy(2),
-                () -> THREADS.execute(this::keepPrompt));
+                () -> THREADS.execute(this::maintainConnections));
     }
 
     /** Connects to all disconnected peers. Returns whether all were already connected. */

@@ -53,20 +53,20 @@ public final class RaftReplica {
     /** When a successor is chosen, the times since the members' last responses are compared at this granularity. */
     private static final long HEARTBEATS_MILLIS = 500;
     /** The states in which Ratis is still opening the log and cannot report on it. */
-    private static final Set<LifeCycle.State> BEFORE_ITS_LOG = EnumSet.of(LifeCycle.State.NEW,
+    private static final Set<LifeCycle.State> OPENING_STATES = EnumSet.of(LifeCycle.State.NEW,
             LifeCycle.State.STARTING);
     private static final long SHORTEST_TRANSFER_MILLIS = 1_000;
     /** How Ratis refuses a transfer during a membership change; it has no exception type or query for that. */
     private static final String RECONFIGURING = "reconfiguration in progress";
     private static final Executor AFTER_REFUSAL = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS,
-            LeaderRoute.RETRIES);
+            LeaderForwarder.RETRIES);
 
     private final String name;
     private final RaftGroupId id;
     private final RaftServer server;
-    private final GroupMachine machine;
+    private final GroupStateMachine machine;
     private final Duration timeout;
-    private final LeaderRoute route;
+    private final LeaderForwarder route;
     private final WriteBatcher batcher;
     private final ClientId self = ShortReplies.clientId();
 
@@ -78,7 +78,7 @@ public final class RaftReplica {
      * @param timeout the timeout of each request
      * @param route forwards commands to the leader
      */
-    RaftReplica(String name, RaftServer server, GroupMachine machine, Duration timeout, LeaderRoute route,
+    RaftReplica(String name, RaftServer server, GroupStateMachine machine, Duration timeout, LeaderForwarder route,
             TimeSource time) {
         this.name = name;
         this.id = RatisSettings.groupId(name);
@@ -131,7 +131,7 @@ public final class RaftReplica {
     /** This node's role. Much cheaper than {@link #status}. */
     public RaftStatus.Role role() {
         DivisionInfo info = info();
-        return info == null || BEFORE_ITS_LOG.contains(info.getLifeCycleState())
+        return info == null || OPENING_STATES.contains(info.getLifeCycleState())
                 ? RaftStatus.Role.STARTING
                 : GroupInfo.role(info.getCurrentRole());
     }
@@ -161,7 +161,7 @@ public final class RaftReplica {
         return !machine.disk().failure().isEmpty();
     }
 
-    GroupMachine machine() {
+    GroupStateMachine machine() {
         return machine;
     }
 
@@ -200,12 +200,12 @@ public final class RaftReplica {
 
     /** The group's recent ownership changes that this node has applied, oldest first. */
     public List<Succession> history() {
-        return machine.look((state, ignored) -> state.history());
+        return machine.readState((state, ignored) -> state.history());
     }
 
     /** This node's copy of a lease, which may be stale. */
     public Lease lease(LeaseName lease) {
-        return machine.look((state, now) -> state.lease(lease, now));
+        return machine.readState((state, now) -> state.lease(lease, now));
     }
 
     /**
@@ -240,14 +240,14 @@ public final class RaftReplica {
      *
      * @return the function's result; fails with {@link RaftException} if there is no leader or on a timeout
      */
-    <T> CompletionStage<T> read(Function<GroupState, T> looker) {
+    <T> CompletionStage<T> read(Function<GroupState, T> reader) {
         long resets = machine.resets();
         return ask(Message.EMPTY, RaftClientRequest.readRequestType())
-                .thenApply(ignored -> machine.look((state, unused) -> {
+                .thenApply(ignored -> machine.readState((state, unused) -> {
                     if (machine.resets() != resets) {
                         throw failure("the log was reopened during the read");
                     }
-                    return looker.apply(state);
+                    return reader.apply(state);
                 }));
     }
 
@@ -361,12 +361,12 @@ public final class RaftReplica {
      * support for the new version.
      */
     public int version() {
-        return machine.look((state, ignored) -> state.version());
+        return machine.readState((state, ignored) -> state.version());
     }
 
     /** The highest format version that each member has announced, by member id, as applied on this node. */
     public Map<String, Integer> versions() {
-        return machine.look((state, ignored) -> state.announced());
+        return machine.readState((state, ignored) -> state.announced());
     }
 
     /** The highest format version that this node supports. */
@@ -376,11 +376,11 @@ public final class RaftReplica {
 
     /** The highest format version that all members are known to support. */
     int readByAll() {
-        return machine.look((state, ignored) -> state.readBy(membersAndSelf()));
+        return machine.readState((state, ignored) -> state.readBy(membersAndSelf()));
     }
 
     boolean usesMap() {
-        return machine.look((state, ignored) -> state.usesMap());
+        return machine.readState((state, ignored) -> state.usesMap());
     }
 
     /** The ids of all members, including both the old and the new ones during a membership change. */
@@ -392,8 +392,8 @@ public final class RaftReplica {
     }
 
     /** The error message if this node has encountered an unsupported format version; otherwise empty. */
-    String tooNew() {
-        return machine.tooNew();
+    String versionError() {
+        return machine.versionError();
     }
 
     /** The number of elections that this node has won. */

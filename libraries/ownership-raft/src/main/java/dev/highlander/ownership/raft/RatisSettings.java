@@ -38,17 +38,17 @@ final class RatisSettings {
      * The entries retained after a requested snapshot, for slightly lagging followers. The number is low because Ratis
      * counts entries, and each may be as large as a message.
      */
-    private static final long KEPT_BEHIND = 16;
+    private static final long RETAINED_ENTRIES = 16;
     static final int SNAPSHOTS = 2;
     /** The expiry of the retry cache, in request timeouts: one for a retry to be sent, and one for it to arrive. */
-    private static final int ANSWERS_KEPT = 2;
-    private static final Duration ANSWERS_KEPT_AT_LEAST = Duration.ofSeconds(10);
+    private static final int RETRY_CACHE_TIMEOUTS = 2;
+    private static final Duration MIN_RETRY_CACHE_EXPIRY = Duration.ofSeconds(10);
     /**
      * The leader's backoff for AppendEntries retries, as pairs of delay and count. A live follower that lacks entries
      * needs only one or two quick retries. For a dead follower, Ratis' default makes ten connection attempts in the
      * first 30 ms, when a new leader is busiest, and later keeps a restarted follower waiting for up to 7 s.
      */
-    private static final String TURNS_TO_FOLLOWER = "1ms,3, 100ms,10, 250ms,1000000";
+    private static final String APPEND_RETRY_POLICY = "1ms,3, 100ms,10, 250ms,1000000";
     private static final TimeDuration NEVER = TimeDuration.valueOf(365, TimeUnit.DAYS);
 
     private RatisSettings() {}
@@ -76,9 +76,9 @@ final class RatisSettings {
         // The retry cache detects retried and delayed duplicates. Our clients retry only within their request timeout,
         // and a request delayed beyond the minimum expiry is lost with its connection. Caching replies for a minute
         // would take tens of megabytes.
-        Duration patient = config.requestTimeout().multipliedBy(ANSWERS_KEPT);
+        Duration expiry = config.requestTimeout().multipliedBy(RETRY_CACHE_TIMEOUTS);
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties,
-                duration(patient.compareTo(ANSWERS_KEPT_AT_LEAST) < 0 ? ANSWERS_KEPT_AT_LEAST : patient));
+                duration(expiry.compareTo(MIN_RETRY_CACHE_EXPIRY) < 0 ? MIN_RETRY_CACHE_EXPIRY : expiry));
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setTimeout(properties, duration(config.requestTimeout()));
         // With this feature, a follower can acknowledge entries that it does not have, and a write can be lost: if two
@@ -94,10 +94,10 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, WRITE_BUFFER);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, CACHED);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
-        RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, KEPT_BEHIND);
+        RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, RETAINED_ENTRIES);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MESSAGE);
-        RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, TURNS_TO_FOLLOWER);
+        RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, APPEND_RETRY_POLICY);
         // Ratis takes a snapshot on shutdown. At other times LogGrowth triggers them, because Ratis cannot count bytes.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, Long.MAX_VALUE);
@@ -119,10 +119,10 @@ final class RatisSettings {
     }
 
     /** The properties of an admin client. */
-    static RaftProperties client(Duration patience) {
+    static RaftProperties client(Duration timeout) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
-        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, duration(patience));
+        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, duration(timeout));
         // A backup is one message.
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf("1GB"));
         return properties;

@@ -27,7 +27,7 @@ class ElectionLogTest {
 
     @Test
     void everyElectionIsToldWithItsCause() throws Exception {
-        try (LogOf log = new LogOf(GroupMachine.class);
+        try (LogOf log = new LogOf(GroupStateMachine.class);
                 SystemTime time = new SystemTime("test-time");
                 TestGroup group = new TestGroup(folder, time, 3)) {
             String first = group.leader().status().node();

@@ -141,7 +141,7 @@ class LeaderTaskTest {
         });
         awaitRuns(1);
         awaitPause();
-        time.pass(LeaderTask.FIRST_PAUSE);
+        time.pass(LeaderTask.INITIAL_BACKOFF);
         awaitRuns(2);
         assertThat(leading.isOwner()).isTrue();
         assertThat(waysGiven).hasValue(0);

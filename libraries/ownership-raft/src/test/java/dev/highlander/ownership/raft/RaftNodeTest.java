@@ -72,17 +72,17 @@ class RaftNodeTest {
     void aCommandFailsWithTheReasonWhyThereIsNoConnectionToTheLeader() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 2)) {
             RaftNode node = group.node(group.follower().status().node());
-            GroupMachine machine = new GroupMachine("default", node.config().id(), CommandCodec.VERSION,
+            GroupStateMachine machine = new GroupStateMachine("default", node.config().id(), CommandCodec.VERSION,
                     new GroupStorage("default", folder), time,
                     InstantSource.system());
-            try (LeaderRoute route = new LeaderRoute(node.server(), leader -> {
+            try (LeaderForwarder route = new LeaderForwarder(node.server(), leader -> {
                 throw new IOException(leader + " is gone");
             }, TTL, time)) {
                 RaftReplica cutOff = new RaftReplica("default", node.server(), machine, TTL, route, time);
 
                 assertThatThrownBy(() -> get(cutOff.map().put("key", "value"))).hasMessageContaining("is gone");
             }
-            try (LeaderRoute late = new LeaderRoute(node.server(), leader -> {
+            try (LeaderForwarder late = new LeaderForwarder(node.server(), leader -> {
                 throw new IOException("it was sent");
             }, Duration.ZERO, time)) {
                 RaftReplica paused = new RaftReplica("default", node.server(), machine, TTL, late, time);
@@ -104,7 +104,7 @@ class RaftNodeTest {
                     .setServerId(server.getId()).setGroupId(RatisSettings.groupId("default"))
                     .setType(RaftClientRequest.writeRequestType())
                     .setMessage(Message.valueOf(ByteString.copyFrom(command))).build();
-            try (LeaderRoute route = new LeaderRoute(server, new PromptChannels(server, ignored -> {})::to, TTL,
+            try (LeaderForwarder route = new LeaderForwarder(server, new PromptChannels(server, ignored -> {})::to, TTL,
                     time)) {
                 long logged = get(route.ask(request)).getLogIndex();
                 get(former.transfer(next));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A Raft group of in-process nodes, each with its own directory. Its timeouts are long, because test machines are slow.
  */
 final class TestGroup implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
 
     private final List<String> groups;
@@ -75,7 +75,7 @@ final class TestGroup implements AutoCloseable {
     /** Connects an admin client. */
     RaftAdmin admin(TimeSource time) throws Exception {
         return RaftAdmin.connect("default", members, authority.files(folder.resolve("tls-admin"), "admin"), time,
-                PATIENCE);
+                TIMEOUT);
     }
 
     RaftConfig.Builder config(String id) throws Exception {
@@ -86,7 +86,7 @@ final class TestGroup implements AutoCloseable {
         return builder.groups(groups).bind("127.0.0.1")
                 .dataDir(folder.resolve(id))
                 .tls(authority.files(folder.resolve("tls-" + id), id))
-                .electionTimeout(Duration.ofMillis(600), Duration.ofMillis(1_200)).patience(PATIENCE);
+                .electionTimeout(Duration.ofMillis(600), Duration.ofMillis(1_200)).patience(TIMEOUT);
     }
 
     TestAuthority authority() {
@@ -175,7 +175,7 @@ final class TestGroup implements AutoCloseable {
     /** Polls until a value is present. */
     static <T> T await(String what, Callable<T> look) throws Exception {
         return Awaitility.await(what).pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO)
-                .pollInterval(LOOK_EVERY).atMost(PATIENCE).until(look, Objects::nonNull);
+                .pollInterval(LOOK_EVERY).atMost(TIMEOUT).until(look, Objects::nonNull);
     }
 
     /** All at once, and Ratis first: a leader would wait for a successor that is closing too. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShedLockPeer implements Peer {
     /** The polling interval of a waiting candidate. */
-    static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final ContenderOptions options;
     private final TimeSource time;
@@ -68,7 +68,7 @@ final class ShedLockPeer implements Peer {
                 tried = sent;
                 return;
             }
-            Waiting.pause(time, LOOK_EVERY);
+            Waiting.pause(time, POLL_INTERVAL);
         }
     }
 

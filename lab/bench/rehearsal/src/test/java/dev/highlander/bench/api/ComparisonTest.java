@@ -67,7 +67,7 @@ class ComparisonTest {
             Endpoint endpoint = KubeconfigFile.read(one.kubeconfig(), null);
             Target target = new Target(endpoint, "bench", time, Optional::empty);
             target.demand(BodySink.NOTHING, "POST", "/api/v1/namespaces",
-                    Shape.ascii("{\"metadata\":{\"name\":\"bench\"}}"));
+                    ObjectTemplate.ascii("{\"metadata\":{\"name\":\"bench\"}}"));
 
             ServerUnderTest external = new ServerUnderTest.External("other", endpoint);
             assertThatThrownBy(

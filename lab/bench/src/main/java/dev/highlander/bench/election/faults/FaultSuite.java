@@ -94,7 +94,7 @@ public final class FaultSuite {
                 while (usable && runs.size() < options.runs()) {
                     FaultRun run = trial.run();
                     runs.add(run);
-                    progress.accept(told(title, runs.size(), run));
+                    progress.accept(summary(title, runs.size(), run));
                     // A contender that failed to take over may be stuck, so the next run starts new ones.
                     usable = run.reachedOutcome();
                 }
@@ -129,7 +129,7 @@ public final class FaultSuite {
         return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
     }
 
-    private String told(String title, int number, FaultRun run) {
+    private String summary(String title, int number, FaultRun run) {
         return "%s, run %d of %d: %s, %,d double, %,d stale refused%s".formatted(title, number, options.runs(),
                 run.gap().map(gap -> "no writes for %,d ms".formatted(gap.toMillis())).orElse("writes did not resume"),
                 run.tally().doubles(), run.tally().stale(), run.reachedOutcome() ? "" : ", OUTCOME MISSED");

@@ -37,7 +37,7 @@ final class FaultTrial {
     private final WitnessProcess witness;
     private final TimeSource time;
     private final RandomGenerator random;
-    private final Duration patience;
+    private final Duration timeout;
     private final Checker checker = new Checker();
     private int read;
     private @Nullable String how;
@@ -50,7 +50,7 @@ final class FaultTrial {
         this.witness = witness;
         this.time = time;
         this.random = random;
-        this.patience = Arena.PATIENCE.plus(arena.ttl().multipliedBy(10));
+        this.timeout = Arena.PATIENCE.plus(arena.ttl().multipliedBy(10));
     }
 
     /**
@@ -72,11 +72,11 @@ final class FaultTrial {
         try {
             reached = lasts(owner, began);
         } finally {
-            mend(owner);
+            heal(owner);
         }
-        long mended = time.nanos();
-        aftermath(owner, began);
-        Optional<Sighting> acts = arena.awaitEffect(Math.max(mended, time.nanos()), null, patience);
+        long healed = time.nanos();
+        awaitLateWrites(owner, began);
+        Optional<Sighting> acts = arena.awaitEffect(Math.max(healed, time.nanos()), null, timeout);
         long ended = acts.map(Sighting::nanos).orElseGet(time::nanos);
 
         catchUp();
@@ -156,7 +156,7 @@ final class FaultTrial {
     /** Waits for the fault's duration. Returns false if an expected takeover did not happen. */
     private boolean lasts(Arena.Seat owner, long began) throws ElectionException, InterruptedException {
         boolean reached = fault.outcome() != Fault.Outcome.TAKEN_OVER
-                || arena.awaitEffect(began, owner, patience).isPresent();
+                || arena.awaitEffect(began, owner, timeout).isPresent();
         boolean continues = switch (fault) {
             case STOP, CUT, CUT_REQUESTS, CUT_ANSWERS, SEVER, PAUSE, SLOW, FULL -> true;
             case KILL, RESET, FLAP, RESTART, CRASH, HAND_OVER -> false;
@@ -167,7 +167,7 @@ final class FaultTrial {
         return reached;
     }
 
-    private void mend(Arena.Seat owner)
+    private void heal(Arena.Seat owner)
             throws ElectionException, NotAvailableException, IOException, InterruptedException {
         switch (fault) {
             case KILL, HAND_OVER -> owner.start();
@@ -186,8 +186,8 @@ final class FaultTrial {
     }
 
     /** Gives the recovered process time to make a stale write. */
-    private void aftermath(Arena.Seat owner, long began) throws ElectionException, InterruptedException {
-        if (fault == Fault.STOP && !Waiting.until(time, patience,
+    private void awaitLateWrites(Arena.Seat owner, long began) throws ElectionException, InterruptedException {
+        if (fault == Fault.STOP && !Waiting.until(time, timeout,
                 () -> owner.contender().hasTold(ContenderEvent.Kind.LOST, began))) {
             throw new ElectionException("contender " + owner.name()
                     + " did not notice the loss of its lease after it was resumed", null);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A server process that can be stopped and restarted with the same data directory. */
 final class ServerProcess implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final String name;
     private final TemporaryFolder folder;
@@ -50,7 +50,7 @@ final class ServerProcess implements AutoCloseable {
     void start() throws ElectionException, IOException, InterruptedException {
         Child started = Child.start(name, line, folder.path().resolve("server.log"));
         child = started;
-        boolean ready = Waiting.until(time, PATIENCE, () -> {
+        boolean ready = Waiting.until(time, TIMEOUT, () -> {
             if (!started.isAlive()) {
                 throw new ElectionException(name + " has ended" + started.lastWords(), null);
             }
@@ -62,7 +62,7 @@ final class ServerProcess implements AutoCloseable {
         });
         if (!ready) {
             throw new ElectionException(
-                    name + " does not answer after " + PATIENCE.toSeconds() + " s" + started.lastWords(), null);
+                    name + " does not answer after " + TIMEOUT.toSeconds() + " s" + started.lastWords(), null);
         }
     }
 
@@ -70,7 +70,7 @@ final class ServerProcess implements AutoCloseable {
         Child running = child();
         if (!abruptly) {
             running.signal(gracefully);
-            if (!running.awaitEnd(PATIENCE)) {
+            if (!running.awaitEnd(TIMEOUT)) {
                 throw new ElectionException(name + " does not end on SIG" + gracefully + running.lastWords(), null);
             }
         }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Measures the CPU use and store load of one process that holds many leases. */
 final class CostTrial {
-    static final Duration TO_TAKE = Duration.ofMinutes(3);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    static final Duration ACQUIRE_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     /** The windows to skip for JIT warm-up. Each lease is renewed twice per window. */
     private static final int WARM_UP_WINDOWS = 3;
 
@@ -44,31 +44,31 @@ final class CostTrial {
     }
 
     /** A sample of all counters. */
-    private record Instant(long nanos, Duration processor, Holder.Count holder, StoreMeter.@Nullable Reading store) {}
+    private record Sample(long nanos, Duration processor, Holder.Count holder, StoreMeter.@Nullable Reading store) {}
 
     /**
      * Acquires the leases, and measures the cost of holding them.
      *
-     * @param gently whether to release them at the end, which a temporary store does not need
+     * @param release whether to release them at the end, which a temporary store does not need
      */
-    CostRow run(String prefix, int count, boolean gently) throws ElectionException, IOException, InterruptedException {
+    CostRow run(String prefix, int count, boolean release) throws ElectionException, IOException, InterruptedException {
         Optional<StoreMeter> meter = address == null ? Optional.empty() : StoreMeter.of(address);
         try (HolderProcess holder = HolderProcess.start(address, prefix, count, options.heldTtl(), folder)) {
             long began = time.nanos();
-            boolean all = holder.awaitAll(count, TO_TAKE, LOOK_EVERY, time);
-            String note = all ? null : "not all taken within " + TO_TAKE.toSeconds() + " s";
+            boolean all = holder.awaitAll(count, ACQUIRE_TIMEOUT, POLL_INTERVAL, time);
+            String note = all ? null : "not all taken within " + ACQUIRE_TIMEOUT.toSeconds() + " s";
             progress.accept("%s: %,d leases taken in %.1f s".formatted(server, holder.count().held(),
                     time.since(began).toMillis() / 1e3));
             Waiting.pause(time, options.window().multipliedBy(WARM_UP_WINDOWS));
-            List<Instant> instants = new ArrayList<>();
-            instants.add(look(holder, meter));
+            List<Sample> samples = new ArrayList<>();
+            samples.add(sample(holder, meter));
             for (int round = 0; round < options.rounds(); round++) {
                 Waiting.pause(time, options.window());
-                instants.add(look(holder, meter));
+                samples.add(sample(holder, meter));
             }
-            CostRow row = row(count, instants, note);
+            CostRow row = row(count, samples, note);
             progress.accept("%s: %,d leases, %.1f %% of a core".formatted(server, row.held(), row.processor() * 100));
-            if (gently) {
+            if (release) {
                 holder.end();
             }
             return row;
@@ -77,20 +77,20 @@ final class CostTrial {
         }
     }
 
-    private Instant look(HolderProcess holder, Optional<StoreMeter> meter)
+    private Sample sample(HolderProcess holder, Optional<StoreMeter> meter)
             throws ElectionException, InterruptedException {
         Holder.Count count = holder.count();
-        return new Instant(time.nanos(), holder.processorTime(), count, meter.isEmpty() ? null : meter.get().read());
+        return new Sample(time.nanos(), holder.processorTime(), count, meter.isEmpty() ? null : meter.get().read());
     }
 
-    private CostRow row(int count, List<Instant> instants, @Nullable String note) {
+    private CostRow row(int count, List<Sample> samples, @Nullable String note) {
         List<Double> processor = new ArrayList<>();
         List<Double> batches = new ArrayList<>();
         List<Double> requests = new ArrayList<>();
         List<Double> operations = new ArrayList<>();
-        for (int i = 1; i < instants.size(); i++) {
-            Instant before = instants.get(i - 1);
-            Instant after = instants.get(i);
+        for (int i = 1; i < samples.size(); i++) {
+            Sample before = samples.get(i - 1);
+            Sample after = samples.get(i);
             double seconds = (after.nanos() - before.nanos()) / 1e9;
             processor.add(after.processor().minus(before.processor()).toNanos() / 1e9 / seconds);
             batches.add((after.holder().batches() - before.holder().batches()) / seconds);
@@ -99,8 +99,8 @@ final class CostTrial {
                 operations.add((after.store().operations() - before.store().operations()) / seconds);
             }
         }
-        Holder.Count first = instants.getFirst().holder();
-        Holder.Count last = instants.getLast().holder();
+        Holder.Count first = samples.getFirst().holder();
+        Holder.Count last = samples.getLast().holder();
         return new CostRow(server, count, last.held(), Percentiles.median(processor), Percentiles.median(batches),
                 middle(requests), middle(operations), last.changes() - first.changes(), note);
     }

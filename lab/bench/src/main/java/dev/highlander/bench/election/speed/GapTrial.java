@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 /** Repeatedly forces a change of owner by handover, kill or partition, and measures the gap. */
 final class GapTrial {
     /** The time for a new owner to reach a steady state. */
-    private static final Duration CALM = Duration.ofMillis(300);
+    private static final Duration SETTLING_TIME = Duration.ofMillis(300);
     private static final Duration PRESENT = Duration.ofMillis(250);
 
     private final Part part;
@@ -26,7 +26,7 @@ final class GapTrial {
     private final WitnessProcess witness;
     private final TimeSource time;
     private final RandomGenerator random;
-    private final Duration patience;
+    private final Duration timeout;
     private int read;
 
     GapTrial(Part part, Arena arena, WitnessProcess witness, TimeSource time, RandomGenerator random) {
@@ -36,7 +36,7 @@ final class GapTrial {
         this.witness = witness;
         this.time = time;
         this.random = random;
-        this.patience = arena.ttl().multipliedBy(5).plusSeconds(10);
+        this.timeout = arena.ttl().multipliedBy(5).plusSeconds(10);
     }
 
     /**
@@ -44,7 +44,7 @@ final class GapTrial {
      * whole TTL in the other libraries.
      */
     static Duration rest(Duration ttl) {
-        return CALM.plus(ttl);
+        return SETTLING_TIME.plus(ttl);
     }
 
     /**
@@ -63,13 +63,13 @@ final class GapTrial {
             case PARTITION -> owner.network().silence(Direction.TO_SERVER, Direction.TO_CLIENT);
             case LATENCY, COST, SUCCESSION -> throw new IllegalStateException(part + " has no gaps");
         }
-        boolean taken = arena.awaitEffect(began, owner, patience).isPresent();
+        boolean taken = arena.awaitEffect(began, owner, timeout).isPresent();
         if (part == Part.PARTITION && taken) {
             // Give the old owner time to make stale writes.
             Waiting.pause(time, arena.ttl().dividedBy(4));
         }
         GapRun run = taken ? judge(owner, next, began) : GapRun.NOT_TAKEN_OVER;
-        mend(owner, began);
+        heal(owner, began);
         return run;
     }
 
@@ -78,12 +78,12 @@ final class GapTrial {
         arena.awaitReady();
         long began = time.nanos();
         while (time.since(began).compareTo(Arena.PATIENCE) < 0) {
-            Optional<Sighting> before = arena.awaitEffect(time.nanos(), null, patience);
+            Optional<Sighting> before = arena.awaitEffect(time.nanos(), null, timeout);
             // The result of a kill or partition depends on the point in the renewal cycle, so randomize that. A
             // handover's does not.
             Duration third = arena.ttl().dividedBy(3);
             Waiting.pause(time, part == Part.HAND_OVER
-                    ? rest.plusNanos(random.nextLong(CALM.toNanos()))
+                    ? rest.plusNanos(random.nextLong(SETTLING_TIME.toNanos()))
                     : third.plusNanos(random.nextLong(third.toNanos())));
             Optional<Sighting> after = arena.last();
             if (before.isPresent() && after.isPresent() && before.get().epoch().equals(after.get().epoch())
@@ -135,7 +135,7 @@ final class GapTrial {
     private Duration releasedToGained(Arena.Seat owner, Arena.Seat next, long began)
             throws ElectionException, InterruptedException {
         // The contenders' events may arrive after the witness has seen the new owner.
-        boolean told = Waiting.until(time, patience,
+        boolean told = Waiting.until(time, timeout,
                 () -> first(owner, ContenderEvent.Kind.LOST, began).isPresent()
                         && first(next, ContenderEvent.Kind.GAINED, began).isPresent());
         if (!told) {
@@ -151,12 +151,12 @@ final class GapTrial {
                 .map(ContenderEvent::nanos).findFirst();
     }
 
-    private void mend(Arena.Seat owner, long began) throws ElectionException, IOException, InterruptedException {
+    private void heal(Arena.Seat owner, long began) throws ElectionException, IOException, InterruptedException {
         switch (part) {
             case KILL -> owner.start();
             case PARTITION -> {
                 owner.network().heal();
-                if (!Waiting.until(time, patience, () -> owner.contender().hasTold(ContenderEvent.Kind.LOST, began))) {
+                if (!Waiting.until(time, timeout, () -> owner.contender().hasTold(ContenderEvent.Kind.LOST, began))) {
                     throw new ElectionException("contender " + owner.name()
                             + " did not notice the loss of its lease after the partition", null);
                 }

@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Controls a {@link Holder} child process. */
 final class HolderProcess implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration TO_END = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final Child child;
-    private final LinkedBlockingQueue<Holder.Count> told;
+    private final LinkedBlockingQueue<Holder.Count> responses;
 
-    private HolderProcess(Child child, LinkedBlockingQueue<Holder.Count> told) {
+    private HolderProcess(Child child, LinkedBlockingQueue<Holder.Count> responses) {
         this.child = child;
-        this.told = told;
+        this.responses = responses;
     }
 
     /**
@@ -34,17 +34,17 @@ final class HolderProcess implements AutoCloseable {
      */
     static HolderProcess start(@Nullable StoreAddress address, String prefix, int count, Duration ttl, Path folder)
             throws IOException {
-        LinkedBlockingQueue<Holder.Count> told = new LinkedBlockingQueue<>();
+        LinkedBlockingQueue<Holder.Count> responses = new LinkedBlockingQueue<>();
         Child child = Child.start("holder", Child.jvm(List.of(), Holder.class,
                 List.of(prefix, Integer.toString(count), Long.toString(ttl.toNanos()))),
                 folder.resolve("holder.log"), line -> {
                     if (Holder.Count.isOne(line)) {
-                        told.add(Holder.Count.parse(line));
+                        responses.add(Holder.Count.parse(line));
                     }
                 });
-        HolderProcess holder = new HolderProcess(child, told);
+        HolderProcess holder = new HolderProcess(child, responses);
         try {
-            holder.say(address == null ? Holder.MEMORY : address.text());
+            holder.send(address == null ? Holder.MEMORY : address.text());
         } catch (IOException e) {
             child.close();
             throw e;
@@ -55,11 +55,11 @@ final class HolderProcess implements AutoCloseable {
     /** Queries the holder's counters. */
     Holder.Count count() throws ElectionException, InterruptedException {
         try {
-            say(Holder.COUNT);
+            send(Holder.COUNT);
         } catch (IOException e) {
             throw new ElectionException(child + " has ended" + child.lastWords(), e);
         }
-        Holder.Count count = told.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        Holder.Count count = responses.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         if (count == null) {
             throw new ElectionException(child + " did not report its counters" + child.lastWords(), null);
         }
@@ -96,14 +96,14 @@ final class HolderProcess implements AutoCloseable {
     /** Asks the process to release its leases and exit, and waits for that with a timeout. */
     void end() throws InterruptedException {
         try {
-            say(Holder.END);
-            child.awaitEnd(TO_END);
+            send(Holder.END);
+            child.awaitEnd(EXIT_TIMEOUT);
         } catch (IOException e) {
             // The process has already exited.
         }
     }
 
-    private void say(String line) throws IOException {
+    private void send(String line) throws IOException {
         child.stdin().write((line + "\n").getBytes(StandardCharsets.UTF_8));
         child.stdin().flush();
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Measures planned handovers between two electors in this process. */
 final class InProcessTrial {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final LeaseStore store;
     private final String lease;
@@ -72,9 +72,9 @@ final class InProcessTrial {
     }
 
     private <T> T next(LinkedBlockingQueue<T> queue) throws ElectionException, InterruptedException {
-        T next = queue.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        T next = queue.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         if (next == null) {
-            throw new ElectionException(lease + ": nobody took over within " + PATIENCE.toSeconds() + " s", null);
+            throw new ElectionException(lease + ": nobody took over within " + TIMEOUT.toSeconds() + " s", null);
         }
         return next;
     }

@@ -22,7 +22,7 @@ final class LatencyTrial {
     /** Few enough to stay in the store's caches, as leases in active use would. */
     private static final int LEASES = 16;
     private static final int WARM_UP_PART = 2;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final LeaseStore store;
     private final String prefix;
@@ -68,16 +68,16 @@ final class LatencyTrial {
 
     /** Waits for the first connection, which is not measured. */
     private void connect(String server) throws ElectionException, InterruptedException {
-        boolean answers = Waiting.until(time, PATIENCE, () -> {
+        boolean answers = Waiting.until(time, TIMEOUT, () -> {
             try {
-                store.read(LeaseName.of(prefix + 0)).toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                store.read(LeaseName.of(prefix + 0)).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 return true;
             } catch (ExecutionException | TimeoutException e) {
                 return false;
             }
         });
         if (!answers) {
-            throw new ElectionException(server + " does not answer for " + PATIENCE.toSeconds() + " s", null);
+            throw new ElectionException(server + " does not answer for " + TIMEOUT.toSeconds() + " s", null);
         }
     }
 
@@ -105,7 +105,7 @@ final class LatencyTrial {
     private LeaseAnswer timed(Histogram histogram, Step step) throws ElectionException, InterruptedException {
         long began = time.nanos();
         try {
-            LeaseAnswer answer = step.take().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            LeaseAnswer answer = step.take().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             histogram.record(Math.max(0, time.nanos() - began));
             return answer;
         } catch (ExecutionException | TimeoutException e) {

@@ -204,7 +204,7 @@ public final class SpeedRun {
 
 
     /** One library's results so far. */
-    private record Turns(Contestant contestant, List<GapRun> found) {}
+    private record LibraryRuns(Contestant contestant, List<GapRun> found) {}
 
     private void gaps(Part part, SpeedStore store, StoreServer server, List<Contestant> contestants)
             throws IOException, InterruptedException {
@@ -213,12 +213,12 @@ public final class SpeedRun {
                     new Missing(server.name(), part.title(), "cannot put a proxy in front of " + server.address(), false));
             return;
         }
-        List<Turns> all = contestants.stream().map(contestant -> new Turns(contestant, new ArrayList<>())).toList();
+        List<LibraryRuns> all = contestants.stream().map(contestant -> new LibraryRuns(contestant, new ArrayList<>())).toList();
         int times = part == Part.HAND_OVER ? options.handOvers() : options.runs();
         for (int round = 1; round <= options.rounds(); round++) {
-            for (Turns turns : all) {
-                Contestant contestant = turns.contestant();
-                List<GapRun> found = turns.found();
+            for (LibraryRuns library : all) {
+                Contestant contestant = library.contestant();
+                List<GapRun> found = library.found();
                 // Spread the runs over the rounds, so that the last round completes the total.
                 int upTo = times * round / options.rounds();
                 try {
@@ -229,12 +229,12 @@ public final class SpeedRun {
                 }
                 progress.accept("%s: %s, %s, round %d of %d: %s".formatted(server.name(), part.title(),
                         contestant.name(), round,
-                        options.rounds(), told(found)));
+                        options.rounds(), summary(found)));
             }
         }
-        all.stream().filter(turns -> !turns.found().isEmpty())
-                .forEach(turns -> gaps.add(new GapRow(part, server.name(), store.kind(), turns.contestant().name(),
-                        turns.contestant().ours(), options.ttl(), turns.found(), null)));
+        all.stream().filter(library -> !library.found().isEmpty())
+                .forEach(library -> gaps.add(new GapRow(part, server.name(), store.kind(), library.contestant().name(),
+                        library.contestant().ours(), options.ttl(), library.found(), null)));
     }
 
     private void round(Part part, Contestant contestant, StoreServer server, int upTo, List<GapRun> found)
@@ -268,7 +268,7 @@ public final class SpeedRun {
                 contestant.program());
     }
 
-    private static String told(List<GapRun> runs) {
+    private static String summary(List<GapRun> runs) {
         return runs.isEmpty()
                 ? "nothing"
                 : runs.stream().flatMap(run -> run.idle().stream())

@@ -20,7 +20,7 @@ import javax.sql.DataSource;
 /** Reads a store's own request and operation counters. */
 interface StoreMeter extends AutoCloseable {
     /** The timeout for reading the counters. */
-    Duration PATIENCE = Duration.ofSeconds(10);
+    Duration TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * The store's cumulative counters, for all clients.
@@ -51,7 +51,7 @@ interface StoreMeter extends AutoCloseable {
 
         OfRedis(StoreAddress.Redis address) {
             RedisURI uri = RedisURI.create(address.uri());
-            uri.setTimeout(PATIENCE);
+            uri.setTimeout(TIMEOUT);
             client = RedisClient.create(uri);
         }
 
@@ -91,7 +91,7 @@ interface StoreMeter extends AutoCloseable {
         private final DataSource database;
 
         OfPostgres(StoreAddress.Postgres address) {
-            database = Databases.at(address, PATIENCE);
+            database = Databases.at(address, TIMEOUT);
         }
 
         @Override
@@ -117,7 +117,7 @@ interface StoreMeter extends AutoCloseable {
         private final KubernetesClient client;
 
         OfKubernetes(StoreAddress.Kubernetes address) {
-            client = address.client(PATIENCE);
+            client = address.client(TIMEOUT);
         }
 
         @Override

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** Kills a process that holds many leases, and measures how long a standby takes to acquire them all. */
 final class SuccessionTrial {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final StoreAddress address;
     private final Duration ttl;
@@ -34,28 +34,28 @@ final class SuccessionTrial {
     /**
      * Performs one run.
      *
-     * @param gently whether to release the leases at the end
+     * @param release whether to release the leases at the end
      * @throws ElectionException if the first process does not acquire all leases
      */
-    GapRun run(String prefix, int count, boolean gently) throws ElectionException, IOException, InterruptedException {
+    GapRun run(String prefix, int count, boolean release) throws ElectionException, IOException, InterruptedException {
         try (HolderProcess holder = HolderProcess.start(address, prefix, count, ttl, folder)) {
-            if (!holder.awaitAll(count, CostTrial.TO_TAKE, LOOK_EVERY, time)) {
+            if (!holder.awaitAll(count, CostTrial.ACQUIRE_TIMEOUT, POLL_INTERVAL, time)) {
                 throw new ElectionException(
                         "%,d of %,d leases taken within %d s".formatted(holder.count().held(), count,
-                                CostTrial.TO_TAKE.toSeconds()),
+                                CostTrial.ACQUIRE_TIMEOUT.toSeconds()),
                         null);
             }
-            try (HolderProcess heir = HolderProcess.start(address, prefix, count, ttl, folder)) {
+            try (HolderProcess standby = HolderProcess.start(address, prefix, count, ttl, folder)) {
                 // The standby responds once it competes for all leases, and reaches its steady state one TTL later.
-                heir.count();
+                standby.count();
                 Waiting.pause(time, ttl);
                 long killed = time.nanos();
                 holder.kill();
-                GapRun run = heir.awaitAll(count, CostTrial.TO_TAKE, LOOK_EVERY, time)
+                GapRun run = standby.awaitAll(count, CostTrial.ACQUIRE_TIMEOUT, POLL_INTERVAL, time)
                         ? new GapRun(Optional.of(time.since(killed)), Optional.empty(), 0)
                         : GapRun.NOT_TAKEN_OVER;
-                if (gently) {
-                    heir.end();
+                if (release) {
+                    standby.end();
                 }
                 return run;
             }

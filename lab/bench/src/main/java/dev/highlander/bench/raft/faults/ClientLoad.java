@@ -35,7 +35,7 @@ final class ClientLoad implements AutoCloseable {
     private static final int SHARED_KEYS = 3;
     private static final Duration WRITE_EVERY = Duration.ofMillis(20);
     /** The maximum number of writes in flight. */
-    private static final int MOST_OPEN = 400;
+    private static final int MAX_IN_FLIGHT = 400;
     /** The client's timeout, which exceeds the nodes' request timeout. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(50);
@@ -47,7 +47,7 @@ final class ClientLoad implements AutoCloseable {
     private final TimeSource time;
     private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
     private final AtomicInteger values = new AtomicInteger();
-    private final Semaphore open = new Semaphore(MOST_OPEN);
+    private final Semaphore open = new Semaphore(MAX_IN_FLIGHT);
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean closed;
 
@@ -198,8 +198,8 @@ final class ClientLoad implements AutoCloseable {
                 }
             }
         }
-        open.acquireUninterruptibly(MOST_OPEN);
-        open.release(MOST_OPEN);
+        open.acquireUninterruptibly(MAX_IN_FLIGHT);
+        open.release(MAX_IN_FLIGHT);
         if (interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -40,7 +40,7 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
         if (fault == RaftFault.FULL_DISK && missing != null) {
             throw new NotAvailableException(missing);
         }
-        if (fault == RaftFault.FAILING_WRITE && !SystemTool.isThere("prlimit")) {
+        if (fault == RaftFault.FAILING_WRITE && !SystemTool.isInstalled("prlimit")) {
             throw new NotAvailableException("no prlimit on the PATH");
         }
     }
@@ -57,13 +57,13 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
             group.start(victims);
         } else {
             setFailing(victims, true);
-            IntStream.range(0, BALLAST_WRITES).mapToObj(_ -> group.life(leader).process().put("ballast", BALLAST))
+            IntStream.range(0, BALLAST_WRITES).mapToObj(_ -> group.incarnation(leader).process().put("ballast", BALLAST))
                     .toList()
                     .forEach(CompletableFuture::join);
             Waiting.pause(time, OUTAGE);
             setFailing(victims, false);
         }
-        return group.awaitWhole("recovered") && dependOn(victims.getLast());
+        return group.awaitRecovery("recovered") && dependOn(victims.getLast());
     }
 
     private boolean dependOn(String victim) throws ElectionException, IOException, InterruptedException {
@@ -78,7 +78,7 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
 
     private boolean acceptsWrites() throws ElectionException, InterruptedException {
         long since = time.nanos();
-        return Waiting.until(time, FaultGroup.PATIENCE, () -> load.hasAccepted(since, ""));
+        return Waiting.until(time, FaultGroup.TIMEOUT, () -> load.hasAccepted(since, ""));
     }
 
     private void setFailing(List<String> victims, boolean failing) throws IOException, InterruptedException {
@@ -88,7 +88,7 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
                 String limit = failing
                         ? Integer.toString(random.nextBoolean() ? 0 : random.nextInt(64 * BLOCK))
                         : "unlimited";
-                SystemTool.run("prlimit", "--pid", Long.toString(group.life(victim).process().child().pid()),
+                SystemTool.run("prlimit", "--pid", Long.toString(group.incarnation(victim).process().child().pid()),
                         "--fsize=" + limit + ":");
             } else if (failing) {
                 fill(group.folder(victim).resolveSibling(FILLER));

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FaultGroup implements AutoCloseable {
     /** The timeout of every wait, generous enough for a busy machine. */
-    static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(5);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     private static final int READ_AGAIN = 5;
     private static final Duration BETWEEN_READS = Duration.ofSeconds(1);
     private static final Path MEMORY = Path.of("/dev/shm");
@@ -55,8 +55,8 @@ final class FaultGroup implements AutoCloseable {
     private final Path listed;
     private final Path tls;
     private final Map<String, StallingDisk> disks;
-    private final Map<String, NodeLife> running = new ConcurrentHashMap<>();
-    private final List<NodeLife> lives = new ArrayList<>();
+    private final Map<String, NodeIncarnation> running = new ConcurrentHashMap<>();
+    private final List<NodeIncarnation> incarnations = new ArrayList<>();
     private final @Nullable String diskMissing;
     /** The current members, a subset of the nodes in the network. */
     private List<String> present;
@@ -74,7 +74,7 @@ final class FaultGroup implements AutoCloseable {
         this.tls = data.path().resolve("tls");
         this.disks = disks;
         this.diskMissing = diskMissing;
-        this.present = network.members().stream().map(RaftMember::id).limit(fault.begins()).toList();
+        this.present = network.members().stream().map(RaftMember::id).limit(fault.initialNodes()).toList();
     }
 
     /**
@@ -121,7 +121,7 @@ final class FaultGroup implements AutoCloseable {
         try {
             DiskFaults.requireAvailable(fault, group);
             group.announce();
-            if (fault.byTls()) {
+            if (fault.usesTls()) {
                 group.certify(group.tls, ids);
             }
             group.start(group.present);
@@ -165,7 +165,7 @@ final class FaultGroup implements AutoCloseable {
 
     /** The nodes that are running and not paused, in any order. Thread-safe. */
     List<RaftProcess> running() {
-        return running.values().stream().filter(life -> !life.isFrozen()).map(NodeLife::process).toList();
+        return running.values().stream().filter(incarnation -> !incarnation.isFrozen()).map(NodeIncarnation::process).toList();
     }
 
 
@@ -173,20 +173,20 @@ final class FaultGroup implements AutoCloseable {
     void start(Collection<String> ids) throws ElectionException, IOException, InterruptedException {
         for (String id : ids) {
             RaftNodeOptions options = options(id).withDataDir(folder(id));
-            RaftProcess process = RaftProcess.start(fault.byTls() ? options.withTls(tls.resolve(id)) : options,
+            RaftProcess process = RaftProcess.start(fault.usesTls() ? options.withTls(tls.resolve(id)) : options,
                     launch(id), time, _ -> {});
-            int number = 1 + (int) lives.stream().filter(life -> life.id().equals(id)).count();
-            NodeLife life = new NodeLife(process, number);
-            lives.add(life);
-            running.put(id, life);
+            int number = 1 + (int) incarnations.stream().filter(incarnation -> incarnation.id().equals(id)).count();
+            NodeIncarnation incarnation = new NodeIncarnation(process, number);
+            incarnations.add(incarnation);
+            running.put(id, incarnation);
         }
         for (String id : ids) {
-            life(id).process().awaitReady();
+            incarnation(id).process().awaitReady();
         }
     }
 
     private RaftNodeOptions options(String id) {
-        RaftNodeOptions options = RaftNodeOptions.of(id, network.members()).leading().withLookEvery(LOOK_EVERY)
+        RaftNodeOptions options = RaftNodeOptions.of(id, network.members()).leading().withLookEvery(POLL_INTERVAL)
                 .withElection(election, election.multipliedBy(2));
         return fault == RaftFault.SCALE ? options.withFound(listed) : options;
     }
@@ -224,22 +224,22 @@ final class FaultGroup implements AutoCloseable {
     void kill(Collection<String> ids) {
         List<CompletableFuture<Void>> ends = new ArrayList<>();
         for (String id : ids) {
-            NodeLife life = life(id);
+            NodeIncarnation incarnation = incarnation(id);
             disk(id).ifPresent(StallingDisk::release);
             running.remove(id);
-            life.ended(time.nanos());
-            ends.add(CompletableFuture.runAsync(life.process()::close));
+            incarnation.ended(time.nanos());
+            ends.add(CompletableFuture.runAsync(incarnation.process()::close));
         }
         ends.forEach(CompletableFuture::join);
     }
 
     /** Stops a node gracefully, so that it transfers its leadership. */
     void stop(String id) throws ElectionException, InterruptedException {
-        NodeLife life = life(id);
+        NodeIncarnation incarnation = incarnation(id);
         running.remove(id);
-        life.process().stop();
-        life.ended(time.nanos());
-        life.process().close();
+        incarnation.process().stop();
+        incarnation.ended(time.nanos());
+        incarnation.process().close();
     }
 
     /**
@@ -258,7 +258,7 @@ final class FaultGroup implements AutoCloseable {
                 stop(id);
             }
         }
-        return Waiting.until(time, PATIENCE, () -> {
+        return Waiting.until(time, TIMEOUT, () -> {
             for (RaftProcess process : running()) {
                 NodeStatus status = process.status();
                 if (status.leads()) {
@@ -272,7 +272,7 @@ final class FaultGroup implements AutoCloseable {
 
     /** Starts an impostor for a stopped node, with an empty log and a certificate from an untrusted CA. */
     void impersonate(String id) throws ElectionException, IOException, InterruptedException {
-        Path foreign = data.path().resolve("foreign-" + id + "-" + lives.size());
+        Path foreign = data.path().resolve("foreign-" + id + "-" + incarnations.size());
         certify(foreign, List.of(id));
         RaftProcess process = RaftProcess.start(
                 options(id).withTls(foreign.resolve(id)).withDataDir(foreign.resolve("log")), launch(id), time,
@@ -282,7 +282,7 @@ final class FaultGroup implements AutoCloseable {
     }
 
     /** Stops the impostor, and returns whether the group kept it out. */
-    boolean unmask() throws ElectionException, InterruptedException {
+    boolean stopImpostor() throws ElectionException, InterruptedException {
         RaftProcess process = impostor;
         if (process == null) {
             throw new IllegalStateException("there is no impostor");
@@ -295,34 +295,34 @@ final class FaultGroup implements AutoCloseable {
 
     /** Pauses a node. */
     void freeze(String id) throws IOException, InterruptedException {
-        life(id).frozen(true);
-        life(id).process().child().freeze();
+        incarnation(id).frozen(true);
+        incarnation(id).process().child().freeze();
     }
 
     /** Resumes a paused node. */
     void thaw(String id) throws IOException, InterruptedException {
-        life(id).process().child().thaw();
-        life(id).frozen(false);
+        incarnation(id).process().child().thaw();
+        incarnation(id).frozen(false);
     }
 
     /** The current process of a running or paused node. */
-    NodeLife life(String id) {
-        NodeLife life = running.get(id);
-        if (life == null) {
+    NodeIncarnation incarnation(String id) {
+        NodeIncarnation incarnation = running.get(id);
+        if (incarnation == null) {
             throw new IllegalArgumentException("node " + id + " is not running; running: " + running.keySet());
         }
-        return life;
+        return incarnation;
     }
 
     /** Heals the network and disks, resumes paused nodes, and restarts stopped ones. */
-    void mend() throws ElectionException, IOException, InterruptedException {
+    void heal() throws ElectionException, IOException, InterruptedException {
         network.heal();
         for (StallingDisk disk : disks.values()) {
-            disk.flow();
+            disk.thaw();
         }
-        for (NodeLife life : running.values()) {
-            if (life.isFrozen()) {
-                thaw(life.id());
+        for (NodeIncarnation incarnation : running.values()) {
+            if (incarnation.isFrozen()) {
+                thaw(incarnation.id());
             }
         }
         start(ids().stream().filter(id -> !running.containsKey(id)).toList());
@@ -336,11 +336,11 @@ final class FaultGroup implements AutoCloseable {
      */
     String awaitOwner() throws ElectionException, InterruptedException {
         String[] found = {""};
-        if (!Waiting.until(time, PATIENCE, () -> {
+        if (!Waiting.until(time, TIMEOUT, () -> {
             found[0] = settledOwner().orElse("");
             return !found[0].isEmpty();
         })) {
-            throw new ElectionException("the nodes did not agree on an owner within " + PATIENCE.toSeconds() + " s", null);
+            throw new ElectionException("the nodes did not agree on an owner within " + TIMEOUT.toSeconds() + " s", null);
         }
         return found[0];
     }
@@ -366,20 +366,20 @@ final class FaultGroup implements AutoCloseable {
     boolean awaitGain(long since, @Nullable String except, Duration longest)
             throws ElectionException, InterruptedException {
         return Waiting.until(time, longest, () -> running.values().stream()
-                .anyMatch(life -> !life.id().equals(except) && life.gainedSince(since)));
+                .anyMatch(incarnation -> !incarnation.id().equals(except) && incarnation.gainedSince(since)));
     }
 
     /** Whether any node has acquired the lease since the given time. */
     boolean anyGain(long since) {
-        return lives.stream().anyMatch(life -> life.gainedSince(since));
+        return incarnations.stream().anyMatch(incarnation -> incarnation.gainedSince(since));
     }
 
     /** Waits until every node accepts a write and all follow one owner. Returns false on a timeout. */
-    boolean awaitWhole(String key) throws ElectionException, InterruptedException {
+    boolean awaitRecovery(String key) throws ElectionException, InterruptedException {
         for (String id : ids()) {
-            RaftProcess process = life(id).process();
+            RaftProcess process = incarnation(id).process();
             boolean[] taken = {false};
-            if (!Waiting.until(time, PATIENCE, () -> {
+            if (!Waiting.until(time, TIMEOUT, () -> {
                 taken[0] = taken[0] || process.put(key, id).join().done();
                 return taken[0];
             })) {
@@ -387,7 +387,7 @@ final class FaultGroup implements AutoCloseable {
             }
         }
         String[] owner = {""};
-        return Waiting.until(time, PATIENCE, () -> {
+        return Waiting.until(time, TIMEOUT, () -> {
             owner[0] = settledOwner().orElse("");
             return !owner[0].isEmpty();
         });
@@ -409,9 +409,9 @@ final class FaultGroup implements AutoCloseable {
     private List<EndState> readEnds(String prefix) throws ElectionException, InterruptedException {
         List<EndState> ends = new ArrayList<>();
         for (String id : ids()) {
-            RaftProcess process = life(id).process();
+            RaftProcess process = incarnation(id).process();
             List<NodeAnswer> answers = new ArrayList<>();
-            if (!Waiting.until(time, PATIENCE, () -> {
+            if (!Waiting.until(time, TIMEOUT, () -> {
                 answers.add(process.list(prefix).join());
                 return answers.getLast().done();
             })) {
@@ -432,19 +432,19 @@ final class FaultGroup implements AutoCloseable {
 
     /** The ownership intervals of all processes so far. */
     List<Reign> reigns() {
-        return lives.stream().flatMap(life -> life.reigns().stream()).toList();
+        return incarnations.stream().flatMap(incarnation -> incarnation.reigns().stream()).toList();
     }
 
     /** The leaders and terms reported by all processes so far. */
     List<Lead> leads() {
-        return lives.stream().flatMap(life -> life.leads().stream()).toList();
+        return incarnations.stream().flatMap(incarnation -> incarnation.leads().stream()).toList();
     }
 
     @Override
     public void close() {
         // A process that is blocked on a frozen file system cannot be killed.
         disks.values().forEach(StallingDisk::release);
-        running.values().forEach(life -> life.process().close());
+        running.values().forEach(incarnation -> incarnation.process().close());
         running.clear();
         if (impostor != null) {
             impostor.close();

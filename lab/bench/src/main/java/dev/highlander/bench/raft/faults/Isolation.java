@@ -36,13 +36,13 @@ public enum Isolation {
      */
     NodeNetwork open(List<String> ids, Path folder) throws NotAvailableException, IOException, InterruptedException {
         return switch (this) {
-            case NAMESPACES -> Namespaces.open(ids);
-            case PROXY -> Proxies.open(ids, folder);
+            case NAMESPACES -> NamespaceNetwork.open(ids);
+            case PROXY -> ProxyNetwork.open(ids, folder);
             case AUTO -> {
                 try {
-                    yield Namespaces.open(ids);
+                    yield NamespaceNetwork.open(ids);
                 } catch (NotAvailableException e) {
-                    yield Proxies.open(ids, folder);
+                    yield ProxyNetwork.open(ids, folder);
                 }
             }
         };

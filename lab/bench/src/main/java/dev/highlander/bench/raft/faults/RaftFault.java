@@ -104,17 +104,17 @@ public enum RaftFault {
     }
 
     /** Whether the nodes use mTLS. The other faults use plain text, which is easier to debug. */
-    boolean byTls() {
+    boolean usesTls() {
         return this == FOREIGN;
     }
 
     /** The initial number of members. */
-    int begins() {
+    int initialNodes() {
         return this == SCALE ? 1 : nodes;
     }
 
     /** Whether each run needs a new group. */
-    boolean usesUp() {
+    boolean needsNewGroup() {
         return this == SCALE;
     }
 }

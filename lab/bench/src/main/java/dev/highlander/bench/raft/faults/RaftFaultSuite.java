@@ -67,9 +67,9 @@ public final class RaftFaultSuite {
                 while (usable && runs.size() < options.runs()) {
                     RaftFaultRun run = trial.run(runs.size() + 1);
                     runs.add(run);
-                    progress.accept(told(fault, runs.size(), run));
+                    progress.accept(summary(fault, runs.size(), run));
                     // Start a new group after a failure, so that the same violation is not counted twice.
-                    usable = run.isClean() && !fault.usesUp();
+                    usable = run.isClean() && !fault.needsNewGroup();
                 }
             } catch (NotAvailableException e) {
                 progress.accept(fault.title() + ": not run: " + e.getMessage());
@@ -89,7 +89,7 @@ public final class RaftFaultSuite {
         return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
     }
 
-    private String told(RaftFault fault, int number, RaftFaultRun run) {
+    private String summary(RaftFault fault, int number, RaftFaultRun run) {
         return "%s, run %d of %d: %,d operations, %,d unknown, %,d violations, no write for %,d ms, no owner for %,d ms%s%s"
                 .formatted(fault.title(), number, options.runs(), run.operations(), run.unknown(),
                         run.violations().size(), run.withoutWrites().toMillis(), run.withoutOwner().toMillis(),

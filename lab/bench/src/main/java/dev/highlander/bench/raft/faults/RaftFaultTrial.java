@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class RaftFaultTrial {
-    private static final Duration CALM = Duration.ofMillis(500);
-    private static final Duration CALM_SPREAD = Duration.ofSeconds(1);
+    private static final Duration WARM_UP = Duration.ofMillis(500);
+    private static final Duration WARM_UP_SPREAD = Duration.ofSeconds(1);
     private static final Duration AFTERMATH = Duration.ofMillis(700);
     /** The minimum duration of a leader's pause or partition, in lease TTLs. */
     private static final int LEASES = 3;
@@ -92,12 +92,12 @@ final class RaftFaultTrial {
         boolean goesOn;
         ClientLoad load = ClientLoad.start(group, prefix, time, random.split());
         try (load) {
-            Waiting.pause(time, CALM.plusNanos(random.nextLong(CALM_SPREAD.toNanos())));
+            Waiting.pause(time, WARM_UP.plusNanos(random.nextLong(WARM_UP_SPREAD.toNanos())));
             String leader = group.awaitOwner();
             began = time.nanos();
-            reached = happens(number, leader, load);
-            group.mend();
-            goesOn = group.awaitWhole("whole/" + number);
+            reached = inject(number, leader, load);
+            group.heal();
+            goesOn = group.awaitRecovery("whole/" + number);
             if (fault.outcome() == RaftFault.Outcome.KEPT) {
                 reached &= !group.anyGain(began);
             }
@@ -127,7 +127,7 @@ final class RaftFaultTrial {
     /**
      * Injects the fault, and returns whether the expected outcome occurred. The caller heals whatever is still broken.
      */
-    private boolean happens(int number, String leader, ClientLoad load)
+    private boolean inject(int number, String leader, ClientLoad load)
             throws ElectionException, IOException, InterruptedException {
         List<String> others = group.others(leader);
         String follower = others.isEmpty() ? leader : others.get(random.nextInt(others.size()));
@@ -162,11 +162,11 @@ final class RaftFaultTrial {
 
     /** Waits until another node has acquired the lease and new writes succeed. Returns false on a timeout. */
     private boolean takenOver(long since, String from, ClientLoad load) throws ElectionException, InterruptedException {
-        if (!group.awaitGain(since, from, FaultGroup.PATIENCE)) {
+        if (!group.awaitGain(since, from, FaultGroup.TIMEOUT)) {
             return false;
         }
         long gained = time.nanos();
-        return Waiting.until(time, FaultGroup.PATIENCE, () -> load.hasAccepted(gained, from));
+        return Waiting.until(time, FaultGroup.TIMEOUT, () -> load.hasAccepted(gained, from));
     }
 
     private boolean killed(List<String> victims, String leader, ClientLoad load)
@@ -230,7 +230,7 @@ final class RaftFaultTrial {
             } else {
                 disk.stall();
                 Waiting.pause(time, STALL);
-                disk.flow();
+                disk.thaw();
             }
             Waiting.pause(time, FLOW);
         }
@@ -243,10 +243,10 @@ final class RaftFaultTrial {
 
     private boolean rolling() throws ElectionException, IOException, InterruptedException {
         for (String id : group.ids()) {
-            group.life(id).process().snapshot().join();
+            group.incarnation(id).process().snapshot().join();
             group.stop(id);
             group.start(List.of(id));
-            if (!group.awaitWhole("rolling")) {
+            if (!group.awaitRecovery("rolling")) {
                 return false;
             }
         }
@@ -259,7 +259,7 @@ final class RaftFaultTrial {
             String from = group.awaitOwner();
             List<String> others = group.others(from);
             String to = others.get(random.nextInt(others.size()));
-            done += group.life(from).process().transfer(to).join().done() ? 1 : 0;
+            done += group.incarnation(from).process().transfer(to).join().done() ? 1 : 0;
             Waiting.pause(time, BETWEEN);
         }
         if (done < TRANSFERS) {
@@ -283,7 +283,7 @@ final class RaftFaultTrial {
         group.kill(List.of(follower));
         group.impersonate(follower);
         Waiting.pause(time, IMPERSONATED);
-        boolean alone = group.unmask();
+        boolean alone = group.stopImpostor();
         if (!alone) {
             how = "a node with a certificate from an untrusted CA was accepted";
         }
@@ -293,7 +293,7 @@ final class RaftFaultTrial {
     private boolean jumps() throws ElectionException, InterruptedException {
         List<String> ids = group.ids();
         for (int i = 0; i < JUMPS; i++) {
-            RaftProcess node = group.life(ids.get(random.nextInt(ids.size()))).process();
+            RaftProcess node = group.incarnation(ids.get(random.nextInt(ids.size()))).process();
             Duration shift = Duration.ofMillis(
                     random.nextLong(-Duration.ofDays(1).toMillis(), Duration.ofDays(1).toMillis()));
             node.await(node.clock(shift, 1));

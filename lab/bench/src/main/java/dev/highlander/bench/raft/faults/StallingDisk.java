@@ -32,7 +32,7 @@ final class StallingDisk implements AutoCloseable {
     private final AtExit.Pending ending;
     // The following fields are guarded by this.
     private boolean mounted;
-    private boolean still;
+    private boolean frozen;
     private boolean closed;
 
     private StallingDisk(Path folder) {
@@ -47,7 +47,7 @@ final class StallingDisk implements AutoCloseable {
      */
     static StallingDisk make() throws NotAvailableException, IOException, InterruptedException {
         for (String tool : new String[]{"mkfs.ext4", "mount", "umount", "fsfreeze"}) {
-            if (!SystemTool.isThere(tool)) {
+            if (!SystemTool.isInstalled(tool)) {
                 throw new NotAvailableException("no " + tool + " on the PATH");
             }
         }
@@ -58,7 +58,7 @@ final class StallingDisk implements AutoCloseable {
             disk.mount();
             // Verify that freezing works.
             disk.stall();
-            disk.flow();
+            disk.thaw();
             return disk;
         } catch (IOException e) {
             disk.close();
@@ -85,17 +85,17 @@ final class StallingDisk implements AutoCloseable {
 
     /** Blocks all writes. */
     synchronized void stall() throws IOException, InterruptedException {
-        if (!still && !closed) {
-            still = true;
+        if (!frozen && !closed) {
+            frozen = true;
             SystemTool.run("fsfreeze", "-f", path().toString());
         }
     }
 
     /** Unblocks writes. */
-    synchronized void flow() throws IOException, InterruptedException {
-        if (still) {
+    synchronized void thaw() throws IOException, InterruptedException {
+        if (frozen) {
             SystemTool.run("fsfreeze", "-u", path().toString());
-            still = false;
+            frozen = false;
         }
     }
 
@@ -108,7 +108,7 @@ final class StallingDisk implements AutoCloseable {
     /** Unblocks writes, logging any failure. Call it before killing a writer, which cannot exit while it is blocked. */
     synchronized void release() {
         try {
-            flow();
+            thaw();
         } catch (IOException e) {
             LOG.warn("event=disk-stands-still folder={}", folder, e);
         } catch (InterruptedException e) {

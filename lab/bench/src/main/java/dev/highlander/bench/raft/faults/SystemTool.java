@@ -16,7 +16,7 @@ final class SystemTool {
     private SystemTool() {}
 
     /** Whether a program is on the PATH. */
-    static boolean isThere(String name) {
+    static boolean isInstalled(String name) {
         return Optional.ofNullable(System.getenv("PATH")).stream().flatMap(path -> Stream.of(path.split(":", -1)))
                 .filter(folder -> !folder.isEmpty()).anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
     }

@@ -37,7 +37,7 @@ public record NodeAnswer(long began, long ended, long wallMillis, boolean done, 
         List<String> all = new ArrayList<>(List.of(FIRST, Long.toString(question), Long.toString(began),
                 Long.toString(ended), Long.toString(wallMillis), done ? DONE : "failed"));
         all.addAll(words);
-        return Words.join(all);
+        return LineCodec.join(all);
     }
 
     /** A response with the sequence number of its request. */
@@ -45,7 +45,7 @@ public record NodeAnswer(long began, long ended, long wallMillis, boolean done, 
 
     /** Parses the format of {@link #line}; empty for any other line. */
     static Optional<Numbered> parse(String line) {
-        List<String> all = Words.split(line);
+        List<String> all = LineCodec.split(line);
         if (all.size() < HEAD || !all.getFirst().equals(FIRST)) {
             return Optional.empty();
         }

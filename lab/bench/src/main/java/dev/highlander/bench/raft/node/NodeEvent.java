@@ -72,12 +72,12 @@ public record NodeEvent(long nanos, long wallMillis, Kind kind, List<String> wor
         List<String> all = new ArrayList<>(
                 List.of(FIRST, Long.toString(nanos), Long.toString(wallMillis), kind.name()));
         all.addAll(words);
-        return Words.join(all);
+        return LineCodec.join(all);
     }
 
     /** Parses the format of {@link #line()}; empty for any other line. */
     static Optional<NodeEvent> parse(String line) {
-        List<String> all = Words.split(line);
+        List<String> all = LineCodec.split(line);
         if (all.size() < HEAD || !all.getFirst().equals(FIRST)) {
             return Optional.empty();
         }

@@ -39,16 +39,16 @@ public final class RaftNodeProgram {
 
     private final PrintStream out;
     private final SystemTime time;
-    private final ShiftedWall wall;
+    private final OffsetClock wall;
     private final DriftingTime drifting;
     private final RaftNode node;
     private final RaftReplica replica;
-    private final RoleWatch watch;
-    private final HoldWatch holds;
+    private final RoleReporter watch;
+    private final DeadlineReporter holds;
     // Guarded by this.
     private @Nullable WriteProbe probe;
 
-    private RaftNodeProgram(PrintStream out, SystemTime time, DriftingTime drifting, ShiftedWall wall, RaftNode node,
+    private RaftNodeProgram(PrintStream out, SystemTime time, DriftingTime drifting, OffsetClock wall, RaftNode node,
             Duration lookEvery) {
         this.out = out;
         this.time = time;
@@ -56,8 +56,8 @@ public final class RaftNodeProgram {
         this.wall = wall;
         this.node = node;
         this.replica = node.replica(GROUP);
-        this.watch = RoleWatch.start(replica, lookEvery, place -> tell(NodeEvent.Kind.PLACE, place.words()));
-        this.holds = HoldWatch.start((ownership, deadline) -> tell(NodeEvent.Kind.HOLDS,
+        this.watch = RoleReporter.start(replica, lookEvery, place -> report(NodeEvent.Kind.PLACE, place.words()));
+        this.holds = DeadlineReporter.start((ownership, deadline) -> report(NodeEvent.Kind.HOLDS,
                 List.of(ownership.epoch().toString(), Long.toString(drifting.onMachine(deadline)))));
     }
 
@@ -68,7 +68,7 @@ public final class RaftNodeProgram {
         NodeLog.begin();
         RaftNodeOptions options = RaftNodeOptions.parse(arguments);
         SystemTime time = new SystemTime("node-timer");
-        ShiftedWall wall = new ShiftedWall(InstantSource.system());
+        OffsetClock wall = new OffsetClock(InstantSource.system());
         // Reported timestamps always use the machine's clock, even if the node's clock drifts.
         DriftingTime drifting = new DriftingTime(time);
         RaftNode node;
@@ -82,14 +82,14 @@ public final class RaftNodeProgram {
         }
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("node-end").unstarted(node::close));
         RaftNodeProgram program = new RaftNodeProgram(out, time, drifting, wall, node, options.lookEvery());
-        program.tell(NodeEvent.Kind.READY, List.of());
+        program.report(NodeEvent.Kind.READY, List.of());
         if (options.lead()) {
             node.lead(GROUP, Fence.none(), program.new Owner());
         }
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         String line;
         while ((line = in.readLine()) != null) {
-            program.hear(line);
+            program.handle(line);
         }
         Runtime.getRuntime().halt(0);
     }
@@ -98,13 +98,13 @@ public final class RaftNodeProgram {
     private final class Owner implements OwnershipListener {
         @Override
         public void gained(Ownership ownership) {
-            tell(NodeEvent.Kind.GAINED, List.of(ownership.epoch().toString()));
+            report(NodeEvent.Kind.GAINED, List.of(ownership.epoch().toString()));
             holds.watch(ownership);
         }
 
         @Override
         public void lost(Ownership ownership, Loss loss) {
-            tell(NodeEvent.Kind.LOST, List.of(ownership.epoch().toString(), loss.name()));
+            report(NodeEvent.Kind.LOST, List.of(ownership.epoch().toString(), loss.name()));
         }
 
         @Override
@@ -113,13 +113,13 @@ public final class RaftNodeProgram {
         }
     }
 
-    private void hear(String line) {
-        List<String> words = Words.split(line);
+    private void handle(String line) {
+        List<String> words = LineCodec.split(line);
         long question = Long.parseLong(words.getFirst());
         long began = time.nanos();
         CompletionStage<List<String>> found;
         try {
-            found = obey(words.get(1), words.subList(2, words.size()));
+            found = execute(words.get(1), words.subList(2, words.size()));
         } catch (RuntimeException e) {
             // Report the invalid request, and keep serving.
             found = CompletableFuture.failedFuture(e);
@@ -136,7 +136,7 @@ public final class RaftNodeProgram {
         });
     }
 
-    private CompletionStage<List<String>> obey(String command, List<String> words) {
+    private CompletionStage<List<String>> execute(String command, List<String> words) {
         return switch (command) {
             case "put" -> put(words);
             case "remove" -> wrote(replica.map().remove(words.get(0), condition(words.get(1))));
@@ -256,7 +256,7 @@ public final class RaftNodeProgram {
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
-    private void tell(NodeEvent.Kind kind, List<String> words) {
+    private void report(NodeEvent.Kind kind, List<String> words) {
         print(out, new NodeEvent(time.nanos(), wall.millis(), kind, words).line());
     }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * run concurrently. If the process exits, pending commands complete as not {@linkplain NodeAnswer#done() done}.
  */
 public final class RaftProcess implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final RaftNodeOptions options;
     private final Child child;
@@ -74,7 +74,7 @@ public final class RaftProcess implements AutoCloseable {
                     });
                 });
         RaftProcess process = new RaftProcess(options, child, time, open, events);
-        CompletableFuture<?> _ = child.ended().thenRun(process::giveUp);
+        CompletableFuture<?> _ = child.ended().thenRun(process::failPending);
         return process;
     }
 
@@ -106,7 +106,7 @@ public final class RaftProcess implements AutoCloseable {
      * @throws ElectionException if it fails, exits, or takes more than two minutes
      */
     public void awaitReady() throws ElectionException, InterruptedException {
-        boolean ready = Waiting.until(time, PATIENCE, () -> {
+        boolean ready = Waiting.until(time, TIMEOUT, () -> {
             Optional<NodeEvent> failed = told(NodeEvent.Kind.FAILED);
             if (failed.isPresent()) {
                 throw new ElectionException(child + " can't start: " + failed.get().words().getFirst(), null);
@@ -134,12 +134,12 @@ public final class RaftProcess implements AutoCloseable {
         List<String> line = new ArrayList<>(List.of(Long.toString(number), command));
         line.addAll(List.of(words));
         try {
-            say(Words.join(line));
+            send(LineCodec.join(line));
         } catch (IOException e) {
-            giveUp();
+            failPending();
         }
         if (!child.isAlive()) {
-            giveUp();
+            failPending();
         }
         return answer;
     }
@@ -219,7 +219,7 @@ public final class RaftProcess implements AutoCloseable {
             throws ElectionException, InterruptedException {
         return WriteLoad.Figures.parse(await(
                 ask("load", Integer.toString(clients), Long.toString(length.toNanos()), Integer.toString(bytes)),
-                length.plus(PATIENCE)).words());
+                length.plus(TIMEOUT)).words());
     }
 
     /** Starts a probe that continuously writes a key through this node. An empty key stops it. */
@@ -252,7 +252,7 @@ public final class RaftProcess implements AutoCloseable {
      */
     public void stop() throws ElectionException, InterruptedException {
         CompletableFuture<NodeAnswer> _ = ask("stop");
-        if (!child.awaitEnd(PATIENCE)) {
+        if (!child.awaitEnd(TIMEOUT)) {
             throw new ElectionException(child + " does not end" + child.lastWords(), null);
         }
     }
@@ -263,7 +263,7 @@ public final class RaftProcess implements AutoCloseable {
      * @throws ElectionException if the command failed or takes more than two minutes
      */
     public NodeAnswer await(CompletableFuture<NodeAnswer> asked) throws ElectionException, InterruptedException {
-        return await(asked, PATIENCE);
+        return await(asked, TIMEOUT);
     }
 
     private NodeAnswer await(CompletableFuture<NodeAnswer> asked, Duration longest)
@@ -281,7 +281,7 @@ public final class RaftProcess implements AutoCloseable {
         }
     }
 
-    private void say(String line) throws IOException {
+    private void send(String line) throws IOException {
         OutputStream in = child.stdin();
         synchronized (in) {
             in.write((line + "\n").getBytes(StandardCharsets.UTF_8));
@@ -289,7 +289,7 @@ public final class RaftProcess implements AutoCloseable {
         }
     }
 
-    private void giveUp() {
+    private void failPending() {
         long now = time.nanos();
         for (Long number : List.copyOf(open.keySet())) {
             CompletableFuture<NodeAnswer> left = open.remove(number);

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 public final class RaftProcesses implements AutoCloseable {
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final String LOOPBACK = "127.0.0.1";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Map<String, RaftNodeOptions> nodes = new LinkedHashMap<>();
     private final Map<String, RaftProcess> running = new LinkedHashMap<>();
@@ -179,14 +179,14 @@ public final class RaftProcesses implements AutoCloseable {
      */
     public RaftProcess awaitLeader() throws ElectionException, InterruptedException {
         List<RaftProcess> found = new ArrayList<>();
-        boolean there = Waiting.until(time, PATIENCE, () -> {
+        boolean there = Waiting.until(time, TIMEOUT, () -> {
             found.clear();
             settledLeader().ifPresent(found::add);
             return !found.isEmpty();
         });
         if (!there) {
             throw new ElectionException(
-                    "the nodes did not all become voters under one leader within " + PATIENCE.toSeconds() + " s", null);
+                    "the nodes did not all become voters under one leader within " + TIMEOUT.toSeconds() + " s", null);
         }
         return found.getFirst();
     }

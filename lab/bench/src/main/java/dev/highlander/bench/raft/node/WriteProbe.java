@@ -28,7 +28,7 @@ final class WriteProbe implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(5);
     private static final Duration LONGEST_WAIT = Duration.ofMillis(10);
     /** The maximum number of attempts in flight. */
-    private static final int MOST_OPEN = 128;
+    private static final int MAX_IN_FLIGHT = 128;
     /** The number of acknowledged writes to keep, which covers several minutes. */
     private static final int REMEMBERED = 65_536;
 
@@ -101,7 +101,7 @@ final class WriteProbe implements AutoCloseable {
 
     private void run() {
         while (!closed) {
-            if (open.get() < MOST_OPEN) {
+            if (open.get() < MAX_IN_FLIGHT) {
                 CompletableFuture<?> tried = attempt();
                 try {
                     tried.get(LONGEST_WAIT.toNanos(), TimeUnit.NANOSECONDS);

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 
 /** Injects the selected faults sequentially into one set of shard workers, while objects are continuously updated. */
 public final class ShardFaultSuite {
-    private static final Duration LONGEST_WAY = Duration.ofMinutes(2);
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration PROCESSING_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final int FEW = 2;
 
     private final ShardFaultOptions options;
@@ -47,44 +47,44 @@ public final class ShardFaultSuite {
     public ShardFaultReport run() throws ElectionException, IOException, InterruptedException {
         List<ShardFaultReport.Row> rows = new ArrayList<>();
         try (Receiver receiver = new Receiver(time);
-                Party party = new Party(folder, options.lease(), receiver.url(), time);
-                Changes changes = Changes.begin(party.client(), receiver, options)) {
+                ShardProcesses processes = new ShardProcesses(folder, options.lease(), receiver.url(), time);
+                ObjectUpdater changes = ObjectUpdater.begin(processes.client(), receiver, options)) {
             progress.accept("starting a manager and " + FEW + " workers");
-            party.nextManager();
+            processes.nextManager();
             for (int i = 0; i < FEW; i++) {
-                join(party);
+                join(processes);
             }
-            party.awaitSettled(FEW);
-            tellOwners(party);
+            processes.awaitSettled(FEW);
+            printOwners(processes);
             awaitDone(receiver);
             receiver.take();
             for (ShardFault fault : options.faults()) {
                 progress.accept(fault.title());
-                rows.add(row(fault, party, receiver));
+                rows.add(row(fault, processes, receiver));
             }
             changes.requireHealthy();
         }
         return new ShardFaultReport(rows);
     }
 
-    private void tellOwners(Party party) {
-        progress.accept(party.client().resources(ShardInstance.class).inNamespace("default").list().getItems().stream()
+    private void printOwners(ShardProcesses processes) {
+        progress.accept(processes.client().resources(ShardInstance.class).inNamespace("default").list().getItems().stream()
                 .map(shard -> shard.getMetadata().getName() + " owns " + SlotSet.of(shard.getSpec().hashRanges()).size()
                         + " slots")
                 .collect(Collectors.joining(", ", "  ", "")));
     }
 
-    private String join(Party party) throws IOException {
+    private String join(ShardProcesses processes) throws IOException {
         String name = "worker-" + named++;
-        party.join(name);
+        processes.join(name);
         return name;
     }
 
-    private ShardFaultReport.Row row(ShardFault fault, Party party, Receiver receiver)
+    private ShardFaultReport.Row row(ShardFault fault, ShardProcesses processes, Receiver receiver)
             throws ElectionException, IOException, InterruptedException {
-        int workers = happen(fault, party, receiver);
-        Duration settled = party.awaitSettled(workers);
-        tellOwners(party);
+        int workers = inject(fault, processes, receiver);
+        Duration settled = processes.awaitSettled(workers);
+        printOwners(processes);
         List<String> violations = new ArrayList<>(awaitDone(receiver));
         Receiver.Tally tally = receiver.take();
         violations.addAll(tally.doubles());
@@ -96,62 +96,62 @@ public final class ShardFaultSuite {
     private List<String> awaitDone(Receiver receiver) throws InterruptedException {
         List<String> open = List.copyOf(receiver.open());
         long begin = time.nanos();
-        while (time.since(begin).compareTo(LONGEST_WAY) < 0) {
+        while (time.since(begin).compareTo(PROCESSING_TIMEOUT) < 0) {
             open = open.stream().filter(receiver.open()::contains).toList();
             if (open.isEmpty()) {
                 return List.of();
             }
-            Thread.sleep(LOOK);
+            Thread.sleep(POLL_INTERVAL);
         }
         return open.stream().map(object -> object + " was changed but not processed").toList();
     }
 
     /** Injects a fault, and returns the number of workers afterwards. */
-    private int happen(ShardFault fault, Party party, Receiver receiver)
+    private int inject(ShardFault fault, ShardProcesses processes, Receiver receiver)
             throws ElectionException, IOException, InterruptedException {
-        String first = party.workers().getFirst();
+        String first = processes.workers().getFirst();
         return switch (fault) {
             case KILL -> {
-                party.restart(first);
-                yield party.workers().size();
+                processes.restart(first);
+                yield processes.workers().size();
             }
             case PAUSE -> {
-                Child worker = party.worker(first);
+                Child worker = processes.worker(first);
                 receiver.paused(first);
                 worker.signal(Child.Signal.STOP);
-                party.await(first + " has lost its keys", owns(first).negate());
+                processes.await(first + " has lost its keys", owns(first).negate());
                 Thread.sleep(options.lease().multipliedBy(3).dividedBy(2));
-                tellOwners(party);
+                printOwners(processes);
                 progress.accept("  " + first + " resumes");
                 worker.signal(Child.Signal.CONT);
-                yield party.workers().size();
+                yield processes.workers().size();
             }
             case DRAIN -> {
-                party.drain(first, true);
-                party.await(first + " owns nothing", owns(first).negate());
-                party.drain(first, false);
-                yield party.workers().size();
+                processes.drain(first, true);
+                processes.await(first + " owns nothing", owns(first).negate());
+                processes.drain(first, false);
+                yield processes.workers().size();
             }
             case SCALE -> {
-                while (party.workers().size() < options.most()) {
-                    join(party);
+                while (processes.workers().size() < options.most()) {
+                    join(processes);
                 }
-                party.awaitSettled(options.most());
-                List<String> leaving = party.workers().subList(0, options.most() - FEW - 1);
+                processes.awaitSettled(options.most());
+                List<String> leaving = processes.workers().subList(0, options.most() - FEW - 1);
                 for (String worker : leaving) {
-                    party.leave(worker);
+                    processes.leave(worker);
                 }
                 for (String worker : leaving) {
-                    party.awaitGone(worker);
+                    processes.awaitGone(worker);
                 }
-                yield party.workers().size();
+                yield processes.workers().size();
             }
-            case MANAGER_PLANNING -> killManager(party, any(this::isNewest));
-            case MANAGER_PREPARATION -> killManager(party,
+            case MANAGER_PLANNING -> killManager(processes, any(this::isNewest));
+            case MANAGER_PREPARATION -> killManager(processes,
                     any(shard -> !shard.getSpec().arriving().isEmpty()));
-            case MANAGER_TRANSFER -> killManager(party, any(shard -> !shard.getSpec().leaving().isEmpty()));
-            case MANAGER_VERIFICATION -> killManager(party, newestOwns());
-            case MANAGER_CLEANUP -> killManager(party, newestOwns()
+            case MANAGER_TRANSFER -> killManager(processes, any(shard -> !shard.getSpec().leaving().isEmpty()));
+            case MANAGER_VERIFICATION -> killManager(processes, newestOwns());
+            case MANAGER_CLEANUP -> killManager(processes, newestOwns()
                     .and(any(shard -> !shard.getSpec().leaving().isEmpty()).negate()));
         };
     }
@@ -160,16 +160,16 @@ public final class ShardFaultSuite {
      * Adds a worker, and kills the manager at the given step of the move. A new manager finishes it, and the worker
      * then leaves.
      */
-    private int killManager(Party party, Predicate<List<ShardInstance>> step)
+    private int killManager(ShardProcesses processes, Predicate<List<ShardInstance>> step)
             throws ElectionException, IOException, InterruptedException {
-        String joined = join(party);
-        party.await("the move reaches the step for killing the manager", step);
-        party.killManager();
-        party.nextManager();
-        party.awaitSettled(party.workers().size());
-        party.leave(joined);
-        party.awaitGone(joined);
-        return party.workers().size();
+        String joined = join(processes);
+        processes.await("the move reaches the step for killing the manager", step);
+        processes.killManager();
+        processes.nextManager();
+        processes.awaitSettled(processes.workers().size());
+        processes.leave(joined);
+        processes.awaitGone(joined);
+        return processes.workers().size();
     }
 
     private static Predicate<List<ShardInstance>> any(Predicate<ShardInstance> one) {

@@ -148,7 +148,7 @@ class NodeNetworkTest {
             assertThat(SystemTool.run("ip", "-n", hub, "rule")).doesNotContain("blackhole");
 
             SystemTool.run("ip", "netns", "add", left);
-            Namespaces.removeLeftovers();
+            NamespaceNetwork.removeLeftovers();
             assertThat(namespaces()).doesNotContain(left).contains(mine);
         }
         assertThat(namespaces()).doesNotContain(mine);
@@ -163,7 +163,7 @@ class NodeNetworkTest {
     void whatCanNotBeRunSaysWhy() {
         assertThatThrownBy(() -> SystemTool.run("sh", "-c", "echo nonsense; exit 3"))
                 .isInstanceOf(IOException.class).hasMessageContaining("nonsense");
-        assertThat(SystemTool.isThere("sh")).isTrue();
-        assertThat(SystemTool.isThere("no-such-program")).isFalse();
+        assertThat(SystemTool.isInstalled("sh")).isTrue();
+        assertThat(SystemTool.isInstalled("no-such-program")).isFalse();
     }
 }

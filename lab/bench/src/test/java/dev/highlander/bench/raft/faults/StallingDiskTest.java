@@ -38,7 +38,7 @@ class StallingDiskTest {
                 }
             }, task -> Thread.ofPlatform().name("writer").start(task));
             assertThatThrownBy(() -> write.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-            disk.flow();
+            disk.thaw();
             write.get(60, TimeUnit.SECONDS);
             assertThat(Files.readString(file)).isEqualTo("after");
             disk.stall();

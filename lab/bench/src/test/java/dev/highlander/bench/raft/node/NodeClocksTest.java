@@ -52,7 +52,7 @@ class NodeClocksTest {
 
     @Test
     void aWallClockIsShifted() {
-        ShiftedWall wall = new ShiftedWall(InstantSource.fixed(Instant.EPOCH));
+        OffsetClock wall = new OffsetClock(InstantSource.fixed(Instant.EPOCH));
         assertThat(wall.instant()).isEqualTo(Instant.EPOCH);
         wall.shift(Duration.ofDays(-1));
         assertThat(wall.instant()).isEqualTo(Instant.EPOCH.minus(Duration.ofDays(1)));

@@ -17,8 +17,8 @@ class NodeLinesTest {
     @Test
     void anyWordsComeAsTheyWent() {
         List<String> words = List.of("a b", "", "ü\n%", "1");
-        assertThat(Words.split(Words.join(words))).isEqualTo(words);
-        assertThat(Words.join(words)).doesNotContain("\n");
+        assertThat(LineCodec.split(LineCodec.join(words))).isEqualTo(words);
+        assertThat(LineCodec.join(words)).doesNotContain("\n");
     }
 
     @Test

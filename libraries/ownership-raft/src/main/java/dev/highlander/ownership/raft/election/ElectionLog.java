@@ -20,7 +20,7 @@ public final class ElectionLog {
      * The probe's connect timeout. On a network that allows sub-second elections, a live host accepts or refuses
      * sooner.
      */
-    private static final int LOOK_MILLIS = 300;
+    private static final int PROBE_TIMEOUT_MILLIS = 300;
 
     private static final String GONE = "process gone: ";
 
@@ -41,7 +41,7 @@ public final class ElectionLog {
                     "group={} event=raft-leader leader={} term={} before={} cause={}", group, leader, term,
                     change.before(), cause);
             case TIME_OUT -> {
-                String found = look(address);
+                String found = probe(address);
                 log.info("group={} event=raft-leader leader={} term={} before={} cause={} silent={} before-now=\"{}\"",
                         group, leader, term, change.before(), found.startsWith(GONE) ? "process-gone" : cause,
                         change.silentNanos() < 0 ? "unknown" : change.silentNanos() / 1_000_000 + "ms", found);
@@ -60,19 +60,19 @@ public final class ElectionLog {
     }
 
     /** Probes the previous leader's port with a TCP connection, without exchanging data, and describes the result. */
-    private static String look(@Nullable String address) {
+    private static String probe(@Nullable String address) {
         if (address == null) {
             return "no longer a member";
         }
         int colon = address.lastIndexOf(':');
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address.substring(0, colon),
-                    Integer.parseInt(address.substring(colon + 1))), LOOK_MILLIS);
+                    Integer.parseInt(address.substring(colon + 1))), PROBE_TIMEOUT_MILLIS);
             return "its port is open: it was slow, paused or partitioned";
         } catch (ConnectException e) {
             return GONE + e.getMessage();
         } catch (SocketTimeoutException e) {
-            return "unreachable: no response for " + LOOK_MILLIS + " ms";
+            return "unreachable: no response for " + PROBE_TIMEOUT_MILLIS + " ms";
         } catch (IOException e) {
             return "unreachable: " + e.getMessage();
         }

@@ -49,8 +49,8 @@ import org.slf4j.LoggerFactory;
 public final class PromptElections {
     private static final Logger LOG = LoggerFactory.getLogger(PromptElections.class);
     /** The number of probes. An exiting process may close its connections before its listening socket. */
-    private static final int LOOKS = 5;
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(5);
+    private static final int PROBES = 5;
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(5);
 
     private final RaftServer server;
     private final Collection<RaftGroupId> groups;
@@ -109,7 +109,7 @@ public final class PromptElections {
 
     /** Handles the loss of the connection to a peer. Does not block. */
     public void disconnected(RaftPeerId peer) {
-        begin(() -> look(peer, 1));
+        begin(() -> probe(peer, 1));
     }
 
     /** Stops starting new probes and elections. */
@@ -133,15 +133,15 @@ public final class PromptElections {
         });
     }
 
-    private void look(RaftPeerId peer, int looks) {
+    private void probe(RaftPeerId peer, int attempt) {
         List<RaftServer.Division> led = ledBy(peer);
         if (led.isEmpty()) {
             return;
         }
         if (refuses(led.getFirst(), peer)) {
-            led.forEach(division -> begin(() -> succeed(division, peer)));
-        } else if (looks < LOOKS) {
-            time.after(BETWEEN_LOOKS, () -> begin(() -> look(peer, looks + 1)));
+            led.forEach(division -> begin(() -> replaceLeader(division, peer)));
+        } else if (attempt < PROBES) {
+            time.after(PROBE_INTERVAL, () -> begin(() -> probe(peer, attempt + 1)));
         }
     }
 
@@ -189,7 +189,7 @@ public final class PromptElections {
         }
     }
 
-    private void succeed(RaftServer.Division division, RaftPeerId leader) {
+    private void replaceLeader(RaftServer.Division division, RaftPeerId leader) {
         long term = division.getInfo().getCurrentTerm();
         TermIndex own = division.getRaftLog().getLastEntryTermIndex();
         if (own == null) {
@@ -198,19 +198,19 @@ public final class PromptElections {
         List<RaftPeerId> others = division.getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER).stream()
                 .map(RaftPeer::getId)
                 .filter(id -> !id.equals(leader) && !id.equals(server.getId())).toList();
-        Map<RaftPeerId, RequestVoteReplyProto> answers = ask(division.getMemberId(), others, term, own);
-        if (othersStand(answers, term)) {
+        Map<RaftPeerId, RequestVoteReplyProto> answers = requestPreVotes(division.getMemberId(), others, term, own);
+        if (anotherCampaigns(answers, term)) {
             return;
         }
         Map<RaftPeerId, TermIndex> ends = new HashMap<>();
         answers.forEach((other, answer) -> ends.put(other, TermIndex.valueOf(answer.getLastEntry())));
         switch (decide(server.getId(), own, ends, others.size() + 2)) {
-            case STAND -> stand(division, leader, term);
+            case STAND -> campaign(division, leader, term);
             case STAND_LATER -> time.after(step, () -> begin(() -> {
                 // Check again, since the preferred voter's vote request may still be in flight. Two candidates would
                 // split the vote.
-                if (!othersStand(ask(division.getMemberId(), others, term, own), term)) {
-                    stand(division, leader, term);
+                if (!anotherCampaigns(requestPreVotes(division.getMemberId(), others, term, own), term)) {
+                    campaign(division, leader, term);
                 }
             }));
             case WAIT ->
@@ -219,7 +219,7 @@ public final class PromptElections {
     }
 
     /** Whether another voter is already campaigning, as its higher term shows. */
-    private static boolean othersStand(Map<RaftPeerId, RequestVoteReplyProto> answers, long term) {
+    private static boolean anotherCampaigns(Map<RaftPeerId, RequestVoteReplyProto> answers, long term) {
         return answers.values().stream().anyMatch(answer -> answer.getTerm() > term);
     }
 
@@ -227,7 +227,7 @@ public final class PromptElections {
      * Sends pre-vote requests. They change no state, and each response carries the voter's term and last log entry,
      * whether granted or not.
      */
-    private Map<RaftPeerId, RequestVoteReplyProto> ask(RaftGroupMemberId self, List<RaftPeerId> others, long term,
+    private Map<RaftPeerId, RequestVoteReplyProto> requestPreVotes(RaftGroupMemberId self, List<RaftPeerId> others, long term,
             TermIndex own) {
         Executor asking = question -> LibraryThreads.named("raft-prompt-question").start(question);
         Map<RaftPeerId, CompletableFuture<Optional<RequestVoteReplyProto>>> asked = new HashMap<>();
@@ -254,7 +254,7 @@ public final class PromptElections {
         }
     }
 
-    private void stand(RaftServer.Division division, RaftPeerId leader, long term) {
+    private void campaign(RaftServer.Division division, RaftPeerId leader, long term) {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         if (last == null || !follows(division, leader) || division.getInfo().getCurrentTerm() != term) {
             return;

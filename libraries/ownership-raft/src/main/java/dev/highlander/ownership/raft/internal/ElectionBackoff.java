@@ -30,9 +30,9 @@ public final class ElectionBackoff {
     private long timeout;
     private long term;
     private long voteRequests;
-    private boolean troubled;
-    private long troubledSince;
-    private long calmSince;
+    private boolean unstable;
+    private long unstableSince;
+    private long stableSince;
 
     /** The range from which a node draws its election timeout. */
     public record Timeouts(Duration shortest, Duration longest) {}
@@ -69,23 +69,23 @@ public final class ElectionBackoff {
         boolean electing = seen.term() != term || (!seen.hasLeader() && seen.voteRequests() != voteRequests);
         term = seen.term();
         voteRequests = seen.voteRequests();
-        if (electing && !troubled) {
-            troubled = true;
-            troubledSince = now;
-        } else if (electing && now - troubledSince >= UNTIL_DOUBLED * timeout) {
+        if (electing && !unstable) {
+            unstable = true;
+            unstableSince = now;
+        } else if (electing && now - unstableSince >= UNTIL_DOUBLED * timeout) {
             timeout = Math.min(limit, 2 * timeout);
-            troubledSince = now;
+            unstableSince = now;
         }
         long halved = Math.max(configured, timeout / 2);
         // A leader sends two heartbeats per configured minimum timeout, so a healthy group returns to the configured
         // values.
         boolean irregular = seen.silence().toNanos() >= Math.max(configuredShortest, halved / SILENCES_IN_TIMEOUT);
         if (electing || !seen.hasLeader() || irregular) {
-            calmSince = now;
-        } else if (now - calmSince >= UNTIL_HALVED * timeout) {
-            troubled = false;
+            stableSince = now;
+        } else if (now - stableSince >= UNTIL_HALVED * timeout) {
+            unstable = false;
             timeout = halved;
-            calmSince = now;
+            stableSince = now;
         }
         return new Timeouts(Duration.ofNanos(seen.leads() ? configuredShortest : shortest(timeout)),
                 Duration.ofNanos(timeout));

@@ -66,7 +66,7 @@ public final class Admission {
         Optional<GroupReport.Part> found = newest(reports);
         if (found.isPresent()) {
             return found.get().voters().contains(self) && founding instanceof Founding.Allowed allowed
-                    && begunSince(self, allowed, without)
+                    && bootstrappedSinceStart(self, allowed, without)
                             ? new Step.Begin(allowed.members())
                             : join(self, found.get(), reports);
         }
@@ -82,7 +82,7 @@ public final class Admission {
         };
     }
 
-    private static boolean begunSince(String self, Founding.Allowed founding, Set<String> without) {
+    private static boolean bootstrappedSinceStart(String self, Founding.Allowed founding, Set<String> without) {
         return founding.asked().stream().allMatch(id -> id.equals(self) || without.contains(id));
     }
 

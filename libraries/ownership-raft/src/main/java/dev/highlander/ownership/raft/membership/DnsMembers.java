@@ -29,7 +29,7 @@ public final class DnsMembers implements Discovery {
      * How many ordinals to try beyond the number of addresses. A few suffice, since a scale-down removes the highest
      * first.
      */
-    private static final int BEYOND = 2;
+    private static final int EXTRA_ORDINALS = 2;
 
     private final String service;
     private final int port;
@@ -87,7 +87,7 @@ public final class DnsMembers implements Discovery {
         }
         if (found.isEmpty()) {
             int addresses = names.addresses(service).size();
-            for (int ordinal = 0; found.size() < addresses && ordinal < addresses + BEYOND; ordinal++) {
+            for (int ordinal = 0; found.size() < addresses && ordinal < addresses + EXTRA_ORDINALS; ordinal++) {
                 RaftMember member = self(name + "-" + ordinal);
                 if (!names.addresses(member.host()).isEmpty()) {
                     found.put(member.id(), member);

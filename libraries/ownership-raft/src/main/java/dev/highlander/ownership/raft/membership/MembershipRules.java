@@ -69,12 +69,12 @@ public final class MembershipRules {
     /** Returns the next change; empty if none is needed or safe yet. */
     public Optional<Change> next(Collection<Member> members) {
         for (Member member : members) {
-            if (gone(member) && agreeWithout(member, members)) {
+            if (gone(member) && hasQuorumWithout(member, members)) {
                 return Optional.of(new Change.Remove(member.id()));
             }
         }
         for (Member member : members) {
-            if (!member.votes() && member.unlisted() == null && heard(member) && member.behind() != null
+            if (!member.votes() && member.unlisted() == null && isResponsive(member) && member.behind() != null
                     && member.behind() <= gap) {
                 return Optional.of(new Change.Promote(member.id()));
             }
@@ -93,18 +93,18 @@ public final class MembershipRules {
                 && member.silent().compareTo(grace) >= 0;
     }
 
-    private boolean heard(Member member) {
+    private boolean isResponsive(Member member) {
         return member.silent().compareTo(heardWithin) <= 0;
     }
 
-    private boolean agreeWithout(Member gone, Collection<Member> members) {
+    private boolean hasQuorumWithout(Member gone, Collection<Member> members) {
         List<Member> left = new ArrayList<>();
         for (Member member : members) {
             if (member.votes() && !member.id().equals(gone.id())) {
                 left.add(member);
             }
         }
-        long present = left.stream().filter(this::heard).count();
+        long present = left.stream().filter(this::isResponsive).count();
         // Committing the change also needs a majority of the current voters.
         int now = left.size() + (gone.votes() ? 1 : 0);
         return present * 2 > left.size() && present * 2 > now;

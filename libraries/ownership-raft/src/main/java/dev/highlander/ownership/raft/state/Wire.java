@@ -22,7 +22,7 @@ final class Wire {
      * The maximum length of a list or string. It is above any valid length, and keeps a corrupt one from exhausting
      * memory.
      */
-    private static final int MOST = 64 << 20;
+    private static final int MAX_LENGTH = 64 << 20;
 
     private Wire() {}
 
@@ -173,7 +173,7 @@ final class Wire {
     }
 
     private static int size(int size) throws IOException {
-        if (size < 0 || size > MOST) {
+        if (size < 0 || size > MAX_LENGTH) {
             throw new IOException("invalid length " + size);
         }
         return size;

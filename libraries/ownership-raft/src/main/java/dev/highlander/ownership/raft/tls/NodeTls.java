@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeTls {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
-    private static final Duration TELL_EVERY = Duration.ofMinutes(1);
+    private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
     /** The maximum length of peer-supplied text in a log line. */
-    private static final int LONGEST_WORDS = 200;
+    private static final int MAX_LOGGED_LENGTH = 200;
 
     static {
         NettyWithoutBouncyCastle.choose();
@@ -36,10 +36,10 @@ public final class NodeTls {
 
     private final TimeSource time;
     private final ReloadingTls files;
-    private final X509ExtendedTrustManager trust = new NodeTrust(this);
+    private final X509ExtendedTrustManager trust = new NodeTrustManager(this);
     // Both fields are guarded by this.
-    private @Nullable Long told;
-    private long untold;
+    private @Nullable Long lastLogged;
+    private long suppressed;
 
     /**
      * Loads the TLS files.
@@ -48,7 +48,7 @@ public final class NodeTls {
      */
     public NodeTls(TlsFiles files, TimeSource time) throws IOException {
         this.time = time;
-        this.files = new ReloadingTls(files.certificate(), files.key(), Optional.of(files.ca()), LOOK_EVERY,
+        this.files = new ReloadingTls(files.certificate(), files.key(), Optional.of(files.ca()), RELOAD_INTERVAL,
                 time::nanos, new ReloadLog());
     }
 
@@ -93,8 +93,8 @@ public final class NodeTls {
 
     /** Logs a failed inbound or outbound handshake, subject to the rate limit. */
     synchronized void refused(String peer, Throwable failure) {
-        if (told != null && time.since(told).compareTo(TELL_EVERY) < 0) {
-            untold++;
+        if (lastLogged != null && time.since(lastLogged).compareTo(LOG_INTERVAL) < 0) {
+            suppressed++;
             return;
         }
         String subject = "";
@@ -105,15 +105,15 @@ public final class NodeTls {
             }
             reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         }
-        LOG.warn("event=raft-peer-refused peer={} subject=\"{}\" reason=\"{}\" untold={}", peer, plain(subject),
-                plain(reason), untold);
-        told = time.nanos();
-        untold = 0;
+        LOG.warn("event=raft-peer-refused peer={} subject=\"{}\" reason=\"{}\" untold={}", peer, sanitize(subject),
+                sanitize(reason), suppressed);
+        lastLogged = time.nanos();
+        suppressed = 0;
     }
 
     /** Sanitizes and truncates peer-supplied text for the log. */
-    private static String plain(String words) {
+    private static String sanitize(String words) {
         String line = words.replaceAll("[\\p{Cntrl}\"]", "?");
-        return line.length() <= LONGEST_WORDS ? line : line.substring(0, LONGEST_WORDS) + "…";
+        return line.length() <= MAX_LOGGED_LENGTH ? line : line.substring(0, MAX_LOGGED_LENGTH) + "…";
     }
 }

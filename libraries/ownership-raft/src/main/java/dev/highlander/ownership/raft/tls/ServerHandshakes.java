@@ -26,7 +26,7 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.Future;
  */
 final class ServerHandshakes implements GrpcServices.Customizer {
     /** The alert with which a client cancels its own handshake (RFC 8446, 6.1). This is not a rejection. */
-    private static final String GIVEN_UP = "user_canceled";
+    private static final String USER_CANCELED = "user_canceled";
 
     private final SslContext context;
     private final NodeTls tls;
@@ -38,20 +38,20 @@ final class ServerHandshakes implements GrpcServices.Customizer {
 
     @Override
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-        return builder.protocolNegotiator(new Watched(InternalProtocolNegotiators.serverTls(context)));
+        return builder.protocolNegotiator(new ObservingNegotiator(InternalProtocolNegotiators.serverTls(context)));
     }
 
     private void ended(SocketAddress peer, Throwable failure) {
-        if (failure instanceof SSLException && !String.valueOf(failure.getMessage()).contains(GIVEN_UP)) {
+        if (failure instanceof SSLException && !String.valueOf(failure.getMessage()).contains(USER_CANCELED)) {
             tls.refused(peer.toString().replaceFirst("^[^/]*/", ""), failure);
         }
     }
 
     /** Wraps gRPC's TLS negotiator to observe each handshake. */
-    private final class Watched implements InternalProtocolNegotiator.ProtocolNegotiator {
+    private final class ObservingNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
         private final InternalProtocolNegotiator.ProtocolNegotiator negotiator;
 
-        Watched(InternalProtocolNegotiator.ProtocolNegotiator negotiator) {
+        ObservingNegotiator(InternalProtocolNegotiator.ProtocolNegotiator negotiator) {
             this.negotiator = negotiator;
         }
 
@@ -62,7 +62,7 @@ final class ServerHandshakes implements GrpcServices.Customizer {
 
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-            return new Watch(negotiator.newHandler(grpc));
+            return new HandshakeObserver(negotiator.newHandler(grpc));
         }
 
         @Override
@@ -75,10 +75,10 @@ final class ServerHandshakes implements GrpcServices.Customizer {
      * Waits for the first bytes, by which time the {@code SslHandler} is in the pipeline, then adds a listener to the
      * handshake and removes itself.
      */
-    private final class Watch extends ChannelInboundHandlerAdapter {
+    private final class HandshakeObserver extends ChannelInboundHandlerAdapter {
         private final ChannelHandler next;
 
-        Watch(ChannelHandler next) {
+        HandshakeObserver(ChannelHandler next) {
             this.next = next;
         }
 

@@ -98,7 +98,7 @@ class NodeTlsTest {
     @Test
     void whoShowsNoCertificateIsRefused() throws Exception {
         GrpcTlsConfig nameless = GrpcTlsConfig.newBuilder().setMutualTls(false)
-                .setTrustManager(new NodeTrust(peer("nameless"))).setSslProvider(SslProvider.JDK)
+                .setTrustManager(new NodeTrustManager(peer("nameless"))).setSslProvider(SslProvider.JDK)
                 .setProtocols("TLSv1.3").build();
 
         assertThat(server.call(nameless)).isEmpty();
@@ -275,7 +275,7 @@ class NodeTlsTest {
 
     @Test
     void aCheckWithoutItsConnectionIsRefused() {
-        NodeTrust trust = new NodeTrust(node);
+        NodeTrustManager trust = new NodeTrustManager(node);
         X509Certificate[] chain = {node.certificate()};
 
         assertThatThrownBy(() -> trust.checkServerTrusted(chain, "EC")).isInstanceOf(CertificateException.class);

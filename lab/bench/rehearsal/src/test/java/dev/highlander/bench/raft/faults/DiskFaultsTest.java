@@ -27,7 +27,7 @@ class DiskFaultsTest {
     void noAcknowledgedWriteIsLost(RaftFault fault) throws Exception {
         assumeTrue(fault != RaftFault.FULL_DISK || Files.isWritable(Path.of("/dev/loop-control")),
                 "needs a loop device");
-        assumeTrue(fault != RaftFault.FAILING_WRITE || SystemTool.isThere("prlimit"), "needs prlimit");
+        assumeTrue(fault != RaftFault.FAILING_WRITE || SystemTool.isInstalled("prlimit"), "needs prlimit");
         List<String> progress = new ArrayList<>();
         try (SystemTime time = new SystemTime("test-timer")) {
             RaftFaultReport report = new RaftFaultSuite(

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests real node processes, with long timeouts for slow test machines. */
 @Tag("long")
 class RaftProcessesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     Path folder;
@@ -35,7 +35,7 @@ class RaftProcessesTest {
         time = new SystemTime("test");
         group = RaftProcesses.prepare(3, RaftProcesses.Storage.MEMORY, true, RaftLaunch.usual(folder), time,
                 options -> options.withElection(Duration.ofMillis(500), Duration.ofMillis(1000))
-                        .withPatience(PATIENCE));
+                        .withPatience(TIMEOUT));
     }
 
     @AfterEach
