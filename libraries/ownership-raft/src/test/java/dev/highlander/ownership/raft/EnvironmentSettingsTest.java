@@ -46,7 +46,7 @@ class EnvironmentSettingsTest {
         assertThat(config.self()).isEqualTo(
                 new RaftMember("my-operator-2", "my-operator-2.my-operator-headless.my-namespace.svc", 7070));
         assertThat(config.discovery().watched()).isTrue();
-        assertThat(config.discovery().founding("my-operator-0", List.of()).toString()).contains("name 5 pods");
+        assertThat(config.discovery().founding("my-operator-0", List.of()).toString()).contains("list 5 pods");
     }
 
     @Test

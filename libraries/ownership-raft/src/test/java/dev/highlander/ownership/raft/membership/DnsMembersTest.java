@@ -48,7 +48,7 @@ class DnsMembersTest {
                 .isInstanceOfSatisfying(Founding.Denied.class,
                         denied -> assertThat(denied.reason()).contains("my-operator-0 must bootstrap it"));
         assertThat(members.founding("my-operator-0", List.of(first))).isInstanceOfSatisfying(Founding.Denied.class,
-                denied -> assertThat(denied.reason()).contains("must name 2 pods").contains("raft.expected"));
+                denied -> assertThat(denied.reason()).contains("must list 2 pods").contains("raft.expected"));
         assertThat(members.founding("my-operator-0", List.of(second, members.self("my-operator-2"))))
                 .isInstanceOf(Founding.Denied.class);
         assertThat(members.founding("my-operator-0", List.of(first, second))).isEqualTo(
