@@ -142,7 +142,7 @@ spec:
                                   type: string
                                   pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                   maxLength: 317
-                                  description: Name of the label.
+                                  description: The label key.
                                 operator:
                                   type: string
                                   enum:
@@ -150,7 +150,7 @@ spec:
                                     - NotIn
                                     - Exists
                                     - DoesNotExist
-                                  description: How it is compared.
+                                  description: The operator that relates the key to the values.
                                 values:
                                   type: array
                                   maxItems: 100
@@ -158,7 +158,7 @@ spec:
                                     type: string
                                     pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                     maxLength: 63
-                                  description: What it is compared with.
+                                  description: The values for the operator.
                             description: Additional label requirements.
                         description: 'Selects namespaces: the config''s own if unset, all if empty.'
                       labelSelector:
@@ -184,7 +184,7 @@ spec:
                                   type: string
                                   pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                   maxLength: 317
-                                  description: Name of the label.
+                                  description: The label key.
                                 operator:
                                   type: string
                                   enum:
@@ -192,7 +192,7 @@ spec:
                                     - NotIn
                                     - Exists
                                     - DoesNotExist
-                                  description: How it is compared.
+                                  description: The operator that relates the key to the values.
                                 values:
                                   type: array
                                   maxItems: 100
@@ -200,7 +200,7 @@ spec:
                                     type: string
                                     pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                     maxLength: 63
-                                  description: What it is compared with.
+                                  description: The values for the operator.
                             description: Additional label requirements.
                         description: Selects objects by label; all by default.
                   description: Which objects are sharded; if empty, the workers find their keys themselves.
@@ -212,7 +212,7 @@ spec:
                   default: uid
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: cannot be changed, or keys would have two places for a while; make another ShardConfig
+                      message: cannot be changed, because a key could briefly have two owners; create another ShardConfig
                 processor:
                   type: object
                   properties:
@@ -295,7 +295,7 @@ spec:
                       maxLength: 32
                       description: How often each dead letter gets one more attempt; at least 1s. If unset, it waits for a
                         change or for `highlander shards retry`.
-                  description: What is done with each object.
+                  description: The processor that workers run for each object.
                 workers:
                   type: object
                   properties:
@@ -308,7 +308,7 @@ spec:
                       type: string
                       pattern: ^[^\s]+$
                       maxLength: 1024
-                      description: Their image.
+                      description: The workers' image.
                     command:
                       type: array
                       maxItems: 100

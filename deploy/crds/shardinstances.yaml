@@ -57,7 +57,7 @@ spec:
                   type: integer
                   format: int64
                   minimum: 0
-                  description: Grows with every change of what the shard owns.
+                  description: The fencing token, which increases with every change of the shard's assignment.
                 holder:
                   type: string
                   maxLength: 65536
@@ -73,14 +73,14 @@ spec:
                       format: int64
                       minimum: 0
                       maximum: 4294967295
-                      description: The first position.
+                      description: The range's first position on the hash ring.
                     end:
                       type: integer
                       format: int64
                       minimum: 0
                       maximum: 4294967295
-                      description: The last position.
-                  description: The first of its ranges.
+                      description: The range's last position on the hash ring, inclusive.
+                  description: The first of the shard's hash ranges.
                 hashRanges:
                   type: array
                   maxItems: 8192
@@ -95,14 +95,14 @@ spec:
                         format: int64
                         minimum: 0
                         maximum: 4294967295
-                        description: The first position.
+                        description: The range's first position on the hash ring.
                       end:
                         type: integer
                         format: int64
                         minimum: 0
                         maximum: 4294967295
-                        description: The last position.
-                  description: The positions of the ring whose keys it owns.
+                        description: The range's last position on the hash ring, inclusive.
+                  description: The hash ranges that the shard owns.
                 leaving:
                   type: array
                   maxItems: 1000
@@ -122,7 +122,7 @@ spec:
                         type: integer
                         format: int64
                         minimum: 0
-                        description: Since which epoch they are no longer the shard's own.
+                        description: The shard's first epoch without these ranges.
                       since:
                         type: string
                         maxLength: 65536
@@ -141,14 +141,14 @@ spec:
                               format: int64
                               minimum: 0
                               maximum: 4294967295
-                              description: The first position.
+                              description: The range's first position on the hash ring.
                             end:
                               type: integer
                               format: int64
                               minimum: 0
                               maximum: 4294967295
-                              description: The last position.
-                        description: The positions.
+                              description: The range's last position on the hash ring, inclusive.
+                        description: The hash ranges that are moving.
                   description: Ranges that its worker must release.
                 arriving:
                   type: array
@@ -169,7 +169,7 @@ spec:
                         type: integer
                         format: int64
                         minimum: 0
-                        description: Since which epoch they are expected.
+                        description: The shard's epoch in which the move was announced.
                       hashRanges:
                         type: array
                         maxItems: 8192
@@ -184,14 +184,14 @@ spec:
                               format: int64
                               minimum: 0
                               maximum: 4294967295
-                              description: The first position.
+                              description: The range's first position on the hash ring.
                             end:
                               type: integer
                               format: int64
                               minimum: 0
                               maximum: 4294967295
-                              description: The last position.
-                        description: The positions.
+                              description: The range's last position on the hash ring, inclusive.
+                        description: The hash ranges that are moving.
                   description: Ranges that are moving to this shard.
                 recovering:
                   type: array
@@ -207,13 +207,13 @@ spec:
                         format: int64
                         minimum: 0
                         maximum: 4294967295
-                        description: The first position.
+                        description: The range's first position on the hash ring.
                       end:
                         type: integer
                         format: int64
                         minimum: 0
                         maximum: 4294967295
-                        description: The last position.
+                        description: The range's last position on the hash ring, inclusive.
                   description: Ranges whose earlier worker died. Their tasks are recorded, to find an object that kills workers.
               description: The desired state.
             status:
@@ -247,7 +247,7 @@ spec:
                     pod:
                       type: string
                       maxLength: 65536
-                      description: Its pod.
+                      description: The name of the process's pod.
                     podUid:
                       type: string
                       maxLength: 65536
@@ -277,7 +277,7 @@ spec:
                     pod:
                       type: string
                       maxLength: 65536
-                      description: Its pod.
+                      description: The name of the process's pod.
                     podUid:
                       type: string
                       maxLength: 65536
@@ -307,12 +307,12 @@ spec:
                 lastHeartbeat:
                   type: string
                   maxLength: 65536
-                  description: When it last reported.
+                  description: The time of the worker's last heartbeat.
                 load:
                   type: number
                   minimum: 0
                   maximum: 1
-                  description: Part of its capacity that is in use, 0 to 1.
+                  description: The fraction of the worker's capacity in use, 0 to 1.
                 capacity:
                   type: integer
                   format: int32
@@ -322,12 +322,12 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Keys in the shard's work queue.
+                  description: The number of keys in the shard's work queue.
                 keys:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Keys that the shard owns.
+                  description: The number of keys that the shard owns.
                 assignedResources:
                   type: array
                   maxItems: 20
@@ -356,7 +356,7 @@ spec:
                       key:
                         type: string
                         maxLength: 65536
-                        description: Which key.
+                        description: The object, as kind/namespace/name.
                       attempts:
                         type: integer
                         format: int32
@@ -464,13 +464,13 @@ spec:
                             format: int64
                             minimum: 0
                             maximum: 4294967295
-                            description: The first position.
+                            description: The range's first position on the hash ring.
                           end:
                             type: integer
                             format: int64
                             minimum: 0
                             maximum: 4294967295
-                            description: The last position.
+                            description: The range's last position on the hash ring, inclusive.
                       description: Leaving ranges with a task in flight.
                   description: Set while tasks in flight delay a part of a move.
                 recovered:
@@ -487,13 +487,13 @@ spec:
                         format: int64
                         minimum: 0
                         maximum: 4294967295
-                        description: The first position.
+                        description: The range's first position on the hash ring.
                       end:
                         type: integer
                         format: int64
                         minimum: 0
                         maximum: 4294967295
-                        description: The last position.
+                        description: The range's last position on the hash ring, inclusive.
                   description: The ranges of spec.recovering whose objects have been processed again.
                 retries:
                   type: array
@@ -556,7 +556,7 @@ spec:
         - name: Zone
           type: string
           jsonPath: .status.holder.zone
-          description: Where that is.
+          description: The zone of its worker.
           priority: 1
         - name: Processed
           type: integer

@@ -116,7 +116,7 @@ spec:
                             type: string
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             maxLength: 253
-                            description: Its name.
+                            description: The name of the ConfigMap or Secret.
                           optional:
                             type: boolean
                             description: Whether the pod starts even if it does not exist.
@@ -130,7 +130,7 @@ spec:
                             type: string
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             maxLength: 253
-                            description: Its name.
+                            description: The name of the ConfigMap or Secret.
                           optional:
                             type: boolean
                             description: Whether the pod starts even if it does not exist.
@@ -218,7 +218,7 @@ spec:
                         type: string
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         maxLength: 15
-                        description: Its name.
+                        description: The port's name.
                       containerPort:
                         type: integer
                         format: int32
@@ -248,12 +248,12 @@ spec:
                         type: string
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         maxLength: 63
-                        description: Its name.
+                        description: The sidecar's container name.
                       image:
                         type: string
                         pattern: ^[^\s]+$
                         maxLength: 1024
-                        description: Its image.
+                        description: The sidecar's image.
                       command:
                         type: array
                         maxItems: 1000
@@ -297,7 +297,7 @@ spec:
                             pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                             maxLength: 32
                             description: The memory limit.
-                        description: CPU and memory.
+                        description: The sidecar's CPU and memory requests and limits.
                       volumeMounts:
                         type: array
                         maxItems: 100
@@ -335,12 +335,12 @@ spec:
                             type: integer
                             format: int64
                             minimum: 0
-                            description: User id it runs as.
+                            description: The UID that the container runs as.
                           runAsGroup:
                             type: integer
                             format: int64
                             minimum: 0
-                            description: Group id it runs as.
+                            description: The GID that the container runs as.
                           runAsNonRoot:
                             type: boolean
                             description: Whether the container must run as a user other than root.
@@ -386,9 +386,9 @@ spec:
                                 type: string
                                 maxLength: 65536
                                 minLength: 1
-                                description: The file on the node, for Localhost.
+                                description: The path of the profile on the node, for the type Localhost.
                             description: The seccomp profile.
-                        description: Its security context.
+                        description: The sidecar's security context.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -413,12 +413,12 @@ spec:
                       type: integer
                       format: int64
                       minimum: 0
-                      description: User id it runs as.
+                      description: The UID that the container runs as.
                     runAsGroup:
                       type: integer
                       format: int64
                       minimum: 0
-                      description: Group id it runs as.
+                      description: The GID that the container runs as.
                     runAsNonRoot:
                       type: boolean
                       description: Whether the container must run as a user other than root.
@@ -464,7 +464,7 @@ spec:
                           type: string
                           maxLength: 65536
                           minLength: 1
-                          description: The file on the node, for Localhost.
+                          description: The path of the profile on the node, for the type Localhost.
                       description: The seccomp profile.
                   description: The main container's security context.
                 serviceAccountName:
@@ -484,7 +484,7 @@ spec:
                         type: string
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                         maxLength: 253
-                        description: Its name.
+                        description: The Secret's name.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -505,7 +505,7 @@ spec:
                         enum:
                           - Equal
                           - Exists
-                        description: Whether the taint's value counts (Equal) or not (Exists).
+                        description: Equal matches the taint's value; Exists matches any value.
                       value:
                         type: string
                         pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
@@ -554,7 +554,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -564,14 +564,14 @@ spec:
                                             - DoesNotExist
                                             - Gt
                                             - Lt
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
                                           items:
                                             type: string
                                             maxLength: 65536
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Requirements on the node's labels.
                                   matchFields:
                                     type: array
@@ -586,7 +586,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -596,16 +596,16 @@ spec:
                                             - DoesNotExist
                                             - Gt
                                             - Lt
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
                                           items:
                                             type: string
                                             maxLength: 65536
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Requirements on the node's fields (metadata.name).
-                              description: Terms of which one must hold.
+                              description: Node selector terms, of which at least one must match.
                           description: Required node selector terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
@@ -621,7 +621,7 @@ spec:
                                 format: int32
                                 minimum: 1
                                 maximum: 100
-                                description: How much they are preferred.
+                                description: The weight of this preference.
                               preference:
                                 type: object
                                 properties:
@@ -638,7 +638,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -648,14 +648,14 @@ spec:
                                             - DoesNotExist
                                             - Gt
                                             - Lt
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
                                           items:
                                             type: string
                                             maxLength: 65536
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Requirements on the node's labels.
                                   matchFields:
                                     type: array
@@ -670,7 +670,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -680,18 +680,18 @@ spec:
                                             - DoesNotExist
                                             - Gt
                                             - Lt
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
                                           items:
                                             type: string
                                             maxLength: 65536
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Requirements on the node's fields (metadata.name).
-                                description: Which nodes.
+                                description: The node selector term that preferred nodes match.
                           description: Preferred node selector terms.
-                      description: Which nodes it runs on.
+                      description: 'Node affinity: the nodes on which the pods may or should run.'
                     podAffinity:
                       type: object
                       properties:
@@ -726,7 +726,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -734,7 +734,7 @@ spec:
                                             - NotIn
                                             - Exists
                                             - DoesNotExist
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
@@ -742,9 +742,9 @@ spec:
                                             type: string
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Additional label requirements.
-                                description: Which pods; none by default.
+                                description: Selects the pods by label; none by default.
                               topologyKey:
                                 type: string
                                 pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
@@ -781,7 +781,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -789,7 +789,7 @@ spec:
                                             - NotIn
                                             - Exists
                                             - DoesNotExist
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
@@ -797,9 +797,9 @@ spec:
                                             type: string
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Additional label requirements.
-                                description: Namespaces of the pods, by their labels.
+                                description: Selects the pods' namespaces by label.
                           description: Required pod affinity terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
@@ -815,7 +815,7 @@ spec:
                                 format: int32
                                 minimum: 1
                                 maximum: 100
-                                description: How much it is preferred.
+                                description: The weight of this preference.
                               podAffinityTerm:
                                 type: object
                                 required:
@@ -844,7 +844,7 @@ spec:
                                               type: string
                                               pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                               maxLength: 317
-                                              description: Name of the label.
+                                              description: The label key.
                                             operator:
                                               type: string
                                               enum:
@@ -852,7 +852,7 @@ spec:
                                                 - NotIn
                                                 - Exists
                                                 - DoesNotExist
-                                              description: How it is compared.
+                                              description: The operator that relates the key to the values.
                                             values:
                                               type: array
                                               maxItems: 100
@@ -860,9 +860,9 @@ spec:
                                                 type: string
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
-                                              description: What it is compared with.
+                                              description: The values for the operator.
                                         description: Additional label requirements.
-                                    description: Which pods; none by default.
+                                    description: Selects the pods by label; none by default.
                                   topologyKey:
                                     type: string
                                     pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
@@ -899,7 +899,7 @@ spec:
                                               type: string
                                               pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                               maxLength: 317
-                                              description: Name of the label.
+                                              description: The label key.
                                             operator:
                                               type: string
                                               enum:
@@ -907,7 +907,7 @@ spec:
                                                 - NotIn
                                                 - Exists
                                                 - DoesNotExist
-                                              description: How it is compared.
+                                              description: The operator that relates the key to the values.
                                             values:
                                               type: array
                                               maxItems: 100
@@ -915,12 +915,12 @@ spec:
                                                 type: string
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
-                                              description: What it is compared with.
+                                              description: The values for the operator.
                                         description: Additional label requirements.
-                                    description: Namespaces of the pods, by their labels.
-                                description: Which pods.
+                                    description: Selects the pods' namespaces by label.
+                                description: The pod affinity term to which the weight applies.
                           description: Preferred pod affinity terms.
-                      description: Which pods it runs beside.
+                      description: 'Pod affinity: the pods to be co-located with.'
                     podAntiAffinity:
                       type: object
                       properties:
@@ -955,7 +955,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -963,7 +963,7 @@ spec:
                                             - NotIn
                                             - Exists
                                             - DoesNotExist
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
@@ -971,9 +971,9 @@ spec:
                                             type: string
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Additional label requirements.
-                                description: Which pods; none by default.
+                                description: Selects the pods by label; none by default.
                               topologyKey:
                                 type: string
                                 pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
@@ -1010,7 +1010,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -1018,7 +1018,7 @@ spec:
                                             - NotIn
                                             - Exists
                                             - DoesNotExist
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
@@ -1026,9 +1026,9 @@ spec:
                                             type: string
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Additional label requirements.
-                                description: Namespaces of the pods, by their labels.
+                                description: Selects the pods' namespaces by label.
                           description: Required pod affinity terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
@@ -1044,7 +1044,7 @@ spec:
                                 format: int32
                                 minimum: 1
                                 maximum: 100
-                                description: How much it is preferred.
+                                description: The weight of this preference.
                               podAffinityTerm:
                                 type: object
                                 required:
@@ -1073,7 +1073,7 @@ spec:
                                               type: string
                                               pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                               maxLength: 317
-                                              description: Name of the label.
+                                              description: The label key.
                                             operator:
                                               type: string
                                               enum:
@@ -1081,7 +1081,7 @@ spec:
                                                 - NotIn
                                                 - Exists
                                                 - DoesNotExist
-                                              description: How it is compared.
+                                              description: The operator that relates the key to the values.
                                             values:
                                               type: array
                                               maxItems: 100
@@ -1089,9 +1089,9 @@ spec:
                                                 type: string
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
-                                              description: What it is compared with.
+                                              description: The values for the operator.
                                         description: Additional label requirements.
-                                    description: Which pods; none by default.
+                                    description: Selects the pods by label; none by default.
                                   topologyKey:
                                     type: string
                                     pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
@@ -1128,7 +1128,7 @@ spec:
                                               type: string
                                               pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                               maxLength: 317
-                                              description: Name of the label.
+                                              description: The label key.
                                             operator:
                                               type: string
                                               enum:
@@ -1136,7 +1136,7 @@ spec:
                                                 - NotIn
                                                 - Exists
                                                 - DoesNotExist
-                                              description: How it is compared.
+                                              description: The operator that relates the key to the values.
                                             values:
                                               type: array
                                               maxItems: 100
@@ -1144,12 +1144,12 @@ spec:
                                                 type: string
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
-                                              description: What it is compared with.
+                                              description: The values for the operator.
                                         description: Additional label requirements.
-                                    description: Namespaces of the pods, by their labels.
-                                description: Which pods.
+                                    description: Selects the pods' namespaces by label.
+                                description: The pod affinity term to which the weight applies.
                           description: Preferred pod affinity terms.
-                      description: Which pods it does not run beside.
+                      description: 'Pod anti-affinity: the pods not to be co-located with.'
                   description: Node affinity, pod affinity and pod anti-affinity.
                 suspend:
                   type: boolean
@@ -3537,14 +3537,14 @@ spec:
                       type: string
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
                       maxLength: 32
-                      description: How soon another pod takes over from a lost node.
+                      description: The lease duration, which determines how soon another pod takes over from a lost node.
                       default: 15s
                     standbys:
                       type: integer
                       format: int32
                       minimum: 0
                       maximum: 8
-                      description: Pods of a process or service that wait to take over.
+                      description: The number of standby pods that wait to take over a process or service.
                       default: 0
                     outageTolerance:
                       type: string
@@ -3622,10 +3622,10 @@ spec:
               properties:
                 active:
                   type: boolean
-                  description: Whether it runs.
+                  description: Whether the workload is running.
                 healthy:
                   type: boolean
-                  description: Whether it is in its desired state and ready.
+                  description: Whether the workload is in its desired state and ready.
                 phase:
                   type: string
                   enum:
@@ -3717,7 +3717,7 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Pods of a service or persistent set.
+                  description: The number of pods of a service or persistent set.
                 readyReplicas:
                   type: integer
                   format: int32
@@ -3731,7 +3731,7 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Runs of a cron job that have not ended.
+                  description: The number of a cron job's active runs.
                 lastScheduleTime:
                   type: string
                   maxLength: 65536
@@ -3756,7 +3756,7 @@ spec:
                     lastFailoverTime:
                       type: string
                       maxLength: 65536
-                      description: When the lease last changed hands.
+                      description: When the lease's holder last changed.
                     lastFailoverCause:
                       type: string
                       maxLength: 65536
@@ -3826,7 +3826,7 @@ spec:
                       type: integer
                       format: int64
                       minimum: 0
-                      description: The same in milliseconds.
+                      description: The last failover's outage in milliseconds.
                   description: 'For a guarded workload: the state of its lease.'
               description: The observed state.
               default:
@@ -3837,7 +3837,7 @@ spec:
         - name: Active
           type: boolean
           jsonPath: .status.active
-          description: Whether it runs.
+          description: Whether the workload is running.
         - name: Healthy
           type: boolean
           jsonPath: .status.healthy
@@ -3864,7 +3864,7 @@ spec:
         - name: Image
           type: string
           jsonPath: .spec.image
-          description: What it runs.
+          description: The image of the main container.
           priority: 1
         - name: Error
           type: string

@@ -176,12 +176,12 @@ spec:
                       message:
                         type: string
                         maxLength: 65536
-                        description: The same in a sentence.
+                        description: Why it ended, as a human-readable message.
                   description: Who ran the workload, oldest first. Only in a record whose name begins with timeline.
                 timelineSince:
                   type: string
                   maxLength: 65536
-                  description: From when on the timeline leaves nothing out.
+                  description: The time since which the timeline is complete.
                 backlog:
                   type: object
                   properties:
@@ -212,7 +212,7 @@ spec:
                             description: Its time zone.
                           catchUp:
                             type: boolean
-                            description: Whether they are owed by catchUpPolicy, not by a backfill.
+                            description: Whether these times come from catchUpPolicy rather than from a backfill.
                       description: The times that have not started.
                     started:
                       type: array
@@ -230,7 +230,7 @@ spec:
                           expression:
                             type: string
                             maxLength: 65536
-                            description: The schedule that the time is of.
+                            description: The schedule to which the time belongs.
                           timeZone:
                             type: string
                             maxLength: 65536
@@ -356,7 +356,7 @@ spec:
                             container:
                               type: string
                               maxLength: 65536
-                              description: The main container, or the init container beyond which it did not get.
+                              description: The main container, or the init container in which the attempt ended.
                             startedAt:
                               type: string
                               maxLength: 65536

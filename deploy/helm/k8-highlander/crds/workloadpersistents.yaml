@@ -118,7 +118,7 @@ spec:
                             type: string
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             maxLength: 253
-                            description: Its name.
+                            description: The name of the ConfigMap or Secret.
                           optional:
                             type: boolean
                             description: Whether the pod starts even if it does not exist.
@@ -132,7 +132,7 @@ spec:
                             type: string
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             maxLength: 253
-                            description: Its name.
+                            description: The name of the ConfigMap or Secret.
                           optional:
                             type: boolean
                             description: Whether the pod starts even if it does not exist.
@@ -220,7 +220,7 @@ spec:
                         type: string
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         maxLength: 15
-                        description: Its name.
+                        description: The port's name.
                       containerPort:
                         type: integer
                         format: int32
@@ -250,12 +250,12 @@ spec:
                         type: string
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         maxLength: 63
-                        description: Its name.
+                        description: The sidecar's container name.
                       image:
                         type: string
                         pattern: ^[^\s]+$
                         maxLength: 1024
-                        description: Its image.
+                        description: The sidecar's image.
                       command:
                         type: array
                         maxItems: 1000
@@ -299,7 +299,7 @@ spec:
                             pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                             maxLength: 32
                             description: The memory limit.
-                        description: CPU and memory.
+                        description: The sidecar's CPU and memory requests and limits.
                       volumeMounts:
                         type: array
                         maxItems: 100
@@ -337,12 +337,12 @@ spec:
                             type: integer
                             format: int64
                             minimum: 0
-                            description: User id it runs as.
+                            description: The UID that the container runs as.
                           runAsGroup:
                             type: integer
                             format: int64
                             minimum: 0
-                            description: Group id it runs as.
+                            description: The GID that the container runs as.
                           runAsNonRoot:
                             type: boolean
                             description: Whether the container must run as a user other than root.
@@ -388,9 +388,9 @@ spec:
                                 type: string
                                 maxLength: 65536
                                 minLength: 1
-                                description: The file on the node, for Localhost.
+                                description: The path of the profile on the node, for the type Localhost.
                             description: The seccomp profile.
-                        description: Its security context.
+                        description: The sidecar's security context.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -415,12 +415,12 @@ spec:
                       type: integer
                       format: int64
                       minimum: 0
-                      description: User id it runs as.
+                      description: The UID that the container runs as.
                     runAsGroup:
                       type: integer
                       format: int64
                       minimum: 0
-                      description: Group id it runs as.
+                      description: The GID that the container runs as.
                     runAsNonRoot:
                       type: boolean
                       description: Whether the container must run as a user other than root.
@@ -466,7 +466,7 @@ spec:
                           type: string
                           maxLength: 65536
                           minLength: 1
-                          description: The file on the node, for Localhost.
+                          description: The path of the profile on the node, for the type Localhost.
                       description: The seccomp profile.
                   description: The main container's security context.
                 serviceAccountName:
@@ -486,7 +486,7 @@ spec:
                         type: string
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                         maxLength: 253
-                        description: Its name.
+                        description: The Secret's name.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -507,7 +507,7 @@ spec:
                         enum:
                           - Equal
                           - Exists
-                        description: Whether the taint's value counts (Equal) or not (Exists).
+                        description: Equal matches the taint's value; Exists matches any value.
                       value:
                         type: string
                         pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
@@ -556,7 +556,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -566,14 +566,14 @@ spec:
                                             - DoesNotExist
                                             - Gt
                                             - Lt
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
                                           items:
                                             type: string
                                             maxLength: 65536
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Requirements on the node's labels.
                                   matchFields:
                                     type: array
@@ -588,7 +588,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -598,16 +598,16 @@ spec:
                                             - DoesNotExist
                                             - Gt
                                             - Lt
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
                                           items:
                                             type: string
                                             maxLength: 65536
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Requirements on the node's fields (metadata.name).
-                              description: Terms of which one must hold.
+                              description: Node selector terms, of which at least one must match.
                           description: Required node selector terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
@@ -623,7 +623,7 @@ spec:
                                 format: int32
                                 minimum: 1
                                 maximum: 100
-                                description: How much they are preferred.
+                                description: The weight of this preference.
                               preference:
                                 type: object
                                 properties:
@@ -640,7 +640,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -650,14 +650,14 @@ spec:
                                             - DoesNotExist
                                             - Gt
                                             - Lt
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
                                           items:
                                             type: string
                                             maxLength: 65536
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Requirements on the node's labels.
                                   matchFields:
                                     type: array
@@ -672,7 +672,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -682,18 +682,18 @@ spec:
                                             - DoesNotExist
                                             - Gt
                                             - Lt
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
                                           items:
                                             type: string
                                             maxLength: 65536
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Requirements on the node's fields (metadata.name).
-                                description: Which nodes.
+                                description: The node selector term that preferred nodes match.
                           description: Preferred node selector terms.
-                      description: Which nodes it runs on.
+                      description: 'Node affinity: the nodes on which the pods may or should run.'
                     podAffinity:
                       type: object
                       properties:
@@ -728,7 +728,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -736,7 +736,7 @@ spec:
                                             - NotIn
                                             - Exists
                                             - DoesNotExist
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
@@ -744,9 +744,9 @@ spec:
                                             type: string
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Additional label requirements.
-                                description: Which pods; none by default.
+                                description: Selects the pods by label; none by default.
                               topologyKey:
                                 type: string
                                 pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
@@ -783,7 +783,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -791,7 +791,7 @@ spec:
                                             - NotIn
                                             - Exists
                                             - DoesNotExist
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
@@ -799,9 +799,9 @@ spec:
                                             type: string
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Additional label requirements.
-                                description: Namespaces of the pods, by their labels.
+                                description: Selects the pods' namespaces by label.
                           description: Required pod affinity terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
@@ -817,7 +817,7 @@ spec:
                                 format: int32
                                 minimum: 1
                                 maximum: 100
-                                description: How much it is preferred.
+                                description: The weight of this preference.
                               podAffinityTerm:
                                 type: object
                                 required:
@@ -846,7 +846,7 @@ spec:
                                               type: string
                                               pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                               maxLength: 317
-                                              description: Name of the label.
+                                              description: The label key.
                                             operator:
                                               type: string
                                               enum:
@@ -854,7 +854,7 @@ spec:
                                                 - NotIn
                                                 - Exists
                                                 - DoesNotExist
-                                              description: How it is compared.
+                                              description: The operator that relates the key to the values.
                                             values:
                                               type: array
                                               maxItems: 100
@@ -862,9 +862,9 @@ spec:
                                                 type: string
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
-                                              description: What it is compared with.
+                                              description: The values for the operator.
                                         description: Additional label requirements.
-                                    description: Which pods; none by default.
+                                    description: Selects the pods by label; none by default.
                                   topologyKey:
                                     type: string
                                     pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
@@ -901,7 +901,7 @@ spec:
                                               type: string
                                               pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                               maxLength: 317
-                                              description: Name of the label.
+                                              description: The label key.
                                             operator:
                                               type: string
                                               enum:
@@ -909,7 +909,7 @@ spec:
                                                 - NotIn
                                                 - Exists
                                                 - DoesNotExist
-                                              description: How it is compared.
+                                              description: The operator that relates the key to the values.
                                             values:
                                               type: array
                                               maxItems: 100
@@ -917,12 +917,12 @@ spec:
                                                 type: string
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
-                                              description: What it is compared with.
+                                              description: The values for the operator.
                                         description: Additional label requirements.
-                                    description: Namespaces of the pods, by their labels.
-                                description: Which pods.
+                                    description: Selects the pods' namespaces by label.
+                                description: The pod affinity term to which the weight applies.
                           description: Preferred pod affinity terms.
-                      description: Which pods it runs beside.
+                      description: 'Pod affinity: the pods to be co-located with.'
                     podAntiAffinity:
                       type: object
                       properties:
@@ -957,7 +957,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -965,7 +965,7 @@ spec:
                                             - NotIn
                                             - Exists
                                             - DoesNotExist
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
@@ -973,9 +973,9 @@ spec:
                                             type: string
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Additional label requirements.
-                                description: Which pods; none by default.
+                                description: Selects the pods by label; none by default.
                               topologyKey:
                                 type: string
                                 pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
@@ -1012,7 +1012,7 @@ spec:
                                           type: string
                                           pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                           maxLength: 317
-                                          description: Name of the label.
+                                          description: The label key.
                                         operator:
                                           type: string
                                           enum:
@@ -1020,7 +1020,7 @@ spec:
                                             - NotIn
                                             - Exists
                                             - DoesNotExist
-                                          description: How it is compared.
+                                          description: The operator that relates the key to the values.
                                         values:
                                           type: array
                                           maxItems: 100
@@ -1028,9 +1028,9 @@ spec:
                                             type: string
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
-                                          description: What it is compared with.
+                                          description: The values for the operator.
                                     description: Additional label requirements.
-                                description: Namespaces of the pods, by their labels.
+                                description: Selects the pods' namespaces by label.
                           description: Required pod affinity terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
@@ -1046,7 +1046,7 @@ spec:
                                 format: int32
                                 minimum: 1
                                 maximum: 100
-                                description: How much it is preferred.
+                                description: The weight of this preference.
                               podAffinityTerm:
                                 type: object
                                 required:
@@ -1075,7 +1075,7 @@ spec:
                                               type: string
                                               pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                               maxLength: 317
-                                              description: Name of the label.
+                                              description: The label key.
                                             operator:
                                               type: string
                                               enum:
@@ -1083,7 +1083,7 @@ spec:
                                                 - NotIn
                                                 - Exists
                                                 - DoesNotExist
-                                              description: How it is compared.
+                                              description: The operator that relates the key to the values.
                                             values:
                                               type: array
                                               maxItems: 100
@@ -1091,9 +1091,9 @@ spec:
                                                 type: string
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
-                                              description: What it is compared with.
+                                              description: The values for the operator.
                                         description: Additional label requirements.
-                                    description: Which pods; none by default.
+                                    description: Selects the pods by label; none by default.
                                   topologyKey:
                                     type: string
                                     pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
@@ -1130,7 +1130,7 @@ spec:
                                               type: string
                                               pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                               maxLength: 317
-                                              description: Name of the label.
+                                              description: The label key.
                                             operator:
                                               type: string
                                               enum:
@@ -1138,7 +1138,7 @@ spec:
                                                 - NotIn
                                                 - Exists
                                                 - DoesNotExist
-                                              description: How it is compared.
+                                              description: The operator that relates the key to the values.
                                             values:
                                               type: array
                                               maxItems: 100
@@ -1146,12 +1146,12 @@ spec:
                                                 type: string
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
-                                              description: What it is compared with.
+                                              description: The values for the operator.
                                         description: Additional label requirements.
-                                    description: Namespaces of the pods, by their labels.
-                                description: Which pods.
+                                    description: Selects the pods' namespaces by label.
+                                description: The pod affinity term to which the weight applies.
                           description: Preferred pod affinity terms.
-                      description: Which pods it does not run beside.
+                      description: 'Pod anti-affinity: the pods not to be co-located with.'
                   description: Node affinity, pod affinity and pod anti-affinity.
                 suspend:
                   type: boolean
@@ -3539,14 +3539,14 @@ spec:
                       type: string
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
                       maxLength: 32
-                      description: How soon another pod takes over from a lost node.
+                      description: The lease duration, which determines how soon another pod takes over from a lost node.
                       default: 15s
                     standbys:
                       type: integer
                       format: int32
                       minimum: 0
                       maximum: 8
-                      description: Pods of a process or service that wait to take over.
+                      description: The number of standby pods that wait to take over a process or service.
                       default: 0
                     outageTolerance:
                       type: string
@@ -3645,7 +3645,7 @@ spec:
                         type: string
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         maxLength: 63
-                        description: Its name.
+                        description: The volume's name.
                       mountPath:
                         type: string
                         pattern: ^/[^:\x00]*$
@@ -3660,7 +3660,7 @@ spec:
                         type: string
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                         maxLength: 32
-                        description: Its size, such as 10Gi.
+                        description: The volume's size, such as 10Gi.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -3671,10 +3671,10 @@ spec:
               properties:
                 active:
                   type: boolean
-                  description: Whether it runs.
+                  description: Whether the workload is running.
                 healthy:
                   type: boolean
-                  description: Whether it is in its desired state and ready.
+                  description: Whether the workload is in its desired state and ready.
                 phase:
                   type: string
                   enum:
@@ -3766,7 +3766,7 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Pods of a service or persistent set.
+                  description: The number of pods of a service or persistent set.
                 readyReplicas:
                   type: integer
                   format: int32
@@ -3780,7 +3780,7 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Runs of a cron job that have not ended.
+                  description: The number of a cron job's active runs.
                 lastScheduleTime:
                   type: string
                   maxLength: 65536
@@ -3805,7 +3805,7 @@ spec:
                     lastFailoverTime:
                       type: string
                       maxLength: 65536
-                      description: When the lease last changed hands.
+                      description: When the lease's holder last changed.
                     lastFailoverCause:
                       type: string
                       maxLength: 65536
@@ -3875,7 +3875,7 @@ spec:
                       type: integer
                       format: int64
                       minimum: 0
-                      description: The same in milliseconds.
+                      description: The last failover's outage in milliseconds.
                   description: 'For a guarded workload: the state of its lease.'
               description: The observed state.
               default:
@@ -3890,7 +3890,7 @@ spec:
         - name: Active
           type: boolean
           jsonPath: .status.active
-          description: Whether it runs.
+          description: Whether the workload is running.
         - name: Healthy
           type: boolean
           jsonPath: .status.healthy
@@ -3912,12 +3912,12 @@ spec:
         - name: Ready
           type: integer
           jsonPath: .status.readyReplicas
-          description: How many are ready.
+          description: The number of ready pods.
           priority: 1
         - name: Image
           type: string
           jsonPath: .spec.image
-          description: What it runs.
+          description: The image of the main container.
           priority: 1
         - name: Error
           type: string
