@@ -152,8 +152,7 @@ public final class ApiCommand implements Callable<Integer> {
                         option + " does not apply to --scenario, which starts its own cluster; remove one of them");
             }
         }
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-api-", "the cluster's log is", context -> {
+        return new ReportedRun(spec, out).call("highlander-bench-api-", context -> {
             if (recordings != null) {
                 Files.createDirectories(recordings);
             }

@@ -31,6 +31,11 @@ record Arguments(CommandSpec command) {
         return number;
     }
 
+    /** Returns an option from 1 to {@code most}, or the default if it was not given. */
+    int count(String option, @Nullable Integer given, int byDefault, int most) {
+        return within(option, given == null ? byDefault : given, 1, most);
+    }
+
     /**
      * Converts a lease TTL given in seconds.
      *

@@ -4,7 +4,6 @@ import dev.highlander.bench.cluster.ClusterOptions;
 import dev.highlander.bench.cluster.ClusterReport;
 import dev.highlander.bench.cluster.ClusterRun;
 import dev.highlander.bench.cluster.GrowthRun;
-import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.server.JvmFlags;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,20 +85,13 @@ public final class ClusterCommand implements Callable<Integer> {
         }
         ClusterOptions options = new ClusterOptions(number("--nodes", nodes, 1000, 1), number("--pods", pods, 5000, 1),
                 number("--replicas", replicas, 1000, 0), number("--total", total, 10_000, 1), flags());
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "the cluster's log is", context -> {
+        return new ReportedRun(spec, out).call("highlander-bench-cluster-", context -> {
             if (recordings != null) {
                 Files.createDirectories(recordings);
             }
             ClusterRun run = new ClusterRun(options, context.folder(), context.time(), InstantSource.system(),
                     context.progress());
-            context.soFar().accept(() -> report(run.report()));
-            try {
-                return new ReportedRun.Outcome(report(run.run()), 0);
-            } catch (LoadException e) {
-                context.progress().accept("highlander: " + e.getMessage());
-                return new ReportedRun.Outcome(report(run.report()), 1);
-            }
+            return context.measure(run::run, () -> report(run.report()));
         });
     }
 
@@ -114,24 +106,18 @@ public final class ClusterCommand implements Callable<Integer> {
         if (!Files.isDirectory(Path.of("/proc/self/task"))) {
             throw arguments.usageError("--growth needs Linux, where it reads the CPU time of threads");
         }
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "the clusters' logs are", context -> {
+        return new ReportedRun(spec, out).call("highlander-bench-cluster-", context -> {
             if (recordings != null) {
                 Files.createDirectories(recordings);
             }
             GrowthRun run = new GrowthRun(sizes, flags(), context.folder(), context.time(), InstantSource.system(),
                     context.progress());
-            context.soFar().accept(() -> report(run.report().figures()));
-            try {
+            return context.measure(() -> {
                 run.run();
-            } catch (LoadException e) {
-                context.progress().accept("highlander: " + e.getMessage());
-                return new ReportedRun.Outcome(report(run.report().figures()), 1);
-            }
-            if (svg != null) {
-                Files.writeString(svg, run.report().svg());
-            }
-            return new ReportedRun.Outcome(report(run.report().figures()), 0);
+                if (svg != null) {
+                    Files.writeString(svg, run.report().svg());
+                }
+            }, () -> report(run.report().figures()));
         });
     }
 

@@ -103,8 +103,7 @@ public final class ElectionCommand implements Callable<Integer> {
         SpeedOptions options = options(arguments);
         List<SpeedStore> chosen = stores(arguments);
         Path libraries = peers.find(arguments);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-election-", "the logs are", context -> {
+        return new ReportedRun(spec, out).call("highlander-bench-election-", context -> {
             SpeedRun run = new SpeedRun(options, libraries, context.folder(), context.time(), InstantSource.system(),
                     context.progress());
             context.soFar().accept(() -> report(run.report()));
@@ -122,16 +121,11 @@ public final class ElectionCommand implements Callable<Integer> {
         held.forEach(count -> arguments.within("--ownerships", count, 1, MOST_OWNERSHIPS));
         return new SpeedOptions(
                 arguments.choices("--parts", parts, List.of(Part.values()), Part::id),
-                number(arguments, "--operations", operations, 500, 100, MOST_OPERATIONS),
-                number(arguments, "--hand-overs", handOvers, 60, 5, MOST),
-                number(arguments, "--runs", runs, 9, 2, MOST), held,
-                number(arguments, "--rounds", rounds, 3, 1, 100), arguments.timeToLive("--ttl", ttl),
+                arguments.count("--operations", operations, quick ? 100 : 500, MOST_OPERATIONS),
+                arguments.count("--hand-overs", handOvers, quick ? 5 : 60, MOST),
+                arguments.count("--runs", runs, quick ? 2 : 9, MOST), held,
+                arguments.count("--rounds", rounds, quick ? 1 : 3, 100), arguments.timeToLive("--ttl", ttl),
                 arguments.timeToLive("--held-ttl", heldTtl), seed);
-    }
-
-    private int number(Arguments arguments, String option, @Nullable Integer given, int usual, int whenQuick,
-            int most) {
-        return arguments.within(option, given != null ? given : quick ? whenQuick : usual, 1, most);
     }
 
     private List<SpeedStore> stores(Arguments arguments) {

@@ -85,8 +85,7 @@ public final class FailoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         FailoverOptions options = options();
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-failover-", "the heartbeats and logs are", context -> {
+        return new ReportedRun(spec, out).call("highlander-bench-failover-", context -> {
             FailoverRun run = new FailoverRun(options, context.folder(), context.time(), context.progress());
             context.soFar().accept(() -> report(run.report()));
             try {

@@ -35,7 +35,6 @@ import picocli.CommandLine.Spec;
                 "Exit code 0 if every guarantee held, 1 if one was violated (a double effect, a repeated epoch, no takeover),",
                 "2 for a usage error, 3 if every guarantee held but not all could be run."})
 public final class FaultsCommand implements Callable<Integer> {
-    private static final int INCOMPLETE = 3;
     private static final int MOST_RUNS = 10_000;
 
     @Option(names = "--store", paramLabel = "STORE", split = ",", description = "The stores: redis, postgres, kubernetes, sessions (Kubernetes Leases renewed as one). Default: all.")
@@ -74,15 +73,13 @@ public final class FaultsCommand implements Callable<Integer> {
         Arguments arguments = new Arguments(spec);
         FaultOptions options = options(arguments);
         List<StoreUnderTest> chosen = stores(arguments);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-faults-", "the logs are",
-                context -> {
-                    FaultReport report = new FaultSuite(options, context.folder(), context.time(), InstantSource.system(),
-                            context.progress()).run(chosen);
-                    return new ReportedRun.Outcome(
-                            new ReportedRun.Report(FaultReportTable.of(report), () -> FaultReportJson.of(report)),
-                            !report.isClean() ? 1 : report.isComplete() ? 0 : INCOMPLETE);
-                });
+        return new ReportedRun(spec, out).call("highlander-bench-faults-", context -> {
+            FaultReport report = new FaultSuite(options, context.folder(), context.time(), InstantSource.system(),
+                    context.progress()).run(chosen);
+            return ReportedRun.Outcome.ofSuite(
+                    new ReportedRun.Report(FaultReportTable.of(report), () -> FaultReportJson.of(report)),
+                    report.isClean(), report.isComplete());
+        });
     }
 
     private FaultOptions options(Arguments arguments) {

@@ -1,6 +1,5 @@
 package dev.highlander.bench;
 
-import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.operators.Arrangement;
 import dev.highlander.bench.operators.OperatorsOptions;
 import dev.highlander.bench.operators.OperatorsReport;
@@ -58,19 +57,12 @@ public final class OperatorsCommand implements Callable<Integer> {
         arguments.within("--span", span, SHORTEST_SPAN, MOST);
         arguments.within("--objects", objects, 1, MOST);
         arguments.within("--rate", rate, 1, MOST);
-        out.check(spec);
         OperatorsOptions options = new OperatorsOptions(arrangements, Duration.ofSeconds(span), objects, rate,
                 JvmFlags.inherited(true));
-        return new ReportedRun(spec, out).call("highlander-bench-operators-", "the logs are", context -> {
+        return new ReportedRun(spec, out).call("highlander-bench-operators-", context -> {
             OperatorsRun run = new OperatorsRun(options, context.folder(), context.time(), InstantSource.system(),
                     context.progress());
-            context.soFar().accept(() -> report(run.report()));
-            try {
-                return new ReportedRun.Outcome(report(run.run()), 0);
-            } catch (LoadException e) {
-                context.progress().accept("highlander: " + e.getMessage());
-                return new ReportedRun.Outcome(report(run.report()), 1);
-            }
+            return context.measure(run::run, () -> report(run.report()));
         });
     }
 

@@ -84,8 +84,7 @@ public final class RaftCommand implements Callable<Integer> {
         Arguments arguments = new Arguments(spec);
         RaftBenchOptions options = options(arguments);
         Path libraries = peers.find(arguments);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-raft-logs-", "the logs are", context -> {
+        return new ReportedRun(spec, out).call("highlander-bench-raft-logs-", context -> {
             RaftRun run = new RaftRun(options, libraries, context.folder(), context.time(), InstantSource.system(),
                     context.progress());
             context.soFar().accept(() -> report(run.report()));
@@ -103,15 +102,10 @@ public final class RaftCommand implements Callable<Integer> {
         arguments.within("--value-bytes", valueBytes, 1, LONGEST_VALUE);
         return new RaftBenchOptions(
                 arguments.choices("--phases", phases, List.of(RaftPhase.values()), RaftPhase::id),
-                number(arguments, "--runs", runs, 20, 3, MOST),
-                number(arguments, "--transfers", transfers, 20, 5, MOST),
-                Duration.ofSeconds(number(arguments, "--idle", idle, 20, 10, LONGEST_SECONDS)),
-                Duration.ofSeconds(number(arguments, "--writing", writing, 5, 1, LONGEST_SECONDS)), clients, valueBytes,
+                arguments.count("--runs", runs, quick ? 3 : 20, MOST),
+                arguments.count("--transfers", transfers, quick ? 5 : 20, MOST),
+                Duration.ofSeconds(arguments.count("--idle", idle, quick ? 10 : 20, LONGEST_SECONDS)),
+                Duration.ofSeconds(arguments.count("--writing", writing, quick ? 1 : 5, LONGEST_SECONDS)), clients, valueBytes,
                 seed);
-    }
-
-    private int number(Arguments arguments, String option, @Nullable Integer given, int usual, int whenQuick,
-            int most) {
-        return arguments.within(option, given != null ? given : quick ? whenQuick : usual, 1, most);
     }
 }

@@ -44,7 +44,6 @@ import picocli.CommandLine.Spec;
                 "Exit code 0 if every guarantee held, 1 if one was violated, 2 for a usage error, 3 if every guarantee",
                 "held but not everything could be run."})
 public final class RaftFaultsCommand implements Callable<Integer> {
-    private static final int INCOMPLETE = 3;
     private static final int MOST_RUNS = 10_000;
 
     @Option(names = "--faults", paramLabel = "FAULT", split = ",", description = "Which faults: kill-leader, pause-leader, kill-follower, cut-leader, cut-leader-out, cut-leader-in, minority, majority, slow-disk, rolling, crash-all, crash-all-memory, transfer, scale, foreign, wall-clock, drift, full-disk, failing-write, torn-tail. Default: all.")
@@ -81,16 +80,14 @@ public final class RaftFaultsCommand implements Callable<Integer> {
             return check(check, arguments);
         }
         RaftFaultOptions options = options(arguments);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-raft-faults-", "the histories and logs are",
-                context -> {
-                    RaftFaultReport report = new RaftFaultSuite(options, context.folder(), context.time(),
-                            InstantSource.system(), context.progress()).run();
-                    return new ReportedRun.Outcome(
-                            new ReportedRun.Report(RaftFaultReportTable.of(report),
-                                    () -> RaftFaultReportJson.of(report)),
-                            !report.isClean() ? 1 : report.isComplete() ? 0 : INCOMPLETE);
-                });
+        return new ReportedRun(spec, out).call("highlander-bench-raft-faults-", context -> {
+            RaftFaultReport report = new RaftFaultSuite(options, context.folder(), context.time(),
+                    InstantSource.system(), context.progress()).run();
+            return ReportedRun.Outcome.ofSuite(
+                    new ReportedRun.Report(RaftFaultReportTable.of(report),
+                            () -> RaftFaultReportJson.of(report)),
+                    report.isClean(), report.isComplete());
+        });
     }
 
     private int check(Path file, Arguments arguments) {

@@ -3,6 +3,8 @@ package dev.highlander.bench;
 import dev.highlander.bench.election.AtExit;
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.election.server.TemporaryFolder;
+import dev.highlander.bench.load.LoadException;
+import dev.highlander.bench.shards.TrialException;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class ReportedRun {
     /** The conventional exit code after Ctrl-C. The process's actual exit code depends on the signal. */
     private static final int INTERRUPTED = 130;
+    private static final int INCOMPLETE = 3;
 
     private final CommandSpec spec;
     private final ResultFile out;
@@ -44,7 +47,12 @@ final class ReportedRun {
      *
      * @param code the command's exit code; 1 keeps the logs
      */
-    record Outcome(Report report, int code) {}
+    record Outcome(Report report, int code) {
+        /** A fault suite's outcome: 1 for a violation, or else 3 if some faults could not be run. */
+        static Outcome ofSuite(Report report, boolean clean, boolean complete) {
+            return new Outcome(report, !clean ? 1 : complete ? 0 : INCOMPLETE);
+        }
+    }
 
     /**
      * The environment of a run.
@@ -53,7 +61,24 @@ final class ReportedRun {
      * @param progress receives progress messages
      * @param soFar registers the partial report to print on interruption
      */
-    record Context(Path folder, TimeSource time, Consumer<String> progress, Consumer<Supplier<Report>> soFar) {}
+    record Context(Path folder, TimeSource time, Consumer<String> progress, Consumer<Supplier<Report>> soFar) {
+        /** Runs a measurement. If it fails or is interrupted, the results so far are still reported. */
+        Outcome measure(Measurement measurement, Supplier<Report> report) throws IOException, InterruptedException {
+            soFar.accept(report);
+            try {
+                measurement.run();
+                return new Outcome(report.get(), 0);
+            } catch (LoadException | TrialException e) {
+                progress.accept("highlander: " + e.getMessage());
+                return new Outcome(report.get(), 1);
+            }
+        }
+    }
+
+    /** A measurement that collects its results as it goes. */
+    interface Measurement {
+        void run() throws LoadException, TrialException, IOException, InterruptedException;
+    }
 
     /** The body of a benchmark. */
     interface Work {
@@ -61,13 +86,13 @@ final class ReportedRun {
     }
 
     /**
-     * Runs a benchmark and reports its results.
+     * Checks {@code --out}, runs a benchmark and reports its results.
      *
      * @param name the prefix of the temporary directory
-     * @param logs the start of the sentence that says where the logs were kept
      * @return the exit code
      */
-    int call(String name, String logs, Work work) throws InterruptedException {
+    int call(String name, Work work) throws InterruptedException {
+        out.check(spec);
         AtExit.@Nullable Pending[] interrupted = new AtExit.Pending[1];
         try (SystemTime time = new SystemTime("bench-timer"); TemporaryFolder folder = TemporaryFolder.make(name)) {
             Outcome outcome = work.run(new Context(folder.path(), time, this::progress,
@@ -80,7 +105,7 @@ final class ReportedRun {
             if (outcome.code() == 1) {
                 Path kept = Files.move(folder.path(),
                         folder.path().resolveSibling(folder.path().getFileName() + "-kept"));
-                tell("highlander: " + logs + " in " + kept);
+                tell("highlander: the run's logs and records are in " + kept);
             }
             return outcome.code();
         } catch (ElectionException | IOException e) {

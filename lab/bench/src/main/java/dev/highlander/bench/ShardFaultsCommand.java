@@ -62,14 +62,12 @@ public final class ShardFaultsCommand implements Callable<Integer> {
                 new Arguments(spec).choices("--faults", faults, List.of(ShardFault.values()), ShardFault::id), workers,
                 Duration.ofSeconds(lease), objects,
                 changes);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-shard-faults-", "the logs are",
-                context -> {
-                    ShardFaultReport report = new ShardFaultSuite(options, context.folder(), context.time(),
-                            context.progress()).run();
-                    return new ReportedRun.Outcome(new ReportedRun.Report(report.table(), report::json),
-                            report.isClean() ? 0 : 1);
-                });
+        return new ReportedRun(spec, out).call("highlander-bench-shard-faults-", context -> {
+            ShardFaultReport report = new ShardFaultSuite(options, context.folder(), context.time(),
+                    context.progress()).run();
+            return new ReportedRun.Outcome(new ReportedRun.Report(report.table(), report::json),
+                    report.isClean() ? 0 : 1);
+        });
     }
 
     private void require(boolean right, String message) {

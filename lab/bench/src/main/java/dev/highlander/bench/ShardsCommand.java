@@ -2,7 +2,6 @@ package dev.highlander.bench;
 
 import dev.highlander.bench.shards.ShardsReport;
 import dev.highlander.bench.shards.ShardsRun;
-import dev.highlander.bench.shards.TrialException;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -51,17 +50,10 @@ public final class ShardsCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         int manyWorkers = number("--workers", workers, WORKERS, 2, WORKERS);
         int manyKeys = number("--keys", keys, KEYS, 100, MOST_KEYS);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-shards-", "the run's files are", context -> {
+        return new ReportedRun(spec, out).call("highlander-bench-shards-", context -> {
             ShardsRun run = new ShardsRun(manyWorkers, manyKeys, context.time(), InstantSource.system(),
                     context.progress());
-            context.soFar().accept(() -> report(run.report()));
-            try {
-                return new ReportedRun.Outcome(report(run.run()), 0);
-            } catch (TrialException e) {
-                context.progress().accept("highlander: " + e.getMessage());
-                return new ReportedRun.Outcome(report(run.report()), 1);
-            }
+            return context.measure(run::run, () -> report(run.report()));
         });
     }
 

@@ -49,8 +49,7 @@ public final class SoakCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         SoakRun.Options options = options();
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-soak-", "the heartbeats and logs are", context -> {
+        return new ReportedRun(spec, out).call("highlander-bench-soak-", context -> {
             SoakRun run = new SoakRun(options, context.folder(), context.time(), InstantSource.system(), context.progress());
             context.soFar().accept(() -> new ReportedRun.Report(run.report(), run::json));
             run.run();

@@ -63,8 +63,7 @@ public final class StoreCommand implements Callable<Integer> {
         Arguments arguments = new Arguments(spec);
         List<Integer> chosen = clients != null ? clients : quick ? List.of(1, 16) : List.of(1, 16, 64);
         chosen.forEach(count -> arguments.within("--clients", count, 1, MOST_CLIENTS));
-        int length = seconds != null ? seconds : quick ? 1 : 3;
-        arguments.within("--seconds", length, 1, LONGEST_SECONDS);
+        int length = arguments.count("--seconds", seconds, quick ? 1 : 3, LONGEST_SECONDS);
         arguments.within("--value-bytes", valueBytes, 1, LONGEST_VALUE);
         if (given.has(StoreKind.KUBERNETES)) {
             throw arguments.usageError("--kubeconfig: this benchmark does not use a cluster; expected --database-url or --redis-uri");
@@ -73,15 +72,13 @@ public final class StoreCommand implements Callable<Integer> {
         Path libraries = peers.find(arguments);
         StoreAddress database = given.address(StoreKind.POSTGRES, arguments);
         StoreAddress redis = given.address(StoreKind.REDIS, arguments);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-store-logs-", "the logs are",
-                context -> {
-                    StoreRun run = new StoreRun(options, database, redis, libraries, context.folder(), context.time(),
-                            InstantSource.system(), context.progress());
-                    context.soFar().accept(() -> report(run.report()));
-                    StoreReport report = run.run();
-                    return new ReportedRun.Outcome(report(report), report.hasFailed() ? 1 : 0);
-                });
+        return new ReportedRun(spec, out).call("highlander-bench-store-logs-", context -> {
+            StoreRun run = new StoreRun(options, database, redis, libraries, context.folder(), context.time(),
+                    InstantSource.system(), context.progress());
+            context.soFar().accept(() -> report(run.report()));
+            StoreReport report = run.run();
+            return new ReportedRun.Outcome(report(report), report.hasFailed() ? 1 : 0);
+        });
     }
 
     private static ReportedRun.Report report(StoreReport report) {

@@ -1,15 +1,13 @@
 package dev.highlander.bench;
 
 import dev.highlander.bench.cluster.ClusterReport;
-import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.server.JvmFlags;
 import dev.highlander.bench.workloads.NodeLossRun;
 import dev.highlander.bench.workloads.WitnessRun;
 import dev.highlander.bench.workloads.WorkloadsRun;
-import java.io.IOException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,38 +61,22 @@ public final class WorkloadsCommand implements Callable<Integer> {
         int usual = nodeLoss ? USUAL_GUARDED : USUAL;
         int workloads = new Arguments(spec).within("--count", count != null ? count : quick ? usual / 10 : usual, 1,
                 MOST);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-workloads-", "the cluster's log is", context -> {
-            Supplier<ClusterReport> soFar;
-            Measurement measurement;
+        return new ReportedRun(spec, out).call("highlander-bench-workloads-", context -> {
+            List<String> flags = JvmFlags.inherited(false);
             if (nodeLoss) {
-                NodeLossRun run = new NodeLossRun(workloads, JvmFlags.inherited(false), context.folder(), context.time(),
+                NodeLossRun run = new NodeLossRun(workloads, flags, context.folder(), context.time(),
                         InstantSource.system(), context.progress());
-                soFar = run::report;
-                measurement = run::run;
-            } else if (witness) {
-                WitnessRun run = new WitnessRun(workloads, JvmFlags.inherited(false), context.folder(), context.time(),
-                        InstantSource.system(), context.progress());
-                soFar = run::report;
-                measurement = run::run;
-            } else {
-                WorkloadsRun run = new WorkloadsRun(workloads, JvmFlags.inherited(false), context.folder(), context.time(),
-                        InstantSource.system(), context.progress());
-                soFar = run::report;
-                measurement = run::run;
+                return context.measure(run::run, () -> report(run.report()));
             }
-            context.soFar().accept(() -> report(soFar.get()));
-            try {
-                return new ReportedRun.Outcome(report(measurement.run()), 0);
-            } catch (LoadException e) {
-                context.progress().accept("highlander: " + e.getMessage());
-                return new ReportedRun.Outcome(report(soFar.get()), 1);
+            if (witness) {
+                WitnessRun run = new WitnessRun(workloads, flags, context.folder(), context.time(),
+                        InstantSource.system(), context.progress());
+                return context.measure(run::run, () -> report(run.report()));
             }
+            WorkloadsRun run = new WorkloadsRun(workloads, flags, context.folder(), context.time(),
+                    InstantSource.system(), context.progress());
+            return context.measure(run::run, () -> report(run.report()));
         });
-    }
-
-    private interface Measurement {
-        ClusterReport run() throws LoadException, IOException, InterruptedException;
     }
 
     private static ReportedRun.Report report(ClusterReport report) {

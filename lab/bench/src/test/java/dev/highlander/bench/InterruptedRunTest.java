@@ -60,18 +60,17 @@ class InterruptedRunTest {
         @Override
         public void run() {
             try {
-                int code = new ReportedRun(spec, new ResultFile()).call("interrupted-run-test-", "nothing is",
-                        place -> {
-                            place.soFar().accept(
-                                    () -> new ReportedRun.Report("a table of what there is" + System.lineSeparator(),
-                                            () -> ""));
-                            System.out.println("begun");
-                            while (true) {
-                                place.progress().accept("starts another");
-                                AtExit.add(() -> {}).cancel();
-                                TimeUnit.MILLISECONDS.sleep(1);
-                            }
-                        });
+                int code = new ReportedRun(spec, new ResultFile()).call("interrupted-run-test-", place -> {
+                    place.soFar().accept(
+                            () -> new ReportedRun.Report("a table of what there is" + System.lineSeparator(),
+                                    () -> ""));
+                    System.out.println("begun");
+                    while (true) {
+                        place.progress().accept("starts another");
+                        AtExit.add(() -> {}).cancel();
+                        TimeUnit.MILLISECONDS.sleep(1);
+                    }
+                });
                 System.exit(code);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -1,6 +1,5 @@
 package dev.highlander.bench.api;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -26,11 +25,7 @@ public final class ReportJson {
         server(servers.addObject(), report.peer());
         ArrayNode phases = root.putArray("phases");
         report.phases().forEach(phase -> phase(phases.addObject(), report, phase));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the report as JSON", e);
-        }
+        return root.toPrettyString();
     }
 
     private static void options(ObjectNode node, RunOptions options) {

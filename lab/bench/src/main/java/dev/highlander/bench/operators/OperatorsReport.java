@@ -1,6 +1,5 @@
 package dev.highlander.bench.operators;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -63,10 +62,6 @@ public record OperatorsReport(Instant began, Machine machine, String setting, Li
                     .put("medianWait", row.waits().median()).put("longestWait", row.waits().longest())
                     .put("unanswered", row.waits().unanswered()).put("doubles", row.doubles());
         }
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the report as JSON", e);
-        }
+        return root.toPrettyString();
     }
 }

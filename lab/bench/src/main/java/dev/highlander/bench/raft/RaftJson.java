@@ -1,6 +1,5 @@
 package dev.highlander.bench.raft;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -30,11 +29,7 @@ public final class RaftJson {
         ArrayNode missing = root.putArray("missing");
         report.missing().forEach(each -> missing.addObject().put("what", each.what()).put("why", each.why())
                 .put("failed", each.failed()));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the report as JSON", e);
-        }
+        return root.toPrettyString();
     }
 
     private static void options(ObjectNode node, RaftBenchOptions options) {

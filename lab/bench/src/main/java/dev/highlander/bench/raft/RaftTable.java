@@ -1,15 +1,13 @@
 package dev.highlander.bench.raft;
 
 import dev.highlander.bench.api.Aim;
-import dev.highlander.bench.api.Machine;
+import dev.highlander.bench.internal.ReportHeader;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Formats a {@link RaftReport} as text tables. */
 public final class RaftTable {
-    private static final double GIBI = 1 << 30;
-
     private final StringBuilder text = new StringBuilder();
 
     private RaftTable() {}
@@ -35,10 +33,7 @@ public final class RaftTable {
     }
 
     private void head(RaftReport report) {
-        Machine machine = report.machine();
-        line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
-                machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
-                machine.system(), machine.java(), machine.load()));
+        line(ReportHeader.of(report.machine()));
         line("%d nodes, each in its own process, share this machine over loopback; seed %d."
                 .formatted(RaftBenchOptions.NODES, report.options().seed()));
         line("");

@@ -36,16 +36,6 @@ final class PlacementTrial {
         this.many = many;
     }
 
-    /** The least that can move when a worker joins. */
-    double leastJoined() {
-        return 1.0 / (workers + 1);
-    }
-
-    /** The least that can move when a worker goes. */
-    double leastGone() {
-        return 1.0 / workers;
-    }
-
     Row run(Algorithm algorithm) {
         Placement now = algorithm.place(workers);
         int[] before = place(now);

@@ -1,6 +1,5 @@
 package dev.highlander.bench.store;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -82,10 +81,6 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
         ArrayNode not = root.putArray("missing");
         missing.forEach(each -> not.addObject().put("what", each.what()).put("why", each.why())
                 .put("failed", each.failed()));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the report as JSON", e);
-        }
+        return root.toPrettyString();
     }
 }

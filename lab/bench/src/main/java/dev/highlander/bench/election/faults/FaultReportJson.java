@@ -1,6 +1,5 @@
 package dev.highlander.bench.election.faults;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -25,11 +24,7 @@ public final class FaultReportJson {
         root.put("clean", report.isClean()).put("complete", report.isComplete());
         ArrayNode rows = root.putArray("rows");
         report.rows().forEach(row -> row(rows.addObject(), row));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the report as JSON", e);
-        }
+        return root.toPrettyString();
     }
 
     private static void machine(ObjectNode node, Machine machine) {

@@ -1,7 +1,7 @@
 package dev.highlander.bench.election.faults;
 
-import dev.highlander.bench.api.Machine;
 import dev.highlander.bench.election.witness.Checker;
+import dev.highlander.bench.internal.ReportHeader;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,8 +10,6 @@ import java.util.Set;
 
 /** Formats a {@link FaultReport} as a text table. */
 public final class FaultReportTable {
-    private static final double GIBI = 1 << 30;
-
     private final StringBuilder text = new StringBuilder();
 
     private FaultReportTable() {}
@@ -27,10 +25,7 @@ public final class FaultReportTable {
     }
 
     private void head(FaultReport report) {
-        Machine machine = report.machine();
-        line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
-                machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
-                machine.system(), machine.java(), machine.load()));
+        line(ReportHeader.of(report.machine()));
         line("TTL %d ms, a write (effect) every %d ms, %s, seed %d.".formatted(report.options().ttl().toMillis(),
                 FaultOptions.EFFECT_EVERY.toMillis(), report.options().fenced()
                         ? "with fencing"

@@ -1,13 +1,11 @@
 package dev.highlander.bench.election.speed;
 
 import dev.highlander.bench.api.Aim;
-import dev.highlander.bench.api.Machine;
+import dev.highlander.bench.internal.ReportHeader;
 import java.util.Optional;
 
 /** Formats a {@link SpeedReport} as text tables. */
 public final class SpeedTable {
-    private static final double GIBI = 1 << 30;
-
     private final StringBuilder text = new StringBuilder();
 
     private SpeedTable() {}
@@ -30,10 +28,7 @@ public final class SpeedTable {
     }
 
     private void head(SpeedReport report) {
-        Machine machine = report.machine();
-        line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
-                machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
-                machine.system(), machine.java(), machine.load()));
+        line(ReportHeader.of(report.machine()));
         line("The store, contenders and witness share this machine. TTL: %d ms for changes of owners, %d ms for held leases; seed %d."
                 .formatted(report.options().ttl().toMillis(), report.options().heldTtl().toMillis(),
                         report.options().seed()));

@@ -1,6 +1,5 @@
 package dev.highlander.bench.raft.faults;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -28,11 +27,7 @@ public final class RaftFaultReportJson {
         root.put("clean", report.isClean()).put("complete", report.isComplete());
         ArrayNode rows = root.putArray("rows");
         report.rows().forEach(row -> row(rows.addObject(), row));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the report as JSON", e);
-        }
+        return root.toPrettyString();
     }
 
     private static void row(ObjectNode node, RaftFaultRow row) {

@@ -1,6 +1,6 @@
 package dev.highlander.bench.raft.faults;
 
-import dev.highlander.bench.api.Machine;
+import dev.highlander.bench.internal.ReportHeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -11,7 +11,6 @@ import java.util.Set;
 
 /** Formats a {@link RaftFaultReport} as a text table. */
 public final class RaftFaultReportTable {
-    private static final double GIBI = 1 << 30;
     private static final int MOST_VIOLATIONS = 20;
 
     private final StringBuilder text = new StringBuilder();
@@ -30,10 +29,7 @@ public final class RaftFaultReportTable {
     }
 
     private void head(RaftFaultReport report) {
-        Machine machine = report.machine();
-        line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
-                machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
-                machine.system(), machine.java(), machine.load()));
+        line(ReportHeader.of(report.machine()));
         Set<String> isolations = new LinkedHashSet<>();
         report.rows().stream().map(RaftFaultRow::isolation).filter(name -> !name.isEmpty()).forEach(isolations::add);
         line("Nodes in processes of their own%s, election time-outs %d to %d ms, seed %d."

@@ -1,6 +1,5 @@
 package dev.highlander.bench.shards.faults;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -67,10 +66,6 @@ public record ShardFaultReport(List<Row> rows) {
                     .put("refused", row.refused).put("longestMillis", row.longest.toMillis()).putArray("violations");
             row.violations.forEach(violations::add);
         }
-        try {
-            return json.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the report as JSON", e);
-        }
+        return root.toPrettyString();
     }
 }
