@@ -31,7 +31,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures an API server beside a bare one that does no more than carry objects. */
+/** {@code bench api}: benchmarks an API server against a minimal baseline server or kube-apiserver. */
 @Command(name = "api", mixinStandardHelpOptions = true, description = {
     "Benchmarks an API server against a minimal baseline.",
     "It starts Highlander's API server, or uses --server. The baseline (\"bare\") runs on the same machine with "
@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
 public final class ApiCommand implements Callable<Integer> {
     private static final int SECONDS = 4;
     private static final int ROUNDS = 3;
-    /** A JVM compiles what is hot for several seconds, the longer the fewer processors there are. */
+    /** The minimum warm-up in seconds. JIT compilation takes several seconds, and longer with few CPUs. */
     private static final int LEAST_WARM_UP = 3;
     private static final int WARM_UP_ROUNDS = 4;
 
@@ -114,14 +114,14 @@ public final class ApiCommand implements Callable<Integer> {
     boolean startUpCache = true;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override
     public Integer call() throws InterruptedException {
         if (scenario != null) {
             return run(
-                    new Arguments(spec).some("--scenario", List.of(scenario), List.of(Scenario.values()), Scenario::id)
+                    new Arguments(spec).choices("--scenario", List.of(scenario), List.of(Scenario.values()), Scenario::id)
                             .getFirst());
         }
         RunOptions options = options();
@@ -148,21 +148,20 @@ public final class ApiCommand implements Callable<Integer> {
         for (String option : List.of("--seconds", "--rounds", "--phases", "--server", "--kubeconfig", "--token", "--ca",
                 "--kubernetes", "--namespace")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                throw new Arguments(spec).wrong(
+                throw new Arguments(spec).usageError(
                         option + " does not apply to --scenario, which starts its own cluster; remove one of them");
             }
         }
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-api-", "the cluster's log is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-api-", context -> {
             if (recordings != null) {
                 Files.createDirectories(recordings);
             }
             try {
-                ClusterReport report = chosen.run(flags("up"), quick, place.folder(), place.time(),
-                        InstantSource.system(), place.progress());
+                ClusterReport report = chosen.run(flags("up"), quick, context.folder(), context.time(),
+                        InstantSource.system(), context.progress());
                 return new ReportedRun.Outcome(new ReportedRun.Report(report.table(), report::json), 0);
             } catch (LoadException e) {
-                place.progress().accept("highlander: " + e.getMessage());
+                context.progress().accept("highlander: " + e.getMessage());
                 return new ReportedRun.Outcome(new ReportedRun.Report("", () -> "{}"), 1);
             }
         });
@@ -184,10 +183,10 @@ public final class ApiCommand implements Callable<Integer> {
         arguments.within("--seconds", longest, 1, 600);
         arguments.within("--rounds", turns, 1, 100);
         if (!namespace.matches("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")) {
-            throw arguments.wrong("--namespace " + namespace + ": expected a namespace's name, for example bench");
+            throw arguments.usageError("--namespace " + namespace + ": expected a namespace's name, for example bench");
         }
         out.check(spec);
-        return RunOptions.of(arguments.some("--phases", phases, List.of(Phase.values()), Phase::id), turns,
+        return RunOptions.of(arguments.choices("--phases", phases, List.of(Phase.values()), Phase::id), turns,
                 Duration.ofSeconds(Math.max(LEAST_WARM_UP, WARM_UP_ROUNDS * longest)),
                 Duration.ofSeconds(longest), namespace);
     }
@@ -196,20 +195,20 @@ public final class ApiCommand implements Callable<Integer> {
         Arguments arguments = new Arguments(spec);
         if (server == null) {
             if (kubeconfig != null || token != null || authority != null) {
-                throw arguments.wrong(
-                        "--kubeconfig, --token and --ca say how to get into another server; name it with --server URL");
+                throw arguments.usageError(
+                        "--kubeconfig, --token and --ca are credentials for an external server; name it with --server URL");
             }
             return whole ? new ServerUnderTest.Whole(flags("up")) : new ServerUnderTest.Ours(flags("ours"));
         }
         if (whole) {
-            throw arguments.wrong("--whole is about our own server, and --server names another; give one of them");
+            throw arguments.usageError("--whole starts a server, and --server names an existing one; give one of them");
         }
         if ((kubeconfig == null) == (token == null) || (authority != null && token == null)) {
-            throw arguments.wrong("--server " + server
+            throw arguments.usageError("--server " + server
                     + ": expected --kubeconfig FILE, or --token FILE and perhaps --ca FILE with it");
         }
         if (!"https".equals(server.getScheme()) || server.getHost() == null) {
-            throw arguments.wrong("--server " + server + ": expected https://HOST:PORT");
+            throw arguments.usageError("--server " + server + ": expected https://HOST:PORT");
         }
         Stream.of(kubeconfig, token, authority).forEach(this::checkReadable);
         return new ServerUnderTest.External("other", kubeconfig != null
@@ -226,7 +225,7 @@ public final class ApiCommand implements Callable<Integer> {
 
     private void checkReadable(@Nullable Path file) {
         if (file != null && !Files.isReadable(file)) {
-            throw new Arguments(spec).wrong(file + ": there is no such file, or it can't be read");
+            throw new Arguments(spec).usageError(file + ": there is no such file, or it can't be read");
         }
     }
 

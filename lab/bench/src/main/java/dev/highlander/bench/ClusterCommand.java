@@ -4,7 +4,6 @@ import dev.highlander.bench.cluster.ClusterOptions;
 import dev.highlander.bench.cluster.ClusterReport;
 import dev.highlander.bench.cluster.ClusterRun;
 import dev.highlander.bench.cluster.GrowthRun;
-import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.server.JvmFlags;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures a whole cluster with many nodes. */
+/** {@code bench cluster}: benchmarks a whole cluster with many simulated nodes. */
 @Command(name = "cluster", mixinStandardHelpOptions = true, description = {
     "Benchmarks a whole cluster: scheduling on simulated nodes, a Deployment's rollout, memory and restart time.",
     "It starts a temporary cluster in a separate process."}, footer = {
@@ -73,7 +72,7 @@ public final class ClusterCommand implements Callable<Integer> {
     boolean startUpCache = true;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override
@@ -82,56 +81,43 @@ public final class ClusterCommand implements Callable<Integer> {
             return growth(sizes(growth));
         }
         if (svg != null) {
-            throw new Arguments(spec).wrong("--svg " + svg + ": only --growth has a plot; add --growth");
+            throw new Arguments(spec).usageError("--svg " + svg + ": only --growth has a plot; add --growth");
         }
         ClusterOptions options = new ClusterOptions(number("--nodes", nodes, 1000, 1), number("--pods", pods, 5000, 1),
                 number("--replicas", replicas, 1000, 0), number("--total", total, 10_000, 1), flags());
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "what the cluster logged is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-cluster-", context -> {
             if (recordings != null) {
                 Files.createDirectories(recordings);
             }
-            ClusterRun run = new ClusterRun(options, place.folder(), place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report()));
-            try {
-                return new ReportedRun.Outcome(report(run.run()), 0);
-            } catch (LoadException e) {
-                place.progress().accept("highlander: " + e.getMessage());
-                return new ReportedRun.Outcome(report(run.report()), 1);
-            }
+            ClusterRun run = new ClusterRun(options, context.folder(), context.time(), InstantSource.system(),
+                    context.progress());
+            return context.measure(run::run, () -> report(run.report()));
         });
     }
 
     private int growth(List<Integer> sizes) throws InterruptedException {
         Arguments arguments = new Arguments(spec);
         if (nodes != null || pods != null || replicas != null || total != null) {
-            throw arguments.wrong("--growth sets the sizes itself; remove --nodes, --pods, --replicas and --total");
+            throw arguments.usageError("--growth sets the sizes itself; remove --nodes, --pods, --replicas and --total");
         }
         if (svg != null && !ResultFile.isWritable(svg)) {
-            throw arguments.wrong("--svg " + svg + ": expected a file in a directory that exists");
+            throw arguments.usageError("--svg " + svg + ": expected a file in a directory that exists");
         }
         if (!Files.isDirectory(Path.of("/proc/self/task"))) {
-            throw arguments.wrong("--growth needs Linux, where it reads the CPU time of threads");
+            throw arguments.usageError("--growth needs Linux, where it reads the CPU time of threads");
         }
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "what the clusters logged is", place -> {
+        return new ReportedRun(spec, out).call("highlander-bench-cluster-", context -> {
             if (recordings != null) {
                 Files.createDirectories(recordings);
             }
-            GrowthRun run = new GrowthRun(sizes, flags(), place.folder(), place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report().figures()));
-            try {
+            GrowthRun run = new GrowthRun(sizes, flags(), context.folder(), context.time(), InstantSource.system(),
+                    context.progress());
+            return context.measure(() -> {
                 run.run();
-            } catch (LoadException e) {
-                place.progress().accept("highlander: " + e.getMessage());
-                return new ReportedRun.Outcome(report(run.report().figures()), 1);
-            }
-            if (svg != null) {
-                Files.writeString(svg, run.report().svg());
-            }
-            return new ReportedRun.Outcome(report(run.report().figures()), 0);
+                if (svg != null) {
+                    Files.writeString(svg, run.report().svg());
+                }
+            }, () -> report(run.report().figures()));
         });
     }
 
@@ -141,7 +127,7 @@ public final class ClusterCommand implements Callable<Integer> {
         int step = divisor * GrowthRun.NODES_PER_NAMESPACE;
         for (int size : given) {
             if (arguments.within("--growth", size, divisor * GrowthRun.MIN_NODES, MAX_NODES) % step != 0) {
-                throw arguments.wrong("--growth " + size + ": expected a multiple of " + step);
+                throw arguments.usageError("--growth " + size + ": expected a multiple of " + step);
             }
         }
         return given.stream().map(size -> size / divisor).distinct().sorted().toList();

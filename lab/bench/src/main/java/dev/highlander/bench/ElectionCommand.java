@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures ownership on each store, beside the libraries that people use for it. */
+/** {@code bench election}: benchmarks leader election on each lease store, and compares it with other libraries. */
 @Command(name = "election", mixinStandardHelpOptions = true, description = {
     "Benchmarks leader election on each lease store, beside Redisson, ShedLock and fabric8's LeaderElector.",
     "It measures lease latency, the gap after a hand-over, a kill or a partition, and the cost of holding leases.",
@@ -85,7 +85,7 @@ public final class ElectionCommand implements Callable<Integer> {
     long seed;
 
     @Mixin
-    GivenStores given = new GivenStores();
+    ExternalStores given = new ExternalStores();
 
     @Mixin
     PeerJars peers = new PeerJars();
@@ -94,7 +94,7 @@ public final class ElectionCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override
@@ -103,11 +103,10 @@ public final class ElectionCommand implements Callable<Integer> {
         SpeedOptions options = options(arguments);
         List<SpeedStore> chosen = stores(arguments);
         Path libraries = peers.find(arguments);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-election-", "what the processes logged is", place -> {
-            SpeedRun run = new SpeedRun(options, libraries, place.folder(), place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report()));
+        return new ReportedRun(spec, out).call("highlander-bench-election-", context -> {
+            SpeedRun run = new SpeedRun(options, libraries, context.folder(), context.time(), InstantSource.system(),
+                    context.progress());
+            context.soFar().accept(() -> report(run.report()));
             SpeedReport report = run.run(chosen);
             return new ReportedRun.Outcome(report(report), report.hasFailed() ? 1 : 0);
         });
@@ -121,21 +120,16 @@ public final class ElectionCommand implements Callable<Integer> {
         List<Integer> held = ownerships == null ? quick ? List.of(1, 100) : List.of(1, 100, MOST) : ownerships;
         held.forEach(count -> arguments.within("--ownerships", count, 1, MOST_OWNERSHIPS));
         return new SpeedOptions(
-                arguments.some("--parts", parts, List.of(Part.values()), Part::id),
-                number(arguments, "--operations", operations, 500, 100, MOST_OPERATIONS),
-                number(arguments, "--hand-overs", handOvers, 60, 5, MOST),
-                number(arguments, "--runs", runs, 9, 2, MOST), held,
-                number(arguments, "--rounds", rounds, 3, 1, 100), arguments.timeToLive("--ttl", ttl),
+                arguments.choices("--parts", parts, List.of(Part.values()), Part::id),
+                arguments.count("--operations", operations, quick ? 100 : 500, MOST_OPERATIONS),
+                arguments.count("--hand-overs", handOvers, quick ? 5 : 60, MOST),
+                arguments.count("--runs", runs, quick ? 2 : 9, MOST), held,
+                arguments.count("--rounds", rounds, quick ? 1 : 3, 100), arguments.timeToLive("--ttl", ttl),
                 arguments.timeToLive("--held-ttl", heldTtl), seed);
     }
 
-    private int number(Arguments arguments, String option, @Nullable Integer given, int usual, int whenQuick,
-            int most) {
-        return arguments.within(option, given != null ? given : quick ? whenQuick : usual, 1, most);
-    }
-
     private List<SpeedStore> stores(Arguments arguments) {
-        List<String> names = arguments.some("--store", stores, ALL_STORES, name -> name).stream().distinct().toList();
+        List<String> names = arguments.choices("--store", stores, ALL_STORES, name -> name).stream().distinct().toList();
         given.checkAmong(names, arguments);
         return names.stream().map(name -> StoreKind.of(name)
                 .map(kind -> new SpeedStore(kind, kind.at(given.address(kind, arguments)))).orElse(SpeedStore.MEMORY))

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Puts ownership on real stores through real faults, and counts what comes of it. */
+/** {@code bench faults}: injects faults into leader election on real stores, and checks for split brain. */
 @Command(name = "faults", mixinStandardHelpOptions = true, description = {
     "Injects faults into leader election on real lease stores.",
     "Two contender processes write to a witness while they hold the lease. One of them, or the store, is killed, paused "
@@ -35,7 +35,6 @@ import picocli.CommandLine.Spec;
                 "Exit code 0 if every guarantee held, 1 if one was violated (a double effect, a repeated epoch, no takeover),",
                 "2 for a usage error, 3 if every guarantee held but not all could be run."})
 public final class FaultsCommand implements Callable<Integer> {
-    private static final int INCOMPLETE = 3;
     private static final int MOST_RUNS = 10_000;
 
     @Option(names = "--store", paramLabel = "STORE", split = ",", description = "The stores: redis, postgres, kubernetes, sessions (Kubernetes Leases renewed as one). Default: all.")
@@ -60,13 +59,13 @@ public final class FaultsCommand implements Callable<Integer> {
     boolean withoutFence;
 
     @Mixin
-    GivenStores given = new GivenStores();
+    ExternalStores given = new ExternalStores();
 
     @Mixin
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override
@@ -74,25 +73,23 @@ public final class FaultsCommand implements Callable<Integer> {
         Arguments arguments = new Arguments(spec);
         FaultOptions options = options(arguments);
         List<StoreUnderTest> chosen = stores(arguments);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-faults-", "what contenders and witness logged is",
-                place -> {
-                    FaultReport report = new FaultSuite(options, place.folder(), place.time(), InstantSource.system(),
-                            place.progress()).run(chosen);
-                    return new ReportedRun.Outcome(
-                            new ReportedRun.Report(FaultReportTable.of(report), () -> FaultReportJson.of(report)),
-                            !report.isClean() ? 1 : report.isComplete() ? 0 : INCOMPLETE);
-                });
+        return new ReportedRun(spec, out).call("highlander-bench-faults-", context -> {
+            FaultReport report = new FaultSuite(options, context.folder(), context.time(), InstantSource.system(),
+                    context.progress()).run(chosen);
+            return ReportedRun.Outcome.ofSuite(
+                    new ReportedRun.Report(FaultReportTable.of(report), () -> FaultReportJson.of(report)),
+                    report.isClean(), report.isComplete());
+        });
     }
 
     private FaultOptions options(Arguments arguments) {
-        return new FaultOptions(arguments.some("--faults", faults, List.of(Fault.values()), Fault::id),
+        return new FaultOptions(arguments.choices("--faults", faults, List.of(Fault.values()), Fault::id),
                 arguments.within("--runs", runs, 1, MOST_RUNS), arguments.timeToLive("--ttl", ttl), !withoutFence,
                 seed);
     }
 
     private List<StoreUnderTest> stores(Arguments arguments) {
-        List<StoreKind> kinds = arguments.some("--store", stores, List.of(StoreKind.values()), StoreKind::id);
+        List<StoreKind> kinds = arguments.choices("--store", stores, List.of(StoreKind.values()), StoreKind::id);
         given.checkAmong(kinds.stream().map(StoreKind::id).toList(), arguments);
         return kinds.stream().map(kind -> kind.at(given.address(kind, arguments))).toList();
     }

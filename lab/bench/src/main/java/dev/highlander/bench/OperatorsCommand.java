@@ -1,6 +1,5 @@
 package dev.highlander.bench;
 
-import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.operators.Arrangement;
 import dev.highlander.bench.operators.OperatorsOptions;
 import dev.highlander.bench.operators.OperatorsReport;
@@ -16,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Compares ways to run an operator more than once. */
+/** {@code bench operators}: compares ways to run several replicas of an operator. */
 @Command(name = "operators", mixinStandardHelpOptions = true, description = {
     "Compares ways to run an operator more than once: leader election, static shards, ShardedReconciler.",
     "Real replicas run on a temporary cluster: one is added under load, one is paused for longer than "
@@ -49,7 +48,7 @@ public final class OperatorsCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override
@@ -58,19 +57,12 @@ public final class OperatorsCommand implements Callable<Integer> {
         arguments.within("--span", span, SHORTEST_SPAN, MOST);
         arguments.within("--objects", objects, 1, MOST);
         arguments.within("--rate", rate, 1, MOST);
-        out.check(spec);
         OperatorsOptions options = new OperatorsOptions(arrangements, Duration.ofSeconds(span), objects, rate,
                 JvmFlags.inherited(true));
-        return new ReportedRun(spec, out).call("highlander-bench-operators-", "what the processes logged is", place -> {
-            OperatorsRun run = new OperatorsRun(options, place.folder(), place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report()));
-            try {
-                return new ReportedRun.Outcome(report(run.run()), 0);
-            } catch (LoadException e) {
-                place.progress().accept("highlander: " + e.getMessage());
-                return new ReportedRun.Outcome(report(run.report()), 1);
-            }
+        return new ReportedRun(spec, out).call("highlander-bench-operators-", context -> {
+            OperatorsRun run = new OperatorsRun(options, context.folder(), context.time(), InstantSource.system(),
+                    context.progress());
+            return context.measure(run::run, () -> report(run.report()));
         });
     }
 

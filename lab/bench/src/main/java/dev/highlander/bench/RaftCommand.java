@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures Raft on three nodes in processes of their own, beside etcd. */
+/** {@code bench raft}: benchmarks three Raft nodes in separate processes, and compares them with etcd. */
 @Command(name = "raft", mixinStandardHelpOptions = true, description = {
     "Benchmarks three Raft nodes, each in its own process.",
     "It measures the write outage when the leader is killed or transfers leadership, the idle cost, "
@@ -60,7 +60,7 @@ public final class RaftCommand implements Callable<Integer> {
     @Nullable
     Integer writing;
 
-    @Option(names = "--clients", paramLabel = "N", split = ",", defaultValue = "1,64", description = "How many write at once. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--clients", paramLabel = "N", split = ",", defaultValue = "1,64", description = "The numbers of concurrent clients. Default: ${DEFAULT-VALUE}.")
     List<Integer> clients = List.of();
 
     @Option(names = "--value-bytes", paramLabel = "N", defaultValue = "100", description = "The size of each written value. Default: ${DEFAULT-VALUE}.")
@@ -76,7 +76,7 @@ public final class RaftCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override
@@ -84,11 +84,10 @@ public final class RaftCommand implements Callable<Integer> {
         Arguments arguments = new Arguments(spec);
         RaftBenchOptions options = options(arguments);
         Path libraries = peers.find(arguments);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-raft-logs-", "what the processes logged is", place -> {
-            RaftRun run = new RaftRun(options, libraries, place.folder(), place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report()));
+        return new ReportedRun(spec, out).call("highlander-bench-raft-logs-", context -> {
+            RaftRun run = new RaftRun(options, libraries, context.folder(), context.time(), InstantSource.system(),
+                    context.progress());
+            context.soFar().accept(() -> report(run.report()));
             RaftReport report = run.run();
             return new ReportedRun.Outcome(report(report), report.hasFailed() ? 1 : 0);
         });
@@ -102,16 +101,11 @@ public final class RaftCommand implements Callable<Integer> {
         clients.forEach(count -> arguments.within("--clients", count, 1, MOST));
         arguments.within("--value-bytes", valueBytes, 1, LONGEST_VALUE);
         return new RaftBenchOptions(
-                arguments.some("--phases", phases, List.of(RaftPhase.values()), RaftPhase::id),
-                number(arguments, "--runs", runs, 20, 3, MOST),
-                number(arguments, "--transfers", transfers, 20, 5, MOST),
-                Duration.ofSeconds(number(arguments, "--idle", idle, 20, 10, LONGEST_SECONDS)),
-                Duration.ofSeconds(number(arguments, "--writing", writing, 5, 1, LONGEST_SECONDS)), clients, valueBytes,
+                arguments.choices("--phases", phases, List.of(RaftPhase.values()), RaftPhase::id),
+                arguments.count("--runs", runs, quick ? 3 : 20, MOST),
+                arguments.count("--transfers", transfers, quick ? 5 : 20, MOST),
+                Duration.ofSeconds(arguments.count("--idle", idle, quick ? 10 : 20, LONGEST_SECONDS)),
+                Duration.ofSeconds(arguments.count("--writing", writing, quick ? 1 : 5, LONGEST_SECONDS)), clients, valueBytes,
                 seed);
-    }
-
-    private int number(Arguments arguments, String option, @Nullable Integer given, int usual, int whenQuick,
-            int most) {
-        return arguments.within(option, given != null ? given : quick ? whenQuick : usual, 1, most);
     }
 }

@@ -26,7 +26,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Puts a Raft group through real faults, and holds what clients and nodes saw against what is promised. */
+/**
+ * {@code bench raft-faults}: injects faults into a real Raft group, and checks the recorded history against its
+ * guarantees.
+ */
 @Command(name = "raft-faults", mixinStandardHelpOptions = true, description = {
     "Injects faults into a group of Raft nodes.",
     "Nodes are separate processes, in network namespaces where that is permitted. While clients write and read, the "
@@ -41,7 +44,6 @@ import picocli.CommandLine.Spec;
                 "Exit code 0 if every guarantee held, 1 if one was violated, 2 for a usage error, 3 if every guarantee",
                 "held but not everything could be run."})
 public final class RaftFaultsCommand implements Callable<Integer> {
-    private static final int INCOMPLETE = 3;
     private static final int MOST_RUNS = 10_000;
 
     @Option(names = "--faults", paramLabel = "FAULT", split = ",", description = "Which faults: kill-leader, pause-leader, kill-follower, cut-leader, cut-leader-out, cut-leader-in, minority, majority, slow-disk, rolling, crash-all, crash-all-memory, transfer, scale, foreign, wall-clock, drift, full-disk, failing-write, torn-tail. Default: all.")
@@ -68,7 +70,7 @@ public final class RaftFaultsCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override
@@ -78,16 +80,14 @@ public final class RaftFaultsCommand implements Callable<Integer> {
             return check(check, arguments);
         }
         RaftFaultOptions options = options(arguments);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-raft-faults-", "histories and what nodes logged are",
-                place -> {
-                    RaftFaultReport report = new RaftFaultSuite(options, place.folder(), place.time(),
-                            InstantSource.system(), place.progress()).run();
-                    return new ReportedRun.Outcome(
-                            new ReportedRun.Report(RaftFaultReportTable.of(report),
-                                    () -> RaftFaultReportJson.of(report)),
-                            !report.isClean() ? 1 : report.isComplete() ? 0 : INCOMPLETE);
-                });
+        return new ReportedRun(spec, out).call("highlander-bench-raft-faults-", context -> {
+            RaftFaultReport report = new RaftFaultSuite(options, context.folder(), context.time(),
+                    InstantSource.system(), context.progress()).run();
+            return ReportedRun.Outcome.ofSuite(
+                    new ReportedRun.Report(RaftFaultReportTable.of(report),
+                            () -> RaftFaultReportJson.of(report)),
+                    report.isClean(), report.isComplete());
+        });
     }
 
     private int check(Path file, Arguments arguments) {
@@ -95,7 +95,7 @@ public final class RaftFaultsCommand implements Callable<Integer> {
         try {
             violations = HistoryCheck.of(HistoryLines.parse(Files.readAllLines(file)));
         } catch (IOException | IllegalArgumentException e) {
-            throw arguments.wrong("--check " + file + ": expected a history that can be read: " + e.getMessage());
+            throw arguments.usageError("--check " + file + ": expected a history that can be read: " + e.getMessage());
         }
         PrintWriter printer = spec.commandLine().getOut();
         violations.forEach(printer::println);
@@ -107,13 +107,13 @@ public final class RaftFaultsCommand implements Callable<Integer> {
     private RaftFaultOptions options(Arguments arguments) {
         arguments.within("--runs", runs, 1, MOST_RUNS);
         Isolation how = Isolation.of(isolation.strip().toLowerCase(Locale.ROOT)).orElseThrow(
-                () -> arguments.wrong("--isolation " + isolation + ": expected namespaces, proxy or auto"));
+                () -> arguments.usageError("--isolation " + isolation + ": expected namespaces, proxy or auto"));
         try {
             return new RaftFaultOptions(
-                    arguments.some("--faults", faults, List.of(RaftFault.values()), RaftFault::id), runs, how,
+                    arguments.choices("--faults", faults, List.of(RaftFault.values()), RaftFault::id), runs, how,
                     Duration.ofMillis(election), seed);
         } catch (IllegalArgumentException e) {
-            throw arguments.wrong("--election " + election + ": expected 50 to 10000");
+            throw arguments.usageError("--election " + election + ": expected 50 to 10000");
         }
     }
 }

@@ -3,6 +3,8 @@ package dev.highlander.bench;
 import dev.highlander.bench.election.AtExit;
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.election.server.TemporaryFolder;
+import dev.highlander.bench.load.LoadException;
+import dev.highlander.bench.shards.TrialException;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
@@ -15,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * What all commands do that start processes and report in the end: tell progress on standard error, print a table, write a file, and keep the
- * processes' logs if something failed. A run that is interrupted prints what it has, if it says so.
+ * The common frame of the benchmark commands. It prints progress to standard error and the result table to standard
+ * output, writes the JSON file, and keeps the child processes' logs after a failure. A run can register a partial
+ * report, which is printed if it is interrupted.
  */
 final class ReportedRun {
-    /** As shells have it for a program that Ctrl-C has ended; the process itself ends with what its signal says. */
+    /** The conventional exit code after Ctrl-C. The process's actual exit code depends on the signal. */
     private static final int INTERRUPTED = 130;
+    private static final int INCOMPLETE = 3;
 
     private final CommandSpec spec;
     private final ResultFile out;
@@ -31,55 +35,77 @@ final class ReportedRun {
     }
 
     /**
-     * A report.
+     * A benchmark's results.
      *
-     * @param table for people
-     * @param json for programs; made only if it is asked for
+     * @param table the text for standard output
+     * @param json creates the JSON for {@code --out}
      */
     record Report(String table, Supplier<String> json) {}
 
     /**
-     * How it ended.
+     * The result of a run.
      *
-     * @param code the command's exit code; with 1 the logs are kept
+     * @param code the command's exit code; 1 keeps the logs
      */
-    record Outcome(Report report, int code) {}
-
-    /**
-     * What a run is given.
-     *
-     * @param folder where processes log
-     * @param progress told in a line what happens
-     * @param soFar takes what is to be printed if the run is interrupted
-     */
-    record Place(Path folder, TimeSource time, Consumer<String> progress, Consumer<Supplier<Report>> soFar) {}
-
-    /** A run. */
-    interface Work {
-        Outcome run(Place place) throws ElectionException, IOException, InterruptedException;
+    record Outcome(Report report, int code) {
+        /** A fault suite's outcome: 1 for a violation, or else 3 if some faults could not be run. */
+        static Outcome ofSuite(Report report, boolean clean, boolean complete) {
+            return new Outcome(report, !clean ? 1 : complete ? 0 : INCOMPLETE);
+        }
     }
 
     /**
-     * Runs it.
+     * The environment of a run.
      *
-     * @param name of the folder for logs
-     * @param logs what is in it, as a sentence begins that says where it is
+     * @param folder the temporary directory for logs
+     * @param progress receives progress messages
+     * @param soFar registers the partial report to print on interruption
+     */
+    record Context(Path folder, TimeSource time, Consumer<String> progress, Consumer<Supplier<Report>> soFar) {
+        /** Runs a measurement. If it fails or is interrupted, the results so far are still reported. */
+        Outcome measure(Measurement measurement, Supplier<Report> report) throws IOException, InterruptedException {
+            soFar.accept(report);
+            try {
+                measurement.run();
+                return new Outcome(report.get(), 0);
+            } catch (LoadException | TrialException e) {
+                progress.accept("highlander: " + e.getMessage());
+                return new Outcome(report.get(), 1);
+            }
+        }
+    }
+
+    /** A measurement that collects its results as it goes. */
+    interface Measurement {
+        void run() throws LoadException, TrialException, IOException, InterruptedException;
+    }
+
+    /** The body of a benchmark. */
+    interface Work {
+        Outcome run(Context context) throws ElectionException, IOException, InterruptedException;
+    }
+
+    /**
+     * Checks {@code --out}, runs a benchmark and reports its results.
+     *
+     * @param name the prefix of the temporary directory
      * @return the exit code
      */
-    int call(String name, String logs, Work work) throws InterruptedException {
+    int call(String name, Work work) throws InterruptedException {
+        out.check(spec);
         AtExit.@Nullable Pending[] interrupted = new AtExit.Pending[1];
         try (SystemTime time = new SystemTime("bench-timer"); TemporaryFolder folder = TemporaryFolder.make(name)) {
-            Outcome outcome = work.run(new Place(folder.path(), time, this::progress,
+            Outcome outcome = work.run(new Context(folder.path(), time, this::progress,
                     soFar -> interrupted[0] = AtExit.add(() -> printInterrupted(soFar))));
             if ((outcome.code() != 0 && AtExit.awaitEnding()) || !cancel(interrupted[0])) {
-                // What there is to print is printed already, or about to be.
+                // The shutdown hook prints the partial report.
                 return INTERRUPTED;
             }
             print(outcome.report());
             if (outcome.code() == 1) {
                 Path kept = Files.move(folder.path(),
                         folder.path().resolveSibling(folder.path().getFileName() + "-kept"));
-                tell("highlander: " + logs + " in " + kept);
+                tell("highlander: the run's logs and records are in " + kept);
             }
             return outcome.code();
         } catch (ElectionException | IOException e) {
@@ -89,7 +115,7 @@ final class ReportedRun {
             tell("highlander: " + e.getMessage());
             return 1;
         } catch (RuntimeException e) {
-            // What a run stumbles over while all that it had started is ended is no news.
+            // Exceptions are expected while the shutdown hook kills the child processes.
             if (AtExit.awaitEnding()) {
                 return INTERRUPTED;
             }
@@ -99,12 +125,12 @@ final class ReportedRun {
         }
     }
 
-    /** Whether the run's own report is to be printed. */
+    /** Cancels the partial report. Returns false if the shutdown hook will print it anyway. */
     private static boolean cancel(AtExit.@Nullable Pending pending) {
         return pending == null || pending.cancel();
     }
 
-    /** What goes on while everything is ended would stand in the middle of what there is to say. */
+    /** Prints progress, except during shutdown, when it would interleave with the partial report. */
     private void progress(String line) {
         if (!AtExit.isEnding()) {
             tell(line);
@@ -117,9 +143,9 @@ final class ReportedRun {
         err.flush();
     }
 
-    /** What half an hour has found is not thrown away because the rest is not waited for. */
+    /** Prints the results so far, so that interrupting a long run does not lose them. */
     private void printInterrupted(Supplier<Report> soFar) {
-        tell("highlander: interrupted; this is what was measured until then");
+        tell("highlander: interrupted; these are the results so far");
         try {
             print(soFar.get());
         } catch (IOException e) {

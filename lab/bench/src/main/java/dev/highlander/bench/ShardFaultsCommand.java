@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Puts shards through real faults. */
+/** {@code bench shard-faults}: injects faults into real shard workers and managers. */
 @Command(name = "shard-faults", mixinStandardHelpOptions = true, description = {
     "Injects faults into shard workers and managers.",
     "They run as separate processes, and are killed, paused, drained and scaled while objects change. A "
@@ -48,7 +48,7 @@ public final class ShardFaultsCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override
@@ -59,22 +59,20 @@ public final class ShardFaultsCommand implements Callable<Integer> {
         require(changes >= 1 && changes <= MOST_CHANGES,
                 "--changes " + changes + ": expected 1 to " + MOST_CHANGES);
         ShardFaultOptions options = new ShardFaultOptions(
-                new Arguments(spec).some("--faults", faults, List.of(ShardFault.values()), ShardFault::id), workers,
+                new Arguments(spec).choices("--faults", faults, List.of(ShardFault.values()), ShardFault::id), workers,
                 Duration.ofSeconds(lease), objects,
                 changes);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-shard-faults-", "what the processes logged is",
-                place -> {
-                    ShardFaultReport report = new ShardFaultSuite(options, place.folder(), place.time(),
-                            place.progress()).run();
-                    return new ReportedRun.Outcome(new ReportedRun.Report(report.table(), report::json),
-                            report.isClean() ? 0 : 1);
-                });
+        return new ReportedRun(spec, out).call("highlander-bench-shard-faults-", context -> {
+            ShardFaultReport report = new ShardFaultSuite(options, context.folder(), context.time(),
+                    context.progress()).run();
+            return new ReportedRun.Outcome(new ReportedRun.Report(report.table(), report::json),
+                    report.isClean() ? 0 : 1);
+        });
     }
 
     private void require(boolean right, String message) {
         if (!right) {
-            throw new Arguments(spec).wrong(message);
+            throw new Arguments(spec).usageError(message);
         }
     }
 }

@@ -2,7 +2,6 @@ package dev.highlander.bench;
 
 import dev.highlander.bench.shards.ShardsReport;
 import dev.highlander.bench.shards.ShardsRun;
-import dev.highlander.bench.shards.TrialException;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures shards. */
+/** {@code bench shards}: benchmarks key lookup, shard managers and workers. */
 @Command(name = "shards", mixinStandardHelpOptions = true, description = {
     "Benchmarks shards: key look-up, manager and worker throughput, a key's pause in a move or "
             + "after a worker's loss, and balance, beside jump hash, Maglev, rendezvous hashing and AnchorHash."}, footer = {
@@ -44,24 +43,17 @@ public final class ShardsCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override
     public Integer call() throws InterruptedException {
         int manyWorkers = number("--workers", workers, WORKERS, 2, WORKERS);
         int manyKeys = number("--keys", keys, KEYS, 100, MOST_KEYS);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-shards-", "nothing was logged", place -> {
-            ShardsRun run = new ShardsRun(manyWorkers, manyKeys, place.time(), InstantSource.system(),
-                    place.progress());
-            place.soFar().accept(() -> report(run.report()));
-            try {
-                return new ReportedRun.Outcome(report(run.run()), 0);
-            } catch (TrialException e) {
-                place.progress().accept("highlander: " + e.getMessage());
-                return new ReportedRun.Outcome(report(run.report()), 1);
-            }
+        return new ReportedRun(spec, out).call("highlander-bench-shards-", context -> {
+            ShardsRun run = new ShardsRun(manyWorkers, manyKeys, context.time(), InstantSource.system(),
+                    context.progress());
+            return context.measure(run::run, () -> report(run.report()));
         });
     }
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Measures the stores behind the API server, beside etcd. */
+/** {@code bench store}: benchmarks the API server's storage backends, and compares them with etcd. */
 @Command(name = "store", mixinStandardHelpOptions = true, description = {
     "Benchmarks the API server's stores: the journal, PostgreSQL, and PostgreSQL with Redis Streams, "
             + "beside etcd if it is installed. It measures creates and updates a second, and watch latency.",
@@ -38,7 +38,7 @@ public final class StoreCommand implements Callable<Integer> {
     @Nullable
     Integer seconds;
 
-    @Option(names = "--clients", paramLabel = "N", split = ",", description = "How many write at once. Default: 1,16,64.")
+    @Option(names = "--clients", paramLabel = "N", split = ",", description = "The numbers of concurrent clients. Default: 1,16,64.")
     @Nullable
     List<Integer> clients;
 
@@ -46,7 +46,7 @@ public final class StoreCommand implements Callable<Integer> {
     int valueBytes;
 
     @Mixin
-    GivenStores given = new GivenStores();
+    ExternalStores given = new ExternalStores();
 
     @Mixin
     PeerJars peers = new PeerJars();
@@ -55,7 +55,7 @@ public final class StoreCommand implements Callable<Integer> {
     ResultFile out = new ResultFile();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     CommandSpec spec;
 
     @Override
@@ -63,25 +63,22 @@ public final class StoreCommand implements Callable<Integer> {
         Arguments arguments = new Arguments(spec);
         List<Integer> chosen = clients != null ? clients : quick ? List.of(1, 16) : List.of(1, 16, 64);
         chosen.forEach(count -> arguments.within("--clients", count, 1, MOST_CLIENTS));
-        int length = seconds != null ? seconds : quick ? 1 : 3;
-        arguments.within("--seconds", length, 1, LONGEST_SECONDS);
+        int length = arguments.count("--seconds", seconds, quick ? 1 : 3, LONGEST_SECONDS);
         arguments.within("--value-bytes", valueBytes, 1, LONGEST_VALUE);
         if (given.has(StoreKind.KUBERNETES)) {
-            throw arguments.wrong("--kubeconfig: a cluster is no store; expected --database-url or --redis-uri");
+            throw arguments.usageError("--kubeconfig: this benchmark does not use a cluster; expected --database-url or --redis-uri");
         }
         StoreBenchOptions options = new StoreBenchOptions(Duration.ofSeconds(length), chosen, valueBytes);
         Path libraries = peers.find(arguments);
         StoreAddress database = given.address(StoreKind.POSTGRES, arguments);
         StoreAddress redis = given.address(StoreKind.REDIS, arguments);
-        out.check(spec);
-        return new ReportedRun(spec, out).call("highlander-bench-store-logs-", "what the processes logged is",
-                place -> {
-                    StoreRun run = new StoreRun(options, database, redis, libraries, place.folder(), place.time(),
-                            InstantSource.system(), place.progress());
-                    place.soFar().accept(() -> report(run.report()));
-                    StoreReport report = run.run();
-                    return new ReportedRun.Outcome(report(report), report.hasFailed() ? 1 : 0);
-                });
+        return new ReportedRun(spec, out).call("highlander-bench-store-logs-", context -> {
+            StoreRun run = new StoreRun(options, database, redis, libraries, context.folder(), context.time(),
+                    InstantSource.system(), context.progress());
+            context.soFar().accept(() -> report(run.report()));
+            StoreReport report = run.run();
+            return new ReportedRun.Outcome(report(report), report.hasFailed() ? 1 : 0);
+        });
     }
 
     private static ReportedRun.Report report(StoreReport report) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** A run in a process of its own that is told to end. */
+/** Tests a benchmark process that is terminated during a run. */
 @Tag("long")
 class InterruptedRunTest {
     @TempDir
@@ -37,7 +37,7 @@ class InterruptedRunTest {
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(process.exitValue()).as("128 and the signal's number").isEqualTo(143);
             assertThat(Files.readAllLines(told))
-                    .contains("highlander: interrupted; this is what was measured until then")
+                    .contains("highlander: interrupted; these are the results so far")
                     .noneMatch(line -> line.contains("Exception") || line.startsWith("\tat ")
                             || line.contains("failed"));
         } finally {
@@ -45,14 +45,14 @@ class InterruptedRunTest {
         }
     }
 
-    /** Starts something again and again, as a run does, and hears at some time that nothing may be started any more. */
+    /** Keeps registering cleanup actions, as a benchmark does, until shutdown rejects them. */
     @Command
     static final class Endless implements Runnable {
         @CommandLine.Spec
         @SuppressWarnings("NullAway.Init") // picocli sets it before it runs
         CommandLine.Model.CommandSpec spec;
 
-        /** The process. */
+        /** The child process's entry point. */
         public static void main(String[] arguments) {
             System.exit(new CommandLine(new Endless()).execute());
         }
@@ -60,18 +60,17 @@ class InterruptedRunTest {
         @Override
         public void run() {
             try {
-                int code = new ReportedRun(spec, new ResultFile()).call("interrupted-run-test-", "nothing is",
-                        place -> {
-                            place.soFar().accept(
-                                    () -> new ReportedRun.Report("a table of what there is" + System.lineSeparator(),
-                                            () -> ""));
-                            System.out.println("begun");
-                            while (true) {
-                                place.progress().accept("starts another");
-                                AtExit.add(() -> {}).cancel();
-                                TimeUnit.MILLISECONDS.sleep(1);
-                            }
-                        });
+                int code = new ReportedRun(spec, new ResultFile()).call("interrupted-run-test-", place -> {
+                    place.soFar().accept(
+                            () -> new ReportedRun.Report("a table of what there is" + System.lineSeparator(),
+                                    () -> ""));
+                    System.out.println("begun");
+                    while (true) {
+                        place.progress().accept("starts another");
+                        AtExit.add(() -> {}).cancel();
+                        TimeUnit.MILLISECONDS.sleep(1);
+                    }
+                });
                 System.exit(code);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

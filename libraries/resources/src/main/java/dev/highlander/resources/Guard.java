@@ -8,14 +8,14 @@ import java.util.Optional;
 
 /** Makes a workload hold a lease itself, and stop before that can expire elsewhere. */
 public record Guard(
-        @Field(doc = "How soon another pod takes over from a lost node.", byDefault = "15s", format = Format.DURATION) Duration leaseDuration,
-        @Field(doc = "Pods of a process or service that wait to take over.", byDefault = "0", min = 0, max = Guard.MOST_STANDBYS) int standbys,
+        @Field(doc = "The lease duration, which determines how soon another pod takes over from a lost node.", byDefault = "15s", format = Format.DURATION) Duration leaseDuration,
+        @Field(doc = "The number of standby pods that wait to take over a process or service.", byDefault = "0", min = 0, max = Guard.MOST_STANDBYS) int standbys,
         @Field(doc = "For how long witnesses on other nodes keep the program running without the API server; 15m unless set, and `0s` for no witnesses.", format = Format.DURATION) Optional<Duration> outageTolerance,
         @Field(doc = "CPU and memory of the agent. By default it has a CPU limit only if another container has, and keeps a pod Guaranteed.") Optional<ResourceAmounts> resources,
         @Field(doc = "Set to false to leave the workload unguarded, also where the controller's `guard.default` is on.") Optional<Boolean> enabled,
         @Field(doc = "Names of sidecars and init containers that run without the lease, also in a standby. List only those that write nothing shared, such as a metrics exporter.", format = Format.NAME, max = 100) List<String> passive,
         @Field(doc = "Set to true to keep the pod's images pulled on every node that could take it, by a DaemonSet. Changing this restarts no pod.") Optional<Boolean> prePull) {
-    /** The most standbys. */
+    /** The maximum number of standbys. */
     public static final int MOST_STANDBYS = 8;
     /** The shortest lease: a twentieth of it is the gate's time to kill the program. */
     public static final Duration SHORTEST_LEASE = Duration.ofSeconds(3);

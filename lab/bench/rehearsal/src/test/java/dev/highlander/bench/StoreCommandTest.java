@@ -27,14 +27,14 @@ class StoreCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"--clients 0 | --clients 0: expected 1 to 10000",
         "--seconds 0 | --seconds 0: expected 1 to 600", "--value-bytes 0 | --value-bytes 0: expected 1 to",
-        "--peers /nowhere | --peers /nowhere: expected a directory", "--kubeconfig x | a cluster is no store",
+        "--peers /nowhere | --peers /nowhere: expected a directory", "--kubeconfig x | this benchmark does not use a cluster",
         "--out nowhere/x.json | directory that exists"})
     void aMistakeIsToldWithExitCodeTwo(String arguments, String told) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(told);
     }
 
-    /** A real run: the journal in any case, the others where their servers are installed. */
+    /** Runs the command on the journal, and on the other stores if their servers are installed. */
     @Test
     void whatCanBeHadIsMeasuredAndTheRestIsNamed(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("result.json");

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The namespace that a run makes for itself and takes away again. */
+/** A benchmark's temporary namespace, which is deleted on close. */
 public final class Home implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private final Target target;
@@ -18,12 +18,12 @@ public final class Home implements AutoCloseable {
     }
 
     /**
-     * Makes the namespace and waits until pods can be created in it, which takes its service account.
+     * Creates the namespace and its default ServiceAccount, and waits until pods can be created in it.
      *
-     * @throws LoadException if there is one of that name already: it may be somebody's
+     * @throws LoadException if the namespace already exists, since it may be in use
      */
     public static Home make(Target target) throws LoadException, InterruptedException {
-        byte[] body = Shape
+        byte[] body = ObjectTemplate
                 .ascii("{\"apiVersion\":\"v1\",\"kind\":\"Namespace\",\"metadata\":{\"name\":\"" + target.namespace()
                         + "\"}}");
         Target.Reply reply = target.ask(BodySink.NOTHING, "POST", "/api/v1/namespaces", body);
@@ -33,7 +33,7 @@ public final class Home implements AutoCloseable {
         }
         if (reply.status() != 201) {
             throw new LoadException(
-                    "cannot make the namespace \"" + target.namespace() + "\" on " + target.endpoint() + ": "
+                    "cannot create the namespace \"" + target.namespace() + "\" on " + target.endpoint() + ": "
                             + reply.status() + " " + reply.start(),
                     null);
         }
@@ -48,34 +48,37 @@ public final class Home implements AutoCloseable {
         }
     }
 
-    /** An API server by itself has no controller that makes it; where there is one, it may have been first. */
+    /**
+     * Creates the default ServiceAccount, since a standalone API server has no controller for that. A conflict means
+     * that a controller was faster.
+     */
     private void makeAccount() throws LoadException {
-        Target.Reply reply = target.ask(BodySink.NOTHING, "POST", target.collection("serviceaccounts"), Shape.ascii(
+        Target.Reply reply = target.ask(BodySink.NOTHING, "POST", target.collection("serviceaccounts"), ObjectTemplate.ascii(
                 "{\"apiVersion\":\"v1\",\"kind\":\"ServiceAccount\",\"metadata\":{\"name\":\"default\"}}"));
         if (reply.status() != 201 && reply.status() != 409) {
-            throw new LoadException("the pods' service account can't be made: " + reply.status() + " " + reply.start(),
+            throw new LoadException("cannot create the default ServiceAccount: " + reply.status() + " " + reply.start(),
                     null);
         }
     }
 
     private void awaitPods() throws LoadException, InterruptedException {
-        String collection = target.collection(Shape.POD.resource());
+        String collection = target.collection(ObjectTemplate.POD.resource());
         long began = target.time().nanos();
         while (true) {
-            Target.Reply reply = target.ask(BodySink.NOTHING, "POST", collection, Shape.POD.before(),
-                    Shape.ascii("first"),
-                    Shape.POD.after());
+            Target.Reply reply = target.ask(BodySink.NOTHING, "POST", collection, ObjectTemplate.POD.before(),
+                    ObjectTemplate.ascii("first"),
+                    ObjectTemplate.POD.after());
             if (reply.status() == 201) {
                 target.demand(BodySink.NOTHING, "DELETE", collection + "/first?gracePeriodSeconds=0");
                 return;
             }
-            if (target.time().since(began).compareTo(PATIENCE) > 0) {
+            if (target.time().since(began).compareTo(TIMEOUT) > 0) {
                 throw new LoadException("no pod can be created: " + reply.status() + " " + reply.start(), null);
             }
             CountDownLatch passed = new CountDownLatch(1);
             target.time().after(PAUSE, passed::countDown);
-            if (!passed.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IllegalStateException("the timer does not run");
+            if (!passed.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new IllegalStateException("the timer did not fire");
             }
         }
     }

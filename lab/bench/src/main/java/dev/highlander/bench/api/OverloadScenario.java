@@ -60,7 +60,7 @@ final class OverloadScenario {
 
     List<Row> run() throws LoadException, InterruptedException {
         progress.accept("creating " + OBJECTS + " ConfigMaps");
-        Population.createVaried(target, "configmaps", OBJECTS, i -> """
+        ObjectSet.createVaried(target, "configmaps", OBJECTS, i -> """
                 {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"item-%d",
                 "labels":{"app":"bench","tier":"t%d","group":"g%d"}},"data":{"key":"value"}}""".formatted(i, i % 3,
                 i / 5));
@@ -143,7 +143,7 @@ final class OverloadScenario {
         return result.latencies(outcome).percentile(percentile) / 1e6;
     }
 
-    /** Counts what happens to the Leases. */
+    /** Counts the Leases acquired and lost. */
     private static final class Holder implements OwnershipListener {
         final CountDownLatch acquired = new CountDownLatch(LEASES);
         final AtomicInteger lost = new AtomicInteger();

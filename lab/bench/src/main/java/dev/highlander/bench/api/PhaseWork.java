@@ -14,41 +14,40 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A phase on one server: what it needs is there between {@link #open} and {@link #close}. */
+/**
+ * The workload of one phase on one server. {@link #open} creates the objects that it needs, and {@link #close} deletes
+ * them.
+ */
 sealed interface PhaseWork extends AutoCloseable {
-    /**
-     * Loads the server once, first to warm it up, then for the record.
-     *
-     * @param warmUp how long the first part is
-     */
+    /** Runs a warm-up of the given length, followed by one measured round. */
     Measured round(Duration warmUp) throws LoadException, InterruptedException;
 
     /** Removes what the phase has left on the server. */
     @Override
     void close() throws LoadException;
 
-    /** Makes what a phase needs on a server. */
+    /** Prepares a phase on a server. */
     static PhaseWork open(Phase phase, Target target, RunOptions options) throws LoadException, InterruptedException {
         return switch (phase) {
             case CREATE_1, CREATE_16, CREATE_64 ->
-                new Creating(new Population(target, Shape.CONFIG_MAP, phase.id() + "-"),
+                new Creating(new ObjectSet(target, ObjectTemplate.CONFIG_MAP, phase.id() + "-"),
                         phase.clients(), target, options);
             case PODS_16 ->
-                new Creating(new Population(target, Shape.POD, phase.id() + "-"), phase.clients(), target, options);
+                new Creating(new ObjectSet(target, ObjectTemplate.POD, phase.id() + "-"), phase.clients(), target, options);
             case UPDATE_16 -> Looping.updating(phase, target, options);
             case GET_16 -> Looping.getting(phase, target, options);
             case LIST_8 -> Looping.listing(phase, target, options);
-            case WATCH_1000 -> new Watching(new Population(target, Shape.CONFIG_MAP, "seen-"), target, options);
+            case WATCH_1000 -> new Watching(new ObjectSet(target, ObjectTemplate.CONFIG_MAP, "seen-"), target, options);
         };
     }
 
-    /** Objects are made, and removed after each round so that every round begins with the same server. */
-    record Creating(Population population, int clients, Target target, RunOptions options) implements PhaseWork {
+    /** Creates objects, and deletes them after each round so that every round starts from the same state. */
+    record Creating(ObjectSet population, int clients, Target target, RunOptions options) implements PhaseWork {
         @Override
         public Measured round(Duration warmUp) throws LoadException, InterruptedException {
             try (ClosedLoop loop = ClosedLoop.connect(target.endpoint(),
                     Collections.nCopies(clients, population.creator()), target.time())) {
-                // As many rounds as it takes: one alone ends with its objects, long before the time is over.
+                // Repeat until the warm-up time is over, since one run reaches its request limit much sooner.
                 long began = target.time().nanos();
                 for (Duration left = warmUp; left.isPositive(); left = warmUp.minus(target.time().since(began))) {
                     loop.run(left, options.mostRequests());
@@ -66,14 +65,14 @@ sealed interface PhaseWork extends AutoCloseable {
         }
     }
 
-    /** Objects that stay are read or replaced. */
-    record Looping(Population population, List<Script> scripts, Target target,
+    /** Reads or updates a fixed set of objects. */
+    record Looping(ObjectSet population, List<Script> scripts, Target target,
             RunOptions options) implements PhaseWork {
         private static final int OWN_OBJECTS = 16;
 
         static Looping updating(Phase phase, Target target, RunOptions options)
                 throws LoadException, InterruptedException {
-            Population population = new Population(target, Shape.CONFIG_MAP, "update-");
+            ObjectSet population = new ObjectSet(target, ObjectTemplate.CONFIG_MAP, "update-");
             population.grow(phase.clients() * OWN_OBJECTS);
             List<Script> scripts = new ArrayList<>();
             for (int i = 0; i < phase.clients(); i++) {
@@ -85,7 +84,7 @@ sealed interface PhaseWork extends AutoCloseable {
 
         static Looping getting(Phase phase, Target target, RunOptions options)
                 throws LoadException, InterruptedException {
-            Population population = new Population(target, Shape.CONFIG_MAP, "get-");
+            ObjectSet population = new ObjectSet(target, ObjectTemplate.CONFIG_MAP, "get-");
             population.grow(options.seeded());
             SplittableRandom seeds = new SplittableRandom(1);
             List<Script> scripts = new ArrayList<>();
@@ -98,7 +97,7 @@ sealed interface PhaseWork extends AutoCloseable {
 
         static Looping listing(Phase phase, Target target, RunOptions options)
                 throws LoadException, InterruptedException {
-            Population population = new Population(target, Shape.CONFIG_MAP, "list-");
+            ObjectSet population = new ObjectSet(target, ObjectTemplate.CONFIG_MAP, "list-");
             population.grow(options.listed());
             Occurrences items = new Occurrences("\"name\":\"list-", count -> {});
             target.demand(items, "GET", population.collection());
@@ -114,7 +113,7 @@ sealed interface PhaseWork extends AutoCloseable {
         public Measured round(Duration warmUp) throws LoadException, InterruptedException {
             try (ClosedLoop loop = ClosedLoop.connect(target.endpoint(), scripts, target.time())) {
                 loop.run(warmUp, Integer.MAX_VALUE);
-                // Nothing grows here, so time alone ends it.
+                // These requests create nothing, so the round needs no request limit.
                 return target.metered(() -> loop.run(options.longest(), Integer.MAX_VALUE));
             }
         }
@@ -125,8 +124,8 @@ sealed interface PhaseWork extends AutoCloseable {
         }
     }
 
-    /** Watches are opened for each round; the writes follow each other. */
-    record Watching(Population population, Target target, RunOptions options) implements PhaseWork {
+    /** Opens the watches for each round, and then writes sequentially. */
+    record Watching(ObjectSet population, Target target, RunOptions options) implements PhaseWork {
         private static final int WARM_UP_WRITES = 20;
         private static final int MOST_WRITES = 1_000;
 

@@ -1,12 +1,14 @@
 package dev.highlander.bench.api;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
-/** A report for programs: times in milliseconds unless their name says otherwise, memory in bytes. */
+/**
+ * Formats an API benchmark's report as JSON. Times are in milliseconds unless the key says otherwise, and memory is in
+ * bytes.
+ */
 public final class ReportJson {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -23,11 +25,7 @@ public final class ReportJson {
         server(servers.addObject(), report.peer());
         ArrayNode phases = root.putArray("phases");
         report.phases().forEach(phase -> phase(phases.addObject(), report, phase));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
-        }
+        return root.toPrettyString();
     }
 
     private static void options(ObjectNode node, RunOptions options) {

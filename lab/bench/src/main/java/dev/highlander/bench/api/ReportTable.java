@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** A report for people. */
+/** Formats an API benchmark's report as a text table. */
 public final class ReportTable {
     private static final double MEBI = 1 << 20;
 
@@ -14,7 +14,7 @@ public final class ReportTable {
 
     private ReportTable() {}
 
-    /** The table, each line ended. */
+    /** Returns the table, ending with a line break. */
     public static String of(Report report) {
         ReportTable table = new ReportTable();
         table.machine(report.machine());
@@ -30,8 +30,8 @@ public final class ReportTable {
         line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
                 machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / MEBI / 1024,
                 machine.system(), machine.java(), machine.load()));
-        line("Both servers and their clients share them. Latency is that of busy clients; figures are medians of the rounds.");
-        line("cpu: what the server itself took of a processor for a request.");
+        line("Both servers and their clients share this machine. Clients run in a closed loop; figures are medians of the rounds.");
+        line("cpu: the server's CPU time per request.");
         line("");
     }
 

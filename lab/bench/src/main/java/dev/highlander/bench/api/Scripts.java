@@ -1,6 +1,6 @@
 package dev.highlander.bench.api;
 
-import static dev.highlander.bench.api.Shape.ascii;
+import static dev.highlander.bench.api.ObjectTemplate.ascii;
 
 import dev.highlander.bench.load.RequestBuffer;
 import dev.highlander.bench.load.Script;
@@ -10,18 +10,18 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
-/** What the clients of each phase ask. */
+/** The request generators of the API benchmark's phases. */
 final class Scripts {
     private static final byte[] REVISION = ascii("\"resourceVersion\":\"");
 
     private Scripts() {}
 
     /** Creates objects {@code prefix-0}, {@code prefix-1} and so on; the clients of a phase share the sequence. */
-    record Create(Shape shape, String collection, String prefix, AtomicInteger sequence) implements Script {
+    record Create(ObjectTemplate template, String collection, String prefix, AtomicInteger sequence) implements Script {
         @Override
         public void next(RequestBuffer request) {
-            request.write("POST", collection, shape.before(), ascii(prefix + sequence.getAndIncrement()),
-                    shape.after());
+            request.write("POST", collection, template.before(), ascii(prefix + sequence.getAndIncrement()),
+                    template.after());
         }
 
         @Override
@@ -43,7 +43,7 @@ final class Scripts {
         }
     }
 
-    /** Deletes the objects of {@link Create}, from the last one. */
+    /** Deletes the objects of {@link Create}, in reverse order. */
     record Delete(String collection, String prefix, AtomicInteger sequence) implements Script {
         @Override
         public void next(RequestBuffer request) {
@@ -56,7 +56,7 @@ final class Scripts {
         }
     }
 
-    /** Asks for the same path again and again. */
+    /** Gets the same path repeatedly. */
     record Read(String path) implements Script {
         @Override
         public void next(RequestBuffer request) {
@@ -82,7 +82,7 @@ final class Scripts {
         }
     }
 
-    /** Replaces objects that are this client's own, one after the other, each time at the revision of the answer before. */
+    /** Updates this client's own objects in turn, each with the resourceVersion from its previous response. */
     static final class Update implements Script {
         private final String collection;
         private final String[] names;
@@ -97,7 +97,7 @@ final class Scripts {
             this.revisions = new byte[count][];
             for (int i = 0; i < count; i++) {
                 names[i] = prefix + (first + i);
-                // Empty: whatever is there now.
+                // An empty resourceVersion makes the first update unconditional.
                 revisions[i] = new byte[0];
             }
         }
@@ -106,10 +106,10 @@ final class Scripts {
         public void next(RequestBuffer request) {
             at = (at + 1) % names.length;
             String name = names[at];
-            request.write("PUT", collection + "/" + name, Shape.CONFIG_MAP.before(), ascii(name),
+            request.write("PUT", collection + "/" + name, ObjectTemplate.CONFIG_MAP.before(), ascii(name),
                     ascii("\",\"resourceVersion\":\""), revisions[at], ascii("\"},\"data\":{\"turn\":\"" + turn++
                             + "\",\"value\":\""),
-                    ascii(Shape.PADDING), ascii("\"}}"));
+                    ascii(ObjectTemplate.PADDING), ascii("\"}}"));
         }
 
         @Override

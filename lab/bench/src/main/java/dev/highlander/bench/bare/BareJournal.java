@@ -13,23 +13,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * One file, one thread, one fsync for all that waits.
+ * The baseline server's write-ahead log: one file and one writer thread, with group commit.
  *
- * <p>It writes zeros ahead of the records, as our own journal does: an fsync that does not change the file's length is cheaper.
+ * <p>Like Highlander's journal, it preallocates the file with zeros, because an fsync is cheaper if the file's length
+ * does not change.
  */
 final class BareJournal implements AutoCloseable {
-    private static final int MOST_AT_ONCE = 1024;
-    private static final int AHEAD = 512 << 10;
+    private static final int MAX_BATCH = 1024;
+    private static final int PREALLOCATED_BYTES = 512 << 10;
 
     private final FileChannel file;
-    private final BlockingQueue<Waiting> inbox = new ArrayBlockingQueue<>(MOST_AT_ONCE);
+    private final BlockingQueue<Waiting> inbox = new ArrayBlockingQueue<>(MAX_BATCH);
     private final Thread writer;
-    /** Used by the writer alone. */
+    /** Confined to the writer thread. */
     private ByteBuffer batch = ByteBuffer.allocateDirect(1 << 20);
     private long position;
     private long allocated;
 
-    /** A record and what is to be done once it is on the disk. */
+    /** A pending record, and the action to run once it is durable. */
     private static final class Waiting {
         final byte[] bytes;
         final Runnable publish;
@@ -69,7 +70,7 @@ final class BareJournal implements AutoCloseable {
             while (true) {
                 group.clear();
                 group.add(inbox.take());
-                inbox.drainTo(group, MOST_AT_ONCE - 1);
+                inbox.drainTo(group, MAX_BATCH - 1);
                 commit(group);
             }
         } catch (InterruptedException e) {
@@ -99,7 +100,7 @@ final class BareJournal implements AutoCloseable {
             batch = ByteBuffer.allocateDirect(size * 2);
         }
         if (position + size > allocated) {
-            allocated = zeros(position, size + AHEAD);
+            allocated = zeros(position, size + PREALLOCATED_BYTES);
         }
         batch.clear();
         for (Waiting waiting : group) {

@@ -7,16 +7,16 @@ import java.time.Duration;
 import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Plain connections to a database, for what has no store of ours. */
+/** Creates plain JDBC data sources, for code that does not use Highlander's lease store. */
 public final class Databases {
     private Databases() {}
 
     /**
-     * A database's connections, each made when it is asked for.
+     * Returns a data source without a connection pool.
      *
-     * @param patience for connecting and for each answer; a second at least, and whole seconds
+     * @param timeout the connect and socket timeout, rounded down to whole seconds but at least 1 s
      */
-    public static DataSource at(StoreAddress.Postgres address, Duration patience) {
+    public static DataSource at(StoreAddress.Postgres address, Duration timeout) {
         String url = address.url();
         URI uri = URI.create(url.startsWith("jdbc:") ? url.substring("jdbc:".length()) : url);
         PGSimpleDataSource source = new PGSimpleDataSource();
@@ -29,7 +29,7 @@ public final class Databases {
                 source.setPassword(URLDecoder.decode(user[1], StandardCharsets.UTF_8));
             }
         }
-        int seconds = (int) Math.max(1, patience.toSeconds());
+        int seconds = (int) Math.max(1, timeout.toSeconds());
         source.setConnectTimeout(seconds);
         source.setSocketTimeout(seconds);
         return source;

@@ -14,9 +14,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A running witness, and the way to ask it. */
+/** Starts and queries the {@link Witness}, the child process that records the contenders' writes. */
 public final class WitnessProcess implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Child child;
     private final int port;
@@ -31,8 +31,8 @@ public final class WitnessProcess implements AutoCloseable {
     /**
      * Starts a witness.
      *
-     * @param fenced whether it refuses what is stale; without, it takes everything
-     * @param folder where it logs
+     * @param fenced whether it rejects writes with stale epochs
+     * @param folder the log directory
      */
     public static WitnessProcess start(boolean fenced, Path folder)
             throws ElectionException, IOException, InterruptedException {
@@ -44,12 +44,12 @@ public final class WitnessProcess implements AutoCloseable {
                     }
                 });
         try {
-            int port = told.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            int port = told.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return new WitnessProcess(child, port, WitnessLink.open(port));
         } catch (TimeoutException | ExecutionException e) {
             String last = child.lastWords();
             child.close();
-            throw new ElectionException("the witness told no port" + last, e);
+            throw new ElectionException("the witness did not report its port" + last, e);
         } catch (IOException | InterruptedException e) {
             child.close();
             throw e;
@@ -61,7 +61,7 @@ public final class WitnessProcess implements AutoCloseable {
         return port;
     }
 
-    /** The last effect under a lease that was taken. */
+    /** The last accepted write for a lease. */
     public Optional<Sighting> last(LeaseName lease) throws ElectionException {
         try {
             return link.last(lease);
@@ -70,7 +70,7 @@ public final class WitnessProcess implements AutoCloseable {
         }
     }
 
-    /** What was seen under a lease, in its order, from the one with this index, from 0. */
+    /** A lease's recorded history, starting at a zero-based index. */
     public List<Sighting> history(LeaseName lease, int from) throws ElectionException {
         try {
             return link.history(lease, from);

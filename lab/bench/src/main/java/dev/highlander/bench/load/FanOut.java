@@ -13,14 +13,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many watchers of one collection, each on a connection of its own, and the time until all of them have a write.
- *
- * <p>The watchers are virtual threads: the few carriers beneath them read all connections.
+ * Measures watch fan-out: the time until a write reaches all watchers of a collection. Each watcher has its own
+ * connection and virtual thread.
  */
 public final class FanOut implements AutoCloseable {
-    /** Handshakes at once; more would only wait for each other's turn on the processor. */
+    /** The maximum number of concurrent TLS handshakes, which are CPU-bound. */
     private static final int CONNECTING = 16;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final int watchers;
     private final TimeSource time;
@@ -28,15 +27,15 @@ public final class FanOut implements AutoCloseable {
     private final ExecutorService readers = Executors
             .newThreadPerTaskExecutor(Thread.ofVirtual().name("watcher-", 0).factory());
     private final AtomicReference<@Nullable LoadException> failure = new AtomicReference<>();
-    private volatile Wave wave;
+    private volatile Delivery delivery;
     private volatile boolean closing;
 
-    /** One write on its way to all watchers. */
-    private static final class Wave {
+    /** Tracks the delivery of one write to all watchers. */
+    private static final class Delivery {
         final int number;
         final CountDownLatch missing;
 
-        Wave(int number, int watchers) {
+        Delivery(int number, int watchers) {
             this.number = number;
             this.missing = new CountDownLatch(watchers);
         }
@@ -45,15 +44,15 @@ public final class FanOut implements AutoCloseable {
     private FanOut(int watchers, TimeSource time) {
         this.watchers = watchers;
         this.time = time;
-        this.wave = new Wave(1, watchers);
+        this.delivery = new Delivery(1, watchers);
     }
 
     /**
      * Opens the watches.
      *
-     * @param path what each asks for, with its query
-     * @param text what is found once in the event of each write that {@link #measure} makes, and nowhere else
-     * @throws LoadException if one is refused
+     * @param path the request path, with its query
+     * @param text a string that occurs exactly once in the event of each write by {@link #measure}, and nowhere else
+     * @throws LoadException if a watch cannot be opened
      */
     public static FanOut open(Endpoint endpoint, int watchers, String path, String text, TimeSource time)
             throws LoadException, InterruptedException {
@@ -89,7 +88,7 @@ public final class FanOut implements AutoCloseable {
                 connection.body(head, BodySink.NOTHING);
                 throw new IOException("expected 200, found " + head.status() + ": " + connection.excerpt());
             }
-            connection.patience(Duration.ZERO);
+            connection.timeout(Duration.ZERO);
             open.countDown();
             connection.body(head, new Occurrences(text, this::seen));
             throw new IOException("the server ended the watch");
@@ -103,7 +102,7 @@ public final class FanOut implements AutoCloseable {
     }
 
     private void seen(int number) {
-        Wave current = wave;
+        Delivery current = delivery;
         if (number == current.number) {
             current.missing.countDown();
         } else {
@@ -119,22 +118,22 @@ public final class FanOut implements AutoCloseable {
             if (failed != null) {
                 throw failed;
             }
-            if (time.since(began).compareTo(PATIENCE) > 0) {
+            if (time.since(began).compareTo(TIMEOUT) > 0) {
                 throw new LoadException(
                         "%d of %d %s after %d s".formatted(watchers - missing.getCount(), watchers, what,
-                                PATIENCE.toSeconds()),
+                                TIMEOUT.toSeconds()),
                         null);
             }
         }
     }
 
     /**
-     * Writes again and again, each time once all watchers have the last write.
+     * Writes repeatedly, each time waiting until all watchers have received the event.
      *
-     * @param script makes the writes, one event each
-     * @param longest begins no write after this
-     * @param most how many writes at most
-     * @return for each write the time from before its request to when the last watcher had it
+     * @param script generates the writes, each of which must cause one event
+     * @param longest the time limit
+     * @param most the maximum number of writes
+     * @return the latencies from each request to the last watcher's event
      */
     public Measured measure(Endpoint endpoint, Script script, Duration longest, int most)
             throws LoadException, InterruptedException {
@@ -143,7 +142,7 @@ public final class FanOut implements AutoCloseable {
             long began = time.nanos();
             for (int i = 0; i < most && time.since(began).compareTo(longest) < 0; i++) {
                 script.next(writer.request());
-                Wave current = wave;
+                Delivery current = delivery;
                 long before = time.nanos();
                 int status = writer.exchange(BodySink.NOTHING);
                 if (status != script.expected()) {
@@ -153,7 +152,7 @@ public final class FanOut implements AutoCloseable {
                 script.answered(writer.start(), writer.startLength());
                 await(current.missing, "watchers have a write");
                 latencies.record(time.nanos() - before);
-                wave = new Wave(current.number + 1, watchers);
+                delivery = new Delivery(current.number + 1, watchers);
             }
             return new Measured(latencies, time.since(began));
         } catch (IOException e) {
@@ -161,7 +160,7 @@ public final class FanOut implements AutoCloseable {
         }
     }
 
-    /** Ends the watches. */
+    /** Closes the watches. */
     @Override
     public void close() {
         closing = true;

@@ -22,14 +22,14 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What wakes a controller. */
+/** Measures the work queue, and the path from an API write through an informer to that queue. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class ControllerBenchmark {
     private static final NamespacedName KEY = new NamespacedName("default", "object-0");
     private static final String ONE = InMemoryServer.CONFIG_MAPS + "/object-0";
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final SystemTime time = new SystemTime("bench-queue-timer");
     private final WorkQueue<NamespacedName> queue = new WorkQueue<>(time);
@@ -43,20 +43,20 @@ public class ControllerBenchmark {
     /** For JMH. */
     public ControllerBenchmark() {}
 
-    /** Starts an informer and lets the first list pass. */
+    /** Starts an informer, and waits for its cache to sync. */
     @Setup
     public void follow() throws IOException, InterruptedException {
         server.fill(1);
         client = LocalClients.create(server.server().handler(), new TrustedUser("bench", List.of("system:masters")));
         informers.watch(client, ConfigMap.class).inNamespace("default")
                 .feed(object -> new NamespacedName("default", object.getMetadata().getName()), woken::add).start();
-        if (!informers.awaitSync(PATIENCE)) {
-            throw new IllegalStateException("the informer has no list after " + PATIENCE);
+        if (!informers.awaitSync(TIMEOUT)) {
+            throw new IllegalStateException("the informer has not synced after " + TIMEOUT);
         }
         take(woken);
     }
 
-    /** Ends everything. */
+    /** Stops the informer, the server and the queues. */
     @TearDown
     public void close() {
         informers.close();
@@ -67,7 +67,7 @@ public class ControllerBenchmark {
         time.close();
     }
 
-    /** A key through the work queue, without another thread: added, taken, done. */
+    /** Adds a key to the work queue, takes it and marks it done, on one thread. */
     @Benchmark
     public @Nullable NamespacedName queue() throws InterruptedException {
         queue.add(KEY);
@@ -75,12 +75,12 @@ public class ControllerBenchmark {
     }
 
     /**
-     * A change until a controller in the same JVM has its key: a merge patch in the API server, the frame of the watch, read into its
-     * type by the informer, put into the local copy, queued.
+     * Measures the time from a merge patch until a controller in the same JVM dequeues the key: the API server, the
+     * watch event, deserialization, the informer cache and the work queue.
      */
     @Benchmark
     public @Nullable NamespacedName informed() throws IOException, InterruptedException {
-        server.ask(200, "PATCH", ONE, "application/merge-patch+json", merged[turn++ & 1]);
+        server.request(200, "PATCH", ONE, "application/merge-patch+json", merged[turn++ & 1]);
         return take(woken);
     }
 

@@ -1,6 +1,5 @@
 package dev.highlander.bench.operators;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,41 +9,40 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a run came to.
+ * The results of the operators benchmark.
  *
- * @param began when, by the wall clock
- * @param machine where
- * @param setting how, in a sentence
- * @param rows what was found, in the order of measuring
+ * @param began the start time
+ * @param machine the machine on which it ran
+ * @param setting a sentence that describes the setup
+ * @param rows the results, in the order of measurement
  */
 public record OperatorsReport(Instant began, Machine machine, String setting, List<Row> rows) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double MILLIS = 1000;
 
-    /** Copies the rows. */
     public OperatorsReport {
         rows = List.copyOf(rows);
     }
 
     /**
-     * What was seen while one thing happened.
+     * The results for one arrangement during one event.
      *
-     * @param arrangement of the replicas
-     * @param event what happened
-     * @param perSecond objects that were reconciled
-     * @param waits how long changes waited for that
-     * @param doubles how often a replica wrote to an object to which another had written since it began
+     * @param arrangement how the replicas divide the work
+     * @param event the event, such as a killed replica
+     * @param perSecond reconciliations per second
+     * @param waits how long updates waited to be reconciled
+     * @param doubles how often two replicas reconciled the same object concurrently
      */
     public record Row(Arrangement arrangement, String event, double perSecond, Witness.Waits waits, int doubles) {}
 
-    /** For people. */
+    /** Formats the report as a text table. */
     public String table() {
         StringBuilder text = new StringBuilder();
         text.append(String.format(Locale.ROOT, "%d processors, %s, load %.1f before the run%n", machine.processors(),
                 machine.java(), machine.load()));
         text.append(setting).append("\n\n");
         text.append(String.format(Locale.ROOT, "%-18s %-24s %8s %11s %12s %10s %10s%n", "replicas", "event", "done/s",
-                "median wait", "longest wait", "unanswered", "by two"));
+                "median wait", "longest wait", "pending", "overlaps"));
         for (Row row : rows) {
             text.append(String.format(Locale.ROOT, "%-18s %-24s %8.0f %9.2f s %10.2f s %10d %10d%n",
                     row.arrangement().text(), row.event(), row.perSecond(), row.waits().median() / MILLIS,
@@ -53,7 +51,7 @@ public record OperatorsReport(Instant began, Machine machine, String setting, Li
         return text.toString();
     }
 
-    /** For programs; waits in milliseconds. */
+    /** Formats the report as JSON, with waits in milliseconds. */
     public String json() {
         ObjectNode root = JSON.createObjectNode().put("began", began.toString()).put("setting", setting);
         machine.describe(root.putObject("machine"));
@@ -64,10 +62,6 @@ public record OperatorsReport(Instant began, Machine machine, String setting, Li
                     .put("medianWait", row.waits().median()).put("longestWait", row.waits().longest())
                     .put("unanswered", row.waits().unanswered()).put("doubles", row.doubles());
         }
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
-        }
+        return root.toPrettyString();
     }
 }

@@ -27,11 +27,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** One arrangement after the other on the same cluster: the same objects, the same changes, the same events. */
+/** Runs the operators benchmark. Each arrangement gets the same cluster, objects, update rate and faults. */
 public final class OperatorsRun {
     private static final String NAMESPACE = "default";
     private static final int FIRST = 2;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final OperatorsOptions options;
@@ -44,10 +44,10 @@ public final class OperatorsRun {
     private final Instant began;
 
     /**
-     * A run.
+     * Prepares a run.
      *
-     * @param folder where the processes keep everything; the caller removes it
-     * @param progress told in a line what happens
+     * @param folder the directory for data and logs; the caller removes it
+     * @param progress receives progress messages
      */
     public OperatorsRun(OperatorsOptions options, Path folder, TimeSource time, InstantSource clock,
             Consumer<String> progress) {
@@ -59,13 +59,13 @@ public final class OperatorsRun {
         this.began = clock.instant();
     }
 
-    /** What was found until now. */
+    /** The results so far. */
     public OperatorsReport report() {
         synchronized (rows) {
             return new OperatorsReport(began, machine, String.format(Locale.ROOT,
                     "%,d objects, %d changes/s; a replica can do %d/s; leases of %d s; each event watched for %d s.",
                     options.objects(), options.rate(),
-                    ReplicaProgram.AT_ONCE * 1000 / ReplicaProgram.LASTING.toMillis(),
+                    ReplicaProgram.CONCURRENCY * 1000 / ReplicaProgram.RECONCILE_TIME.toMillis(),
                     ReplicaProgram.LEASE.toSeconds(), options.span().toSeconds()), rows);
         }
     }
@@ -79,8 +79,8 @@ public final class OperatorsRun {
                         .withConfig(Config.fromKubeconfig(home.resolve("kubeconfig").toFile())).build()) {
             client.resource(shards()).create();
             for (Arrangement arrangement : options.arrangements()) {
-                try (Scene scene = new Scene(arrangement, client, home.resolve("kubeconfig"))) {
-                    scene.play();
+                try (ArrangementRun run = new ArrangementRun(arrangement, client, home.resolve("kubeconfig"))) {
+                    run.measure();
                 }
             }
         }
@@ -98,35 +98,35 @@ public final class OperatorsRun {
                   processor: {concurrency: %d}
                   sharded:
                   - {apiVersion: v1, kind: ConfigMap, labelSelector: {matchLabels: {%s: %s}}}
-                """.formatted(ReplicaProgram.LEASE.toSeconds(), ReplicaProgram.AT_ONCE, Rounds.LABEL, Rounds.VALUE),
+                """.formatted(ReplicaProgram.LEASE.toSeconds(), ReplicaProgram.CONCURRENCY, Rounds.LABEL, Rounds.VALUE),
                 ShardConfig.class);
     }
 
-    /** One arrangement, from its first replica to its last. */
-    private final class Scene implements AutoCloseable {
+    /** The replicas and measurements of one arrangement. */
+    private final class ArrangementRun implements AutoCloseable {
         private final Arrangement arrangement;
         private final KubernetesClient client;
         private final Path kubeconfig;
         private final Witness witness = new Witness();
         private final List<Child> replicas = new ArrayList<>();
-        /** Of each replica the time of its last effect. */
+        /** The time of each replica's last write. */
         private final Map<String, Long> busy = new ConcurrentHashMap<>();
         private final List<Span> spans = new ArrayList<>();
 
         private record Span(String event, long from, long to) {}
 
-        /** Something that happens. */
+        /** A fault or scaling action. */
         private interface Event {
             void happen() throws IOException, InterruptedException;
         }
 
-        Scene(Arrangement arrangement, KubernetesClient client, Path kubeconfig) {
+        ArrangementRun(Arrangement arrangement, KubernetesClient client, Path kubeconfig) {
             this.arrangement = arrangement;
             this.client = client;
             this.kubeconfig = kubeconfig;
         }
 
-        void play() throws IOException, InterruptedException, LoadException {
+        void measure() throws IOException, InterruptedException, LoadException {
             for (int i = 0; i < FIRST; i++) {
                 add();
             }
@@ -136,7 +136,7 @@ public final class OperatorsRun {
                 changes.start();
                 watch("nothing", () -> {});
                 watch("one is added", this::add);
-                watch("one stands still a while", this::standStill);
+                watch("one stands still a while", this::pauseReplica);
                 watch("one is killed", () -> busiest().kill());
             }
             Thread.sleep(PAUSE.multipliedBy(10));
@@ -171,15 +171,15 @@ public final class OperatorsRun {
             Effect.parse(line).ifPresent(effect -> busy.put(effect.replica(), effect.end()));
         }
 
-        /** Longer than its lease, and then it goes on as if nothing had been. */
-        private void standStill() throws IOException, InterruptedException {
+        /** Pauses a replica for longer than its lease, and then resumes it. */
+        private void pauseReplica() throws IOException, InterruptedException {
             Child one = busiest();
             one.freeze();
             Thread.sleep(options.span().multipliedBy(2).dividedBy(3));
             one.thaw();
         }
 
-        /** The one that did something last; of a leader and its standbys, the leader. */
+        /** The live replica that wrote last. Under leader election, that is the leader. */
         private Child busiest() {
             String name = busy.entrySet().stream().filter(entry -> replica(entry.getKey()).isAlive())
                     .max(Map.Entry.comparingByValue()).orElseThrow().getKey();
@@ -193,9 +193,9 @@ public final class OperatorsRun {
         private void awaitAll() throws InterruptedException, LoadException {
             long begin = time.nanos();
             while (witness.waits(0, Long.MAX_VALUE, clock.millis()).unanswered() > 0) {
-                if (time.since(begin).compareTo(PATIENCE) > 0) {
+                if (time.since(begin).compareTo(TIMEOUT) > 0) {
                     throw new LoadException(arrangement.text() + ": not all objects were reconciled within "
-                            + PATIENCE.toSeconds() + " s" + replicas.getFirst().lastWords(), null);
+                            + TIMEOUT.toSeconds() + " s" + replicas.getFirst().lastWords(), null);
                 }
                 Thread.sleep(PAUSE);
             }

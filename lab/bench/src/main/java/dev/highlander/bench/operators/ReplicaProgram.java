@@ -22,15 +22,18 @@ import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
 
-/** One replica of an operator, as a process: tells each effect in a line. Arguments: arrangement, kubeconfig, its number from 0. */
+/**
+ * The main class of an operator replica, which prints one line per {@link Effect}. Its arguments are the arrangement,
+ * the kubeconfig, and its zero-based number.
+ */
 public final class ReplicaProgram {
-    /** Objects in work at once in each replica. */
-    static final int AT_ONCE = 4;
-    /** How long the work on one object takes. */
-    static final Duration LASTING = Duration.ofMillis(40);
-    /** The same for all: a lease of this length. */
+    /** The concurrent reconciliations per replica. */
+    static final int CONCURRENCY = 4;
+    /** The duration of one reconciliation. */
+    static final Duration RECONCILE_TIME = Duration.ofMillis(40);
+    /** The lease duration in all arrangements. */
     static final Duration LEASE = Duration.ofSeconds(5);
-    /** Of static shards: the object that says how many replicas there are. */
+    /** The ConfigMap that holds the number of replicas, for static shards. */
     static final String COUNT = "replicas";
     private static final String NAMESPACE = "default";
     private static final String NAME = "rounds";
@@ -52,7 +55,7 @@ public final class ReplicaProgram {
         ReplicaProgram replica = new ReplicaProgram(connection, Integer.parseInt(arguments[2]));
         switch (Arrangement.valueOf(arguments[0].toUpperCase(Locale.ROOT))) {
             case LEADER -> replica.lead();
-            case STATIC -> replica.keepFixedPart();
+            case STATIC -> replica.runStaticShard();
             case SHARDED -> replica.share();
         }
     }
@@ -63,13 +66,13 @@ public final class ReplicaProgram {
 
     private void share() throws InterruptedException {
         try (ShardedReconciler _ = ShardedReconciler.start(Replica.of(NAME, connection).named(name), ConfigMap.class,
-                (object, turn) -> Rounds.answer(turn.client(), object, name, LASTING, InstantSource.system())
+                (object, turn) -> Rounds.answer(turn.client(), object, name, RECONCILE_TIME, InstantSource.system())
                         .ifPresent(ReplicaProgram::tell))) {
             new CountDownLatch(1).await();
         }
     }
 
-    /** Settings in the proportions that are usual. Ends when it has lost the lease, as operators do. */
+    /** Runs under leader election with typical timing ratios. Like most operators, it exits when it loses the lease. */
     private void lead() throws InterruptedException {
         try (KubernetesClient client = new KubernetesClientBuilder().withConfig(connection).build();
                 Loop loop = new Loop(client, _ -> true)) {
@@ -82,12 +85,12 @@ public final class ReplicaProgram {
         }
     }
 
-    private void keepFixedPart() throws InterruptedException {
+    private void runStaticShard() throws InterruptedException {
         try (KubernetesClient client = new KubernetesClientBuilder().withConfig(connection).build();
                 Informers informers = new Informers()) {
             Informer<ConfigMap> counts = informers.watch(client, ConfigMap.class).inNamespace(NAMESPACE)
                     .withField("metadata.name", COUNT).start();
-            Loop loop = new Loop(client, object -> isInFixedPart(object, counts));
+            Loop loop = new Loop(client, object -> isInStaticShard(object, counts));
             informers.watch(client, ConfigMap.class).inNamespace(NAMESPACE).withField("metadata.name", COUNT)
                     .feed(map -> map, _ -> loop.again()).start();
             loop.fill();
@@ -96,13 +99,13 @@ public final class ReplicaProgram {
         }
     }
 
-    private boolean isInFixedPart(ConfigMap object, Informer<ConfigMap> counts) {
+    private boolean isInStaticShard(ConfigMap object, Informer<ConfigMap> counts) {
         ConfigMap count = counts.get(NAMESPACE + "/" + COUNT);
         return count != null && Math.floorMod(object.getMetadata().getUid().hashCode(),
                 Integer.parseInt(count.getData().get(COUNT))) == number;
     }
 
-    /** An operator's everyday loop. */
+    /** A standard controller with an informer and a work queue. */
     private final class Loop implements AutoCloseable {
         private final SystemTime time = new SystemTime("loop-timer");
         private final Informers informers = new Informers();
@@ -114,7 +117,7 @@ public final class ReplicaProgram {
         Loop(KubernetesClient client, Predicate<ConfigMap> mine) {
             this.client = client;
             this.mine = mine;
-            this.controller = Controller.named(NAME).<NamespacedName>reconciler(this::reconcile).workers(AT_ONCE)
+            this.controller = Controller.named(NAME).<NamespacedName>reconciler(this::reconcile).workers(CONCURRENCY)
                     .time(time).build();
             this.objects = informers.watch(client, ConfigMap.class).inNamespace(NAMESPACE)
                     .withLabel(Rounds.LABEL, Rounds.VALUE).feed(NamespacedName::of, controller::enqueue).start();
@@ -122,7 +125,7 @@ public final class ReplicaProgram {
 
         void fill() throws InterruptedException {
             while (!informers.awaitSync(Duration.ofSeconds(10))) {
-                System.err.println("waits for its first list");
+                System.err.println("waiting for the informer to sync");
             }
         }
 
@@ -137,7 +140,7 @@ public final class ReplicaProgram {
         private Outcome reconcile(NamespacedName key) throws InterruptedException {
             ConfigMap object = objects.get(key.toString());
             if (object != null && mine.test(object)) {
-                Rounds.answer(client, object, name, LASTING, InstantSource.system()).ifPresent(ReplicaProgram::tell);
+                Rounds.answer(client, object, name, RECONCILE_TIME, InstantSource.system()).ifPresent(ReplicaProgram::tell);
             }
             return Outcome.done();
         }

@@ -21,10 +21,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Servers of etcd on this machine, in plain text, as they come but for their addresses. */
+/** A temporary etcd cluster on loopback, with default settings and without TLS. */
 public final class EtcdServers implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration ANSWER = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     private final String version;
     private final List<Integer> clientPorts;
@@ -38,12 +38,12 @@ public final class EtcdServers implements AutoCloseable {
     }
 
     /**
-     * Starts them, and waits until each says that it is healthy, which takes a leader.
+     * Starts the servers, and waits until all are healthy, which requires a leader.
      *
-     * @param count how many
-     * @param parent where they keep their data: a file system on disk, or one in memory
-     * @param folder where they log
-     * @throws NotAvailableException if there is no etcd
+     * @param count the number of servers
+     * @param parent the parent of their data directories, on disk or tmpfs
+     * @param folder the log directory
+     * @throws NotAvailableException if etcd is not installed
      */
     public static EtcdServers start(int count, Path parent, Path folder, TimeSource time)
             throws ElectionException, NotAvailableException, IOException, InterruptedException {
@@ -82,8 +82,8 @@ public final class EtcdServers implements AutoCloseable {
     }
 
     private void awaitHealthy(TimeSource time) throws ElectionException, InterruptedException {
-        try (HttpClient client = HttpClient.newBuilder().connectTimeout(ANSWER).build()) {
-            boolean healthy = Waiting.until(time, PATIENCE, () -> {
+        try (HttpClient client = HttpClient.newBuilder().connectTimeout(REQUEST_TIMEOUT).build()) {
+            boolean healthy = Waiting.until(time, TIMEOUT, () -> {
                 for (Child server : servers) {
                     if (!server.isAlive()) {
                         throw new ElectionException(server + " has ended" + server.lastWords(), null);
@@ -97,7 +97,7 @@ public final class EtcdServers implements AutoCloseable {
                 return true;
             });
             if (!healthy) {
-                throw new ElectionException("etcd is not healthy after " + PATIENCE.toSeconds() + " s"
+                throw new ElectionException("etcd is not healthy after " + TIMEOUT.toSeconds() + " s"
                         + servers.getFirst().lastWords(), null);
             }
         }
@@ -105,7 +105,7 @@ public final class EtcdServers implements AutoCloseable {
 
     private static boolean isHealthy(HttpClient client, int port) throws InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/health"))
-                .timeout(ANSWER).build();
+                .timeout(REQUEST_TIMEOUT).build();
         try {
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
             return response.statusCode() == 200 && response.body().contains("true");
@@ -119,7 +119,7 @@ public final class EtcdServers implements AutoCloseable {
         return "etcd " + version;
     }
 
-    /** Where clients go. */
+    /** The client URLs. */
     public List<String> endpoints() {
         return clientPorts.stream().map(port -> "http://127.0.0.1:" + port).toList();
     }

@@ -1,6 +1,5 @@
 package dev.highlander.bench.raft;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A report for programs: times in milliseconds. */
+/** Formats a {@link RaftReport} as JSON, with times in milliseconds. */
 public final class RaftJson {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -30,11 +29,7 @@ public final class RaftJson {
         ArrayNode missing = root.putArray("missing");
         report.missing().forEach(each -> missing.addObject().put("what", each.what()).put("why", each.why())
                 .put("failed", each.failed()));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
-        }
+        return root.toPrettyString();
     }
 
     private static void options(ObjectNode node, RaftBenchOptions options) {

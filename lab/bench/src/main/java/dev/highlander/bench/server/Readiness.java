@@ -11,24 +11,24 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Asks a server whether it is ready until it is. */
+/** Polls an API server's {@code /readyz} endpoint. */
 final class Readiness {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(5);
 
     private Readiness() {}
 
     /**
-     * Waits for {@code /readyz}.
+     * Waits until the server is ready.
      *
-     * @param alive whether it is worth while to go on
-     * @throws LoadException if it does not become ready within a minute, or is no longer alive
+     * @param alive whether the server's process is still running
+     * @throws LoadException if it exits, or is not ready within a minute
      */
     static void await(Endpoint endpoint, TimeSource time, BooleanSupplier alive)
             throws LoadException, InterruptedException {
         long began = time.nanos();
         String last = "";
-        while (alive.getAsBoolean() && time.since(began).compareTo(PATIENCE) < 0) {
+        while (alive.getAsBoolean() && time.since(began).compareTo(TIMEOUT) < 0) {
             try (Connection connection = Connection.open(endpoint)) {
                 connection.request().write("GET", "/readyz");
                 int status = connection.exchange(BodySink.NOTHING);
@@ -47,12 +47,12 @@ final class Readiness {
         throw new LoadException(endpoint + " is not ready: " + last, null);
     }
 
-    /** Lets a moment pass. */
+    /** Sleeps for one polling interval. */
     static void pause(TimeSource time) throws InterruptedException {
         CountDownLatch passed = new CountDownLatch(1);
         time.after(PAUSE, passed::countDown);
         if (!passed.await(1, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("the timer does not run");
+            throw new IllegalStateException("the timer did not fire");
         }
     }
 }

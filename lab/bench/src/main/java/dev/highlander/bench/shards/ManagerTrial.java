@@ -15,7 +15,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Managers that take many workers over from each other: a write for each worker through the API server, and as many more when the first one divides the ring. */
+/**
+ * Measures the write throughput of successive shard managers that take over many workers. Each takeover writes every
+ * ShardInstance once, and the first manager writes them again to divide the ring.
+ */
 final class ManagerTrial {
     private static final double MEBI = 1 << 20;
     private static final int MANAGERS = 10;
@@ -25,9 +28,9 @@ final class ManagerTrial {
     private final TimeSource time;
 
     /**
-     * A trial.
+     * Creates a trial.
      *
-     * @param keys that the workers have together
+     * @param keys the total number of keys that the workers report
      */
     ManagerTrial(int workers, int keys, TimeSource time) {
         this.workers = workers;
@@ -36,23 +39,23 @@ final class ManagerTrial {
     }
 
     List<Row> run() throws TrialException, InterruptedException {
-        try (Home home = new Home(time); Informers informers = new Informers()) {
-            populate(home);
+        try (ShardCluster testbed = new ShardCluster(time); Informers informers = new Informers()) {
+            populate(testbed);
             Epochs epochs = new Epochs();
-            informers.watch(home.client(), ShardInstance.class).handler(epochs).start();
-            home.await("informed", informers::synced);
+            informers.watch(testbed.client(), ShardInstance.class).handler(epochs).start();
+            testbed.await("the informers have synced", informers::synced);
             double before = heap();
             double[] rates = new double[MANAGERS];
             double[] cpu = new double[MANAGERS];
             double heap = 0;
             for (int i = 0; i < MANAGERS; i++) {
                 epochs.writes.set(0);
-                Duration spent = ProcessorTime.ofAll();
+                Duration spent = CpuTimer.ofAll();
                 long begin = time.nanos();
-                try (ShardManager _ = home.manage("manager-" + i)) {
-                    home.await("every worker has a word from its new manager", () -> epochs.writes.get() >= workers);
-                    home.await("the ring is divided", () -> epochs.owned.get() == 1L << 32);
-                    cpu[i] = ProcessorTime.ofAll().minus(spent).toNanos() / 1e3 / epochs.writes.get();
+                try (ShardManager _ = testbed.manage("manager-" + i)) {
+                    testbed.await("the new manager has updated every worker", () -> epochs.writes.get() >= workers);
+                    testbed.await("the ring is divided", () -> epochs.owned.get() == 1L << 32);
+                    cpu[i] = CpuTimer.ofAll().minus(spent).toNanos() / 1e3 / epochs.writes.get();
                     rates[i] = epochs.writes.get() / ((epochs.last - begin) / 1e9);
                     heap = heap() - before;
                 }
@@ -68,22 +71,22 @@ final class ManagerTrial {
         }
     }
 
-    /** Of the later half: the first managers pay for what the compilers do. */
+    /** The median of the second half, since the first managers include JIT warm-up. */
     private static double median(double[] figures) {
         double[] later = Arrays.copyOfRange(figures, MANAGERS / 2, MANAGERS);
         Arrays.sort(later);
         return later[later.length / 2];
     }
 
-    private void populate(Home home) {
-        ShardConfig config = home.client().resource(Configs.plain("round-robin", 2)).create();
+    private void populate(ShardCluster testbed) {
+        ShardConfig config = testbed.client().resource(Configs.plain("round-robin", 2)).create();
         for (int worker = 0; worker < workers; worker++) {
-            ShardInstance joining = Crowd.joining(worker, keys / workers);
+            ShardInstance joining = FakeWorkers.joining(worker, keys / workers);
             joining.getMetadata().setOwnerReferences(List.of(new OwnerReferenceBuilder()
                     .withApiVersion(config.getApiVersion()).withKind(config.getKind()).withName(Configs.NAME)
                     .withUid(config.getMetadata().getUid()).build()));
-            ShardInstance created = home.client().resource(joining).create();
-            home.client().resource(created.with(joining.getStatus())).updateStatus();
+            ShardInstance created = testbed.client().resource(joining).create();
+            testbed.client().resource(created.with(joining.getStatus())).updateStatus();
         }
     }
 
@@ -109,7 +112,7 @@ final class ManagerTrial {
 
         @Override
         public void onDelete(ShardInstance shard, boolean unknown) {
-            // After the measurement.
+            // Deletions happen only after the measurement.
         }
 
         private static long size(ShardInstance shard) {

@@ -7,28 +7,27 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a run came to.
+ * The results of the shard benchmark.
  *
- * @param figures of our own parts
- * @param placements how keys lie, by each algorithm
- * @param workers among how many they were placed
- * @param many among how many a worker was looked up
+ * @param figures the measurements of Highlander's manager and workers
+ * @param placements the results of each placement algorithm
+ * @param workers the number of workers for balance and movement
+ * @param many the number of workers for lookup time
  */
 public record ShardsReport(ClusterReport figures, List<PlacementTrial.Row> placements, int workers, int many) {
-    /** Copies the list. */
     public ShardsReport {
         placements = List.copyOf(placements);
     }
 
-    /** For people. */
+    /** Formats the report as text tables. */
     public String table() {
         StringBuilder text = new StringBuilder(figures.table());
         if (!placements.isEmpty()) {
             text.append(String.format(Locale.ROOT,
-                    "%nKeys on %,d workers. The least that must move is %.2f %% when one joins and %.2f %% when one goes. Look-ups among %,d.%n%n",
+                    "%nKeys on %,d workers. Ideally %.2f %% move when one joins and %.2f %% when one leaves. Look-ups use %,d workers.%n%n",
                     workers, 100.0 / (workers + 1), 100.0 / workers, many));
             text.append(String.format(Locale.ROOT, "%-20s %12s %10s %10s %11s %12s%n", "", "peak/mean", "joins",
-                    "goes", "look-up", "to begin"));
+                    "leaves", "look-up", "build"));
             for (PlacementTrial.Row row : placements) {
                 text.append(String.format(Locale.ROOT, "%-20s %12.3f %8.2f %% %8.2f %% %8.1f ns %9.0f µs%n",
                         row.algorithm().label(), row.peakToMean(), 100 * row.joined(), 100 * row.gone(),
@@ -38,7 +37,7 @@ public record ShardsReport(ClusterReport figures, List<PlacementTrial.Row> place
         return text.toString();
     }
 
-    /** For programs. */
+    /** Formats the report as JSON. */
     public String json() {
         ObjectNode root = figures.tree();
         ArrayNode rows = root.putArray("placements");

@@ -14,35 +14,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What every store has to do:
- *
+ * The workload that the benchmark runs against every store.
  * <ol>
- * <li>creations: each client creates another key as soon as it is answered;
- * <li>updates: each client replaces the values of eight keys of its own, on condition of the revision that it knows;
- * <li>watches: one client creates a key, and the next one when a watcher elsewhere has seen it; counted from the question.
+ * <li>Creates: each client creates new keys in a closed loop.
+ * <li>Updates: each client updates its own eight keys, conditional on their revisions.
+ * <li>Watches: one client creates a key, and waits until a watcher has seen it. Latency counts from the request.
  * </ol>
  */
 public final class StoreExercise {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final StoreTarget target;
     private final StoreBenchOptions options;
     private final TimeSource time;
     private final Found found;
 
-    /** Takes what was measured. */
+    /** Receives the results. */
     @FunctionalInterface
     public interface Found {
         /**
-         * A row.
+         * Receives one result.
          *
          * @param what {@code create}, {@code update} or {@code watch}
-         * @param clients how many at once
+         * @param clients the number of concurrent clients
          */
         void row(String what, int clients, WriteLoad.Figures figures);
     }
 
-    /** An exercise for a store. */
+    /** Prepares the workload for one store. */
     public StoreExercise(StoreTarget target, StoreBenchOptions options, TimeSource time, Found found) {
         this.target = target;
         this.options = options;
@@ -50,7 +49,7 @@ public final class StoreExercise {
         this.found = found;
     }
 
-    /** Measures, each row after a warm-up of the same kind and length. */
+    /** Runs each measurement after an identical warm-up. */
     public void run() throws Exception {
         AtomicLong names = new AtomicLong();
         for (int clients : options.clients()) {
@@ -85,21 +84,21 @@ public final class StoreExercise {
                 long sent = time.nanos();
                 CompletableFuture<Long> answer = target.create(key, value).toCompletableFuture();
                 for (String seen = ""; !seen.equals(key);) {
-                    seen = changed.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    seen = changed.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                     if (seen == null) {
                         throw new IllegalStateException(
-                                "the watcher has not seen " + key + " within " + PATIENCE.toSeconds() + " s");
+                                "the watcher has not seen " + key + " within " + TIMEOUT.toSeconds() + " s");
                     }
                 }
                 times.record(time.nanos() - sent);
-                answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         }
         return new WriteLoad.Figures(times.count(), 0, time.nanos() - began, times.percentile(0.5),
                 times.percentile(0.99), times.max(), "");
     }
 
-    /** The names of what is measured, in this order. */
+    /** The names of the operations, in the order of measurement. */
     static List<String> kinds() {
         return List.of("create", "update", "watch");
     }

@@ -1,6 +1,5 @@
 package dev.highlander.bench.store;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,14 +10,14 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a run has found.
+ * The results of the store benchmark.
  *
- * @param began when
- * @param elapsed how long it took
- * @param machine where
- * @param options how much
- * @param rows what was measured
- * @param missing what was not
+ * @param began the start time
+ * @param elapsed the total duration
+ * @param machine the machine on which it ran
+ * @param options the run's settings
+ * @param rows the results
+ * @param missing the stores that were skipped or failed
  */
 public record StoreReport(Instant began, Duration elapsed, Machine machine, StoreBenchOptions options,
         List<StoreRow> rows,
@@ -26,27 +25,26 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double GIBI = 1 << 30;
 
-    /** Copies the lists. */
     public StoreReport {
         rows = List.copyOf(rows);
         missing = List.copyOf(missing);
     }
 
-    /** Whether something that was there failed. */
+    /** Whether a store or a write failed. Skipped stores do not count. */
     public boolean hasFailed() {
         return missing.stream().anyMatch(Missing::failed) || rows.stream().anyMatch(row -> row.figures().failed() > 0);
     }
 
-    /** For people: a table, each line ended. */
+    /** Formats the report as a text table, ending with a line break. */
     public String table() {
         StringBuilder text = new StringBuilder();
         text.append("%d processors%s, %.0f GiB, %s, %s, files on %s, load %.1f before the run%n".formatted(
                 machine.processors(),
                 machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
                 machine.system(), machine.java(), machine.disk(), machine.load()));
-        text.append("Values of %d bytes, durable before they are answered; %.1f s a row after as long a warm-up%n%n"
+        text.append("Values of %d bytes, durable before they are acknowledged; %.1f s per row, after an equal warm-up%n%n"
                 .formatted(options.valueBytes(), options.length().toMillis() / 1e3));
-        text.append("%-8s %-30s %7s %10s %9s %9s %9s %7s%n".formatted("what", "store", "clients", "a second", "p50 ms",
+        text.append("%-8s %-30s %7s %10s %9s %9s %9s %7s%n".formatted("what", "store", "clients", "ops/s", "p50 ms",
                 "p99 ms", "max ms", "failed"));
         for (String what : StoreExercise.kinds()) {
             for (StoreRow row : rows) {
@@ -58,7 +56,7 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
             }
         }
         text.append(
-                "%nwatch: from the question of a writer until a watcher has the change; in PostgreSQL, one on another server%n"
+                "%nwatch: from a write request until a watcher receives it; with PostgreSQL, through a second store instance%n"
                         .formatted());
         for (Missing each : missing) {
             text.append("%s: %s: %s%n".formatted(each.what(), each.failed() ? "FAILED" : "not run", each.why()));
@@ -67,7 +65,7 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
                 .toString();
     }
 
-    /** For programs: JSON, times in milliseconds. */
+    /** Formats the report as JSON, with times in milliseconds. */
     public String json() {
         ObjectNode root = JSON.createObjectNode();
         root.put("began", began.toString()).put("elapsedMillis", elapsed.toMillis());
@@ -83,10 +81,6 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
         ArrayNode not = root.putArray("missing");
         missing.forEach(each -> not.addObject().put("what", each.what()).put("why", each.why())
                 .put("failed", each.failed()));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
-        }
+        return root.toPrettyString();
     }
 }

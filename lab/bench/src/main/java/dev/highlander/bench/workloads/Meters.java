@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The time, CPU and heap of this process. */
+/** Helpers for sleeping, and for measuring this process's CPU time and heap. */
 final class Meters {
     private Meters() {}
 
@@ -14,7 +14,7 @@ final class Meters {
         CountDownLatch passed = new CountDownLatch(1);
         time.after(span, passed::countDown);
         if (!passed.await(span.toSeconds() + 60, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("the timer does not run");
+            throw new IllegalStateException("the timer did not fire");
         }
     }
 

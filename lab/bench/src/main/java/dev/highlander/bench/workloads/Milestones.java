@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Hears when a controller has come through with all workloads. */
+/** A listener for waiting until a controller has created, started, adopted or verified all workloads. */
 final class Milestones implements WorkloadListener {
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final int workloads;
     private final CountDownLatch created;
@@ -45,7 +45,7 @@ final class Milestones implements WorkloadListener {
         verified.complete(time);
     }
 
-    /** How long it took a new owner to look at every workload. */
+    /** Waits until a new leader has verified every workload, and returns how long that took. */
     Duration awaitVerified() {
         return verified.join();
     }
@@ -63,10 +63,10 @@ final class Milestones implements WorkloadListener {
     }
 
     private void await(CountDownLatch all, String what) throws LoadException, InterruptedException {
-        if (!all.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!all.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new LoadException(
                     "%d of %d workloads are %s after %d s".formatted(workloads - all.getCount(), workloads,
-                            what, PATIENCE.toSeconds()),
+                            what, TIMEOUT.toSeconds()),
                     null);
         }
     }

@@ -23,10 +23,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Many bare pods as a baseline; then as many processes, from nothing to all running; then nothing to do; then another controller. */
+/**
+ * Runs the workloads benchmark. It starts bare pods as a baseline, then the same number of process workloads, and then
+ * measures the controller's idle cost and a takeover by a standby.
+ */
 public final class WorkloadsRun {
     private static final Duration IDLE = Duration.ofSeconds(10);
-    /** A standby is warm when it has looked at everything once, which it begins with its first complete view. */
+    /** The time for a standby to warm up by evaluating every workload once, after its caches have synced. */
     private static final Duration STANDING_BY = Duration.ofSeconds(5);
     private static final int PODS_OF_A_NODE = 100;
 
@@ -41,12 +44,12 @@ public final class WorkloadsRun {
     private final Instant began;
 
     /**
-     * A run.
+     * Prepares a run.
      *
-     * @param workloads how many processes
-     * @param flags of the cluster's JVM
-     * @param folder where the cluster keeps everything; the caller removes it
-     * @param progress told in a line what happens
+     * @param workloads the number of process workloads
+     * @param flags the cluster's JVM flags
+     * @param folder the cluster's data directory; the caller removes it
+     * @param progress receives progress messages
      */
     public WorkloadsRun(int workloads, List<String> flags, Path folder, TimeSource time, InstantSource clock,
             Consumer<String> progress) {
@@ -59,11 +62,11 @@ public final class WorkloadsRun {
         this.began = clock.instant();
     }
 
-    /** What was found until now. */
+    /** The results so far. */
     public ClusterReport report() {
         synchronized (rows) {
             return new ClusterReport(began, machine, String.format(Locale.ROOT,
-                    "%,d process workloads; the cluster with simulated nodes in one process, the controller in another, whose figures these are.",
+                    "%,d process workloads; the cluster with simulated nodes in one process, the measured controller in another.",
                     workloads), Map.of("workloads", workloads), rows);
         }
     }
@@ -100,17 +103,17 @@ public final class WorkloadsRun {
         }
     }
 
-    private void converge(BenchController party, SimulatedCluster cluster, Duration bare)
+    private void converge(BenchController leader, SimulatedCluster cluster, Duration bare)
             throws LoadException, InterruptedException {
         progress.accept("starting " + workloads + " processes");
-        party.awaitSync();
+        leader.awaitSync();
         long begin = time.nanos();
         Duration cpu = processorTime();
         Duration clusterCpu = cluster.processorTime();
-        party.lead(1);
-        party.milestones.awaitCreated();
+        leader.lead(1);
+        leader.milestones.awaitCreated();
         rows.add(Row.of("created", "all pods created", seconds(time.since(begin)), "s"));
-        party.milestones.awaitStarted();
+        leader.milestones.awaitStarted();
         double running = seconds(time.since(begin));
         rows.add(Row.of("running", "all processes running, as the controller sees it", running, "s"));
         rows.add(Row.of("running-ratio", "the same, compared with bare pods", running / seconds(bare), "").atMost(1.5));
@@ -118,8 +121,8 @@ public final class WorkloadsRun {
                 microsEach(cluster.processorTime().minus(clusterCpu)), "µs"));
         pause(time, Duration.ofSeconds(2));
         rows.add(Row.of("writes", "writes for each workload, without events",
-                (double) party.count.writes() / workloads, "").atMost(2));
-        rows.add(Row.of("events", "events for each workload", (double) party.count.events() / workloads, ""));
+                (double) leader.count.writes() / workloads, "").atMost(2));
+        rows.add(Row.of("events", "events for each workload", (double) leader.count.events() / workloads, ""));
         rows.add(Row.of("cpu", "processor time of the controller for each workload",
                 microsEach(processorTime().minus(cpu)), "µs"));
     }
@@ -128,26 +131,26 @@ public final class WorkloadsRun {
         return total.toNanos() / 1e3 / workloads;
     }
 
-    /** Events are written one after another while there is time: nothing is at rest before the last. */
-    private void awaitQuiet(BenchController party) throws InterruptedException {
+    /** Waits until the controller has written its queued Events, since it is not idle before then. */
+    private void awaitQuiet(BenchController leader) throws InterruptedException {
         long seen;
         do {
-            seen = party.count.events();
+            seen = leader.count.events();
             pause(time, Duration.ofSeconds(1));
-        } while (party.count.events() > seen);
+        } while (leader.count.events() > seen);
     }
 
-    private void idle(BenchController party) throws InterruptedException {
-        awaitQuiet(party);
+    private void idle(BenchController leader) throws InterruptedException {
+        awaitQuiet(leader);
         progress.accept("doing nothing for " + IDLE.toSeconds() + " s");
-        long reads = party.count.reads();
-        long writes = party.count.writes() + party.count.events();
+        long reads = leader.count.reads();
+        long writes = leader.count.writes() + leader.count.events();
         Duration cpu = processorTime();
         pause(time, IDLE);
         rows.add(Row.of("idle-cpu", "processor time of the controller when nothing happens",
                 100.0 * processorTime().minus(cpu).toNanos() / IDLE.toNanos(), "% core").atMost(2));
         rows.add(Row.of("idle-requests", "its requests in that time",
-                (double) (party.count.reads() + party.count.writes() + party.count.events() - reads - writes), "")
+                (double) (leader.count.reads() + leader.count.writes() + leader.count.events() - reads - writes), "")
                 .atMost(0));
     }
 

@@ -17,45 +17,48 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server of a replicated store: what it keeps, its clock, its sessions, and the stream of its writes to its replica.
+ * Models one server of a replicated database: its lease records, clock, client sessions and replication stream.
  *
- * <p>A write reaches the replica some time after it was carried out, in order. If the store is synchronous, an answer leaves only
- * then; what was answered is then never lost.
+ * <p>Writes reach the replica in order, after a lag. With synchronous replication, a response is sent only after that,
+ * so an acknowledged write is never lost.
  *
- * @param <R> what it keeps of one lease
+ * @param <R> the record stored for each lease
  */
 final class DatabaseServer<R> implements LeaseServer {
-    /** How a session ended has been counted after this time at the latest, in nanoseconds, and then it is struck off the list. */
+    /**
+     * The maximum delay, in nanoseconds, until an ended session is counted in the statistics and removed from the
+     * session list.
+     */
     private static final long COUNTED_WITHIN = 40_000_000;
 
-    private final Stage stage;
+    private final SimulationContext context;
     private final World world;
     private final ServerRules<R> rules;
     private final Machine machine;
     private final Map<LeaseName, R> kept = new HashMap<>();
-    private final Map<LeaseName, Life> lives = new HashMap<>();
+    private final Map<LeaseName, StoreGeneration> generations = new HashMap<>();
     private final List<Session> sessions = new ArrayList<>();
-    private final Session console;
+    private final Session adminSession;
 
-    /** What the replica has, and what is on its way there. */
+    /** The replica's state, followed by the writes in flight to it. */
     private final Map<LeaseName, R> replicated = new HashMap<>();
-    private final ArrayDeque<Write<R>> onItsWay = new ArrayDeque<>();
+    private final ArrayDeque<Write<R>> inFlight = new ArrayDeque<>();
     private final ArrayDeque<Waiting<R>> waiting = new ArrayDeque<>();
-    /** How far the replica is behind, at most, unless it stands still. */
+    /** The maximum replication lag, unless the replica is stalled. */
     private long lag;
     private long replicaStalledUntil;
-    private boolean alone;
+    private boolean deposed;
 
     private long run;
     private long lastRestart;
     private long kills;
     private long abandoned;
-    /** Whether it was a replica. */
+    /** Whether this server was promoted from a replica. */
     private boolean promoted;
-    /** What its wall clock showed at the first request after its promotion. */
+    /** The wall clock time of the first request after the promotion. */
     private @Nullable Long promotionNoticed;
 
-    /** What a write has left of a lease, and when the replica has it. */
+    /** A lease's record after a write, and when it reaches the replica. */
     private static final class Write<R> {
         final LeaseName lease;
         final R left;
@@ -68,36 +71,36 @@ final class DatabaseServer<R> implements LeaseServer {
         }
     }
 
-    /** What is done when the replica has a write. */
+    /** An action that waits for a write to be replicated. */
     private record Waiting<R>(@Nullable Write<R> write, Runnable action) {}
 
-    /** An empty server. */
-    DatabaseServer(Stage stage, ServerRules<R> rules, String name, long wallOffset) {
-        this.stage = stage;
-        this.world = stage.world();
+    /** Creates an empty server. */
+    DatabaseServer(SimulationContext context, ServerRules<R> rules, String name, long wallOffset) {
+        this.context = context;
+        this.world = context.world();
         this.rules = rules;
-        this.machine = new Machine(world, name, stage.scenario().drawDrift(world), wallOffset);
-        this.console = new Session(this, machine, new Network.Link(), List.of(), Map.of());
-        for (LeaseName lease : stage.leases()) {
+        this.machine = new Machine(world, name, context.scenario().drawDrift(world), wallOffset);
+        this.adminSession = new Session(this, machine, new Network.Link(), List.of(), Map.of());
+        for (LeaseName lease : context.leases()) {
             kept.put(lease, rules.untouched(lease));
             replicated.put(lease, rules.untouched(lease));
-            lives.put(lease, new Life());
+            generations.put(lease, new StoreGeneration());
         }
-        lag = stage.scenario().servers().lag();
+        lag = context.scenario().servers().lag();
         run = world.now() + 1;
         lastRestart = run;
     }
 
-    /** A server that begins with what the replica of another has. */
+    /** Creates a server by promoting another server's replica. */
     DatabaseServer(DatabaseServer<R> before, String name, long wallOffset) {
-        this(before.stage, before.rules, name, wallOffset);
+        this(before.context, before.rules, name, wallOffset);
         promoted = true;
         before.deliver();
-        for (LeaseName lease : stage.leases()) {
+        for (LeaseName lease : context.leases()) {
             R has = Objects.requireNonNull(before.replicated.get(lease));
             kept.put(lease, rules.copy(has));
             replicated.put(lease, rules.copy(has));
-            lives.put(lease, Objects.requireNonNull(before.lives.get(lease)));
+            generations.put(lease, Objects.requireNonNull(before.generations.get(lease)));
         }
     }
 
@@ -107,7 +110,7 @@ final class DatabaseServer<R> implements LeaseServer {
     }
 
     @Override
-    public void carryOut(List<LeaseRequest> batch, Session session, Consumer<List<LeaseAnswer>> answer) {
+    public void execute(List<LeaseRequest> batch, Session session, Consumer<List<LeaseAnswer>> answer) {
         if (rules.bindsSessions() && session.isSevered()) {
             return;
         }
@@ -116,8 +119,8 @@ final class DatabaseServer<R> implements LeaseServer {
         long now = machine.wall();
         FailoverWait wait = failoverWait(now);
         for (LeaseRequest request : wait.restrict(batch)) {
-            endLifeIfRevoked(request, now);
-            LeaseAnswer said = rules.apply(keptOf(request.lease()), request, now, session);
+            endGenerationIfRevoked(request, now);
+            LeaseAnswer said = rules.apply(recordOf(request.lease()), request, now, session);
             answers.add(wait.answer(batch.get(answers.size()), said));
             world.note(() -> machine.name() + "    " + request + " -> " + said);
             if (changed(request, said)) {
@@ -128,15 +131,15 @@ final class DatabaseServer<R> implements LeaseServer {
                 }
             }
         }
-        List<Life> livesThen = batch.stream().map(request -> lifeOf(request.lease())).toList();
+        List<StoreGeneration> generationsThen = batch.stream().map(request -> generationOf(request.lease())).toList();
         Runnable leave = () -> {
             for (int i = 0; i < batch.size(); i++) {
-                stage.witness().answered(batch.get(i), answers.get(i), livesThen.get(i));
+                context.checker().answered(batch.get(i), answers.get(i), generationsThen.get(i));
             }
             answer.accept(answers);
         };
-        if (stage.scenario().servers().synchronous() && (wrote || rules.readsWhatIsReplicated())) {
-            whenReplicated(onItsWay.peekLast(), leave);
+        if (context.scenario().servers().synchronous() && (wrote || rules.readsWhatIsReplicated())) {
+            whenReplicated(inFlight.peekLast(), leave);
         } else {
             leave.run();
         }
@@ -151,8 +154,8 @@ final class DatabaseServer<R> implements LeaseServer {
     public void closed(Session session) {
         if (sessions.remove(session)) {
             session.close();
-            strikeOff(session, () -> abandoned++);
-            tellOfAnEnd();
+            delist(session, () -> abandoned++);
+            notifySessionEnded();
         }
     }
 
@@ -167,91 +170,89 @@ final class DatabaseServer<R> implements LeaseServer {
         }
     }
 
-    // ---- What the statements see of the server
 
-    /** Which run of the server this is: changes with each restart, and with each sweep of all sessions. */
+    /** Identifies the server's current run. It changes on each restart, and whenever all sessions are reset. */
     long run() {
         return run;
     }
 
-    /** When the server was last started as a whole. */
+    /** The time of the last full restart. */
     long lastRestart() {
         return lastRestart;
     }
 
-    /** How many sessions an administrator has killed, as far as they have been counted. */
+    /** The server's count of sessions killed by an administrator, which may lag. */
     long killsCounted() {
         return kills;
     }
 
-    /** How many sessions ended because their clients were gone, as far as they have been counted. */
+    /** The server's count of sessions whose clients disconnected, which may lag. */
     long abandonedCounted() {
         return abandoned;
     }
 
-    /** Whether a session here is the client's own, not one of a pool that several share. */
+    /** Whether each client has a dedicated session, as opposed to one from a shared pool. */
     boolean keepsSessions() {
-        return stage.scenario().servers().sessions();
+        return context.scenario().servers().sessions();
     }
 
-    /** A lease is about to be granted before its time because its holder's session is gone. */
-    void takenFromTheDead(LeaseName lease, @Nullable Session session) {
+    /** Records that a lease is about to be taken over before it expires, because its holder's session has ended. */
+    void recordSessionTakeover(LeaseName lease, @Nullable Session session) {
         world.count(Occurrence.SESSION_TAKEOVERS);
         if (session != null && session.isMistakenForDead()) {
-            lives.compute(lease, (_, life) -> stage.witness().hurried(lease, Objects.requireNonNull(life)));
+            generations.compute(lease, (_, generation) -> context.checker().expiringEarly(lease, Objects.requireNonNull(generation)));
         }
     }
 
-    // ---- What happens to it
 
     void advance(LeaseName lease, Epoch atLeast) {
         if (machine.isUp()) {
-            carryOut(List.of(new LeaseRequest.Advance(lease, atLeast)), console, _ -> {});
+            execute(List.of(new LeaseRequest.Advance(lease, atLeast)), adminSession, _ -> {});
         }
     }
 
-    /** Its wall clock is set. Set ahead, it lets leases end before their time. */
+    /** Steps the wall clock. A forward step makes leases expire early. */
     void jump(long ahead) {
         machine.jump(ahead);
         if (ahead > 0) {
-            lives.replaceAll(stage.witness()::hurried);
-            lives.keySet().forEach(stage.witness()::excused);
+            generations.replaceAll(context.checker()::expiringEarly);
+            generations.keySet().forEach(context.checker()::excused);
         }
     }
 
     void stallReplica(long duration) {
         deliver();
         replicaStalledUntil = Math.max(replicaStalledUntil, world.now() + duration);
-        for (Write<R> write : onItsWay) {
+        for (Write<R> write : inFlight) {
             write.arrival = Math.max(write.arrival, replicaStalledUntil);
         }
     }
 
-    /** The replica is whole and near from now on. */
-    void calmReplica() {
+    /** Ends a replication stall, and limits the lag to 1 ms. */
+    void healReplica() {
         lag = Math.min(lag, 1_000_000);
         replicaStalledUntil = 0;
-        for (Write<R> write : onItsWay) {
+        for (Write<R> write : inFlight) {
             write.arrival = Math.min(write.arrival, world.now());
         }
         answerReplicated();
     }
 
-    /** Goes down, and its sessions with it. */
+    /** Crashes the server, which ends all sessions. */
     void crash() {
         machine.crash();
         waiting.clear();
         endSessions();
     }
 
-    /** Comes up again with what it had. */
+    /** Restarts the server with its data. */
     void comeUp() {
         machine.start();
         run = world.now() + 1;
         lastRestart = run;
     }
 
-    /** Ends all sessions and goes on: one of them has broken what they share. */
+    /** Ends all sessions without a full restart, as PostgreSQL does after a backend crashes. */
     void sweepSessions() {
         run = world.now() + 1;
         endSessions();
@@ -260,72 +261,73 @@ final class DatabaseServer<R> implements LeaseServer {
     void killSession(Session session) {
         sessions.remove(session);
         session.close();
-        strikeOff(session, () -> kills++);
-        tellOfAnEnd();
+        delist(session, () -> kills++);
+        notifySessionEnded();
     }
 
     void cutSession(Session session) {
         sessions.remove(session);
         session.cutOff();
-        strikeOff(session, () -> abandoned++);
-        tellOfAnEnd();
+        delist(session, () -> abandoned++);
+        notifySessionEnded();
     }
 
-    /** Another takes its place while it goes on: what it grants from now on it grants for itself. */
+    /** Makes this server a deposed primary: it keeps running, but its writes are no longer replicated. */
     void depose() {
-        alone = true;
-        lives.replaceAll((_, life) -> life.hurried());
+        deposed = true;
+        generations.replaceAll((_, generation) -> generation.expiringEarly());
     }
 
     /**
-     * Notes what the server that takes over has forgotten, or judges otherwise.
+     * Tells the invariant checker which writes the failover has lost, and whether this server's clock is ahead.
      *
-     * @param from the server whose place it takes
-     * @param goesOn whether that one goes on serving clients, and so may grant what this one doesn't know
+     * @param from the previous primary
+     * @param goesOn whether the previous primary still serves clients (split brain), and so may make grants unknown to
+     *     this one
      */
     void takeOver(DatabaseServer<R> from, boolean goesOn) {
         long ahead = machine.wall() - from.machine.wall();
-        boolean synchronous = stage.scenario().servers().synchronous();
-        for (LeaseName lease : stage.leases()) {
-            Life life = lifeOf(lease);
-            boolean behind = from.onItsWay.stream().anyMatch(write -> write.lease.equals(lease));
+        boolean synchronous = context.scenario().servers().synchronous();
+        for (LeaseName lease : context.leases()) {
+            StoreGeneration generation = generationOf(lease);
+            boolean behind = from.inFlight.stream().anyMatch(write -> write.lease.equals(lease));
             if (!synchronous && (behind || goesOn)) {
-                Epoch has = rules.read(keptOf(lease), 0).epoch();
-                life = goesOn
-                        ? stage.witness().split(lease, life, has)
-                        : stage.witness().rolledBack(lease, life, has);
-                if (!goesOn && stage.scenario().topics().stream()
-                        .anyMatch(topic -> topic.lease().equals(lease) && topic.ttlsAlike())) {
-                    stage.witness().failedOver(lease);
+                Epoch has = rules.read(recordOf(lease), 0).epoch();
+                generation = goesOn
+                        ? context.checker().split(lease, generation, has)
+                        : context.checker().rolledBack(lease, generation, has);
+                if (!goesOn && context.scenario().leaseSpecs().stream()
+                        .anyMatch(leaseSpec -> leaseSpec.lease().equals(lease) && leaseSpec.ttlsAlike())) {
+                    context.checker().failedOver(lease);
                 }
             } else if (ahead > 0) {
-                life = stage.witness().hurried(lease, life);
+                generation = context.checker().expiringEarly(lease, generation);
             } else if (behind || goesOn) {
-                // What was not acknowledged is nobody's, but readers may have heard of its epochs.
-                stage.witness().unheard(lease);
+                // An unacknowledged grant has no owner, but readers may have seen its epoch.
+                context.checker().unheard(lease);
             }
-            lives.put(lease, life);
+            generations.put(lease, generation);
         }
     }
 
-    /** Everything is lost. */
+    /** Loses all data, on the replica too. */
     void forget() {
-        onItsWay.clear();
-        for (LeaseName lease : stage.leases()) {
+        inFlight.clear();
+        for (LeaseName lease : context.leases()) {
             kept.put(lease, rules.untouched(lease));
             replicated.put(lease, rules.untouched(lease));
         }
-        lives.replaceAll((lease, life) -> stage.witness().rolledBack(lease, life, Epoch.NONE));
+        generations.replaceAll((lease, generation) -> context.checker().rolledBack(lease, generation, Epoch.NONE));
     }
 
-    /** How much longer than {@code ttl} any lease lasts, because its clock was set back. */
+    /** The most that any lease outlasts {@code ttl} because the clock was set back. */
     long overhang(long ttl) {
         long now = machine.wall();
         long most = 0;
         for (R each : kept.values()) {
             most = Math.max(most, rules.read(each, now).remaining().toNanos() - ttl);
         }
-        // The wait after a failover is as much longer.
+        // Setting the clock back also extends the wait after a failover.
         return promotionNoticed == null ? most : Math.max(most, promotionNoticed - now);
     }
 
@@ -339,12 +341,15 @@ final class DatabaseServer<R> implements LeaseServer {
         return new FailoverWait(Duration.ofNanos(now - promotionNoticed));
     }
 
-    /** Who mends a store's epochs takes the lease from whoever holds it with a lower one, and does not wait for the end of its time. */
-    private void endLifeIfRevoked(LeaseRequest request, long now) {
+    /**
+     * Starts a new store generation if the request advances the epoch past a current holder's, which revokes the lease
+     * before it expires.
+     */
+    private void endGenerationIfRevoked(LeaseRequest request, long now) {
         if (request instanceof LeaseRequest.Advance(LeaseName lease, Epoch atLeast)) {
-            Lease held = rules.read(keptOf(lease), now);
+            Lease held = rules.read(recordOf(lease), now);
             if (held.holder() != null && atLeast.isAfter(held.epoch())) {
-                lives.put(lease, stage.witness().hurried(lease, lifeOf(lease)));
+                generations.put(lease, context.checker().expiringEarly(lease, generationOf(lease)));
             }
         }
     }
@@ -354,45 +359,45 @@ final class DatabaseServer<R> implements LeaseServer {
         sessions.clear();
     }
 
-    /** Locks go first, then the way of ending is counted, then the session leaves the list. */
-    private void strikeOff(Session session, Runnable count) {
+    /** Counts how a session ended and then removes it from the list, some time after its locks were released. */
+    private void delist(Session session, Runnable count) {
         world.schedule(world.now() + world.between(0, COUNTED_WITHIN), machine, machine.incarnation(), () -> {
             count.run();
-            session.struckOff();
+            session.delisted();
         });
     }
 
-    /** Who waits for a lease may wait for the end of its holder's session, too. */
-    private void tellOfAnEnd() {
+    /** Notifies waiting candidates that a session has ended, since it may have been the holder's. */
+    private void notifySessionEnded() {
         if (rules.bindsSessions() && keepsSessions()) {
-            stage.leases().forEach(this::wake);
+            context.leases().forEach(this::wake);
         }
     }
 
     private void wake(LeaseName lease) {
         for (Session session : sessions) {
-            session.wake(lease, stage.network());
+            session.wake(lease, context.network());
         }
     }
 
     private void replicate(LeaseName lease) {
         deliver();
-        Write<R> last = onItsWay.peekLast();
+        Write<R> last = inFlight.peekLast();
         long arrival = Math.max(Math.max(world.now() + world.between(0, lag), replicaStalledUntil),
                 last == null ? 0 : last.arrival);
-        onItsWay.addLast(new Write<>(lease, rules.copy(keptOf(lease)), arrival));
+        inFlight.addLast(new Write<>(lease, rules.copy(recordOf(lease)), arrival));
     }
 
     private void deliver() {
-        while (!alone && !onItsWay.isEmpty() && onItsWay.getFirst().arrival <= world.now()) {
-            Write<R> write = onItsWay.removeFirst();
+        while (!deposed && !inFlight.isEmpty() && inFlight.getFirst().arrival <= world.now()) {
+            Write<R> write = inFlight.removeFirst();
             replicated.put(write.lease, write.left);
         }
     }
 
-    /** Does something once the replica has a write, and all that was to be done for earlier ones is done. */
+    /** Runs an action once a write has been replicated and the actions for all earlier writes have run. */
     private void whenReplicated(@Nullable Write<R> write, Runnable action) {
-        if (alone) {
+        if (deposed) {
             return;
         }
         waiting.addLast(new Waiting<>(write, action));
@@ -404,10 +409,10 @@ final class DatabaseServer<R> implements LeaseServer {
     }
 
     private void answerReplicated() {
-        while (!alone && !waiting.isEmpty()) {
+        while (!deposed && !waiting.isEmpty()) {
             Write<R> write = waiting.getFirst().write;
             if (write != null && write.arrival > world.now()) {
-                // It was held up after this was planned.
+                // Replication stalled after this check was scheduled.
                 world.schedule(write.arrival, machine, machine.incarnation(), this::answerReplicated);
                 return;
             }
@@ -418,16 +423,16 @@ final class DatabaseServer<R> implements LeaseServer {
     private static boolean changed(LeaseRequest request, LeaseAnswer answer) {
         return answer instanceof LeaseAnswer.Granted || answer instanceof LeaseAnswer.Renewed
                 || (answer instanceof LeaseAnswer.Released(boolean byThis) && byThis)
-                // A renewal that comes too late ends its claim, where that is the rule.
+                // In some stores, a late renewal ends the claim, which is a write.
                 || answer instanceof LeaseAnswer.Lost
                 || request instanceof LeaseRequest.Advance;
     }
 
-    private R keptOf(LeaseName lease) {
+    private R recordOf(LeaseName lease) {
         return Objects.requireNonNull(kept.get(lease));
     }
 
-    private Life lifeOf(LeaseName lease) {
-        return Objects.requireNonNull(lives.get(lease));
+    private StoreGeneration generationOf(LeaseName lease) {
+        return Objects.requireNonNull(generations.get(lease));
     }
 }

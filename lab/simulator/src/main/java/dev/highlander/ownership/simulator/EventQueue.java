@@ -3,19 +3,22 @@ package dev.highlander.ownership.simulator;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A binary heap of events, by true time and then by lot: what happens at one instant happens in any order. */
+/**
+ * A binary heap of events, ordered by simulated time. Ties are broken randomly, so simultaneous events can run in any
+ * order.
+ */
 final class EventQueue {
     private @Nullable Event[] heap = new @Nullable Event[256];
     private int size;
 
-    /** Something that happens at an instant of true time, to a machine that may have crashed or stand still by then. */
+    /** An action scheduled on a machine, which may have crashed or be paused by the time it is due. */
     static final class Event {
-        /** Where it happens; null for what is not of any machine: fate. */
+        /** Null for a global event, such as an injected fault. */
         final @Nullable Machine machine;
         final int incarnation;
         final Runnable action;
         private long time;
-        private int lot;
+        private int tieBreaker;
         private boolean cancelled;
 
         Event(@Nullable Machine machine, int incarnation, Runnable action) {
@@ -37,13 +40,13 @@ final class EventQueue {
         }
 
         private boolean before(Event other) {
-            return time != other.time ? time < other.time : lot < other.lot;
+            return time != other.time ? time < other.time : tieBreaker < other.tieBreaker;
         }
     }
 
-    void add(Event event, long time, int lot) {
+    void add(Event event, long time, int tieBreaker) {
         event.time = time;
-        event.lot = lot;
+        event.tieBreaker = tieBreaker;
         if (size == heap.length) {
             heap = Arrays.copyOf(heap, size * 2);
         }
@@ -60,7 +63,7 @@ final class EventQueue {
         heap[hole] = event;
     }
 
-    /** The first event, removed; null if there is none before or at {@code end}. */
+    /** Removes and returns the earliest event; null if none is due by {@code end}. */
     @Nullable
     Event next(long end) {
         if (size == 0 || at(0).time > end) {

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A process's way to an API server: reads, conditional writes and a watch, each a message of its own, between any two of which the
- * process may stand still. What it makes of them says {@link KubernetesProtocol}.
+ * Models a process's client of the API server. Each read, conditional write and watch event is a separate message, and
+ * the process may pause between any two. {@link KubernetesProtocol} makes the decisions.
  */
 final class KubernetesClient implements StoreModel.Connection {
     private static final int TRIES = 5;
@@ -30,13 +30,13 @@ final class KubernetesClient implements StoreModel.Connection {
     private final Network.Link fromApi;
     private final List<Session.Watch> watches = new ArrayList<>(4);
 
-    KubernetesClient(Stage stage, Machine machine, KubernetesStore api, Network.Link toApi, Network.Link fromApi) {
-        this.world = stage.world();
-        this.network = stage.network();
+    KubernetesClient(SimulationContext context, Machine machine, KubernetesStore api, Network.Link toApi, Network.Link fromApi) {
+        this.world = context.world();
+        this.network = context.network();
         this.machine = machine;
         this.incarnation = machine.incarnation();
         this.api = api;
-        this.protocol = stage.candidates().protocol();
+        this.protocol = context.candidates().protocol();
         this.toApi = toApi;
         this.fromApi = fromApi;
     }
@@ -55,7 +55,7 @@ final class KubernetesClient implements StoreModel.Connection {
             if (remembered == null) {
                 read(request, TRIES, answer);
             } else {
-                carryOut(request, remembered, TRIES, answer);
+                execute(request, remembered, TRIES, answer);
             }
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
@@ -69,7 +69,7 @@ final class KubernetesClient implements StoreModel.Connection {
         return () -> watches.removeAll(mine);
     }
 
-    /** An event of the watch is on its way; it may be lost, doubled or overtaken. */
+    /** Sends a watch event, which may be lost, duplicated or reordered. */
     void send(LeaseObject changed) {
         network.send(fromApi, machine, incarnation, () -> {
             protocol.observe(changed, machine.nanos());
@@ -79,7 +79,7 @@ final class KubernetesClient implements StoreModel.Connection {
         });
     }
 
-    /** Notices, some time later, that its watch has broken off: watches again and looks at everything once. */
+    /** After a delay, restarts the broken watch and relists the watched leases. */
     void reconnect(long delay) {
         machine.later(delay, () -> {
             api.watch(this);
@@ -93,7 +93,7 @@ final class KubernetesClient implements StoreModel.Connection {
     }
 
     @Override
-    public void wakeForNothing() {
+    public void wakeSpuriously() {
         machine.later(0, () -> List.copyOf(watches).forEach(watch -> watch.listener().accept(watch.lease())));
     }
 
@@ -109,20 +109,20 @@ final class KubernetesClient implements StoreModel.Connection {
 
     private void read(LeaseRequest request, int tries, CompletableFuture<LeaseAnswer> answer) {
         call(() -> api.get(request.lease()),
-                object -> carryOut(request, protocol.observe(object, machine.nanos()), tries, answer),
+                object -> execute(request, protocol.observe(object, machine.nanos()), tries, answer),
                 answer::completeExceptionally);
     }
 
-    private void carryOut(LeaseRequest request, KubernetesProtocol.Observation seen, int tries,
+    private void execute(LeaseRequest request, KubernetesProtocol.Observation seen, int tries,
             CompletableFuture<LeaseAnswer> answer) {
         switch (protocol.decide(request, seen, machine.nanos(), machine.wall())) {
-            case KubernetesProtocol.Step.Say(LeaseAnswer said) -> answer.complete(said);
+            case KubernetesProtocol.Step.Respond(LeaseAnswer said) -> answer.complete(said);
             case KubernetesProtocol.Step.Try(LeaseObject object, LeaseAnswer said) ->
                 call(() -> api.write(object, protocol.precondition(object), seen.object()), outcome -> {
                     if (outcome.written()) {
                         protocol.observe(outcome.object(), machine.nanos());
                         answer.complete(said);
-                    } else if (!protocol.mindsConflicts()) {
+                    } else if (!protocol.retriesConflicts()) {
                         answer.complete(said);
                     } else if (tries > 1) {
                         read(request, tries - 1, answer);
@@ -134,7 +134,9 @@ final class KubernetesClient implements StoreModel.Connection {
         }
     }
 
-    /** Calls the server; the first of its answers counts. Not by futures, which would keep to themselves what is thrown. */
+    /**
+     * Calls the server, and ignores duplicate responses. It uses callbacks, because futures would swallow exceptions.
+     */
     private <T> void call(Supplier<T> request, Consumer<T> then, Consumer<LeaseStoreException> refused) {
         if (!api.machine().isUp() && world.chance(0.5)) {
             machine.later(world.between(50_000, 2_000_000),

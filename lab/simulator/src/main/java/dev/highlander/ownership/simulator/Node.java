@@ -15,15 +15,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A process with an elector for each lease it wants, on a machine of its own, with its links to store and target. */
+/**
+ * A simulated candidate process, with its own machine, one elector for each lease that it competes for, and links to
+ * the store and the target.
+ */
 final class Node {
-    private final Stage stage;
+    private final SimulationContext context;
     private final World world;
     private final Network network;
     private final Machine machine;
     private final StoreModel store;
     private final Target target;
-    private final Witness witness;
+    private final InvariantChecker checker;
     private final Scenario scenario;
     private final int number;
 
@@ -35,18 +38,18 @@ final class Node {
     private final List<Candidacy> candidacies = new ArrayList<>(3);
     private StoreModel.@Nullable Connection connection;
 
-    /** One elector and what it tells. */
-    private record Candidacy(Scenario.Topic topic, Elector elector, Owner owner) {}
+    /** An elector and its listener. */
+    private record Candidacy(Scenario.LeaseSpec leaseSpec, Elector elector, Owner owner) {}
 
-    Node(Stage stage, StoreModel store, Target target, int number) {
-        this.stage = stage;
-        this.world = stage.world();
-        this.network = stage.network();
-        this.scenario = stage.scenario();
+    Node(SimulationContext context, StoreModel store, Target target, int number) {
+        this.context = context;
+        this.world = context.world();
+        this.network = context.network();
+        this.scenario = context.scenario();
         this.machine = new Machine(world, "node-" + number, scenario.drawDrift(world), scenario.drawWallOffset(world));
         this.store = store;
         this.target = target;
-        this.witness = stage.witness();
+        this.checker = context.checker();
         this.number = number;
     }
 
@@ -60,15 +63,15 @@ final class Node {
         StoreModel.Connection opened = store.connect(machine, toStore, fromStore);
         connection = opened;
         Surroundings around = new Surroundings(opened, machine, this::raise, world.random(), this::announce,
-                new WitnessLog(world, witness, machine.name()));
-        for (Scenario.Topic topic : scenario.topics()) {
-            if (topic.candidates().contains(number)) {
-                Owner owner = new Owner(world, witness, this, scenario, topic);
-                Elector elector = stage.candidates().start(topic.config(number, machine.name(), scenario.drift()),
+                new ViolationLogger(world, checker, machine.name()));
+        for (Scenario.LeaseSpec leaseSpec : scenario.leaseSpecs()) {
+            if (leaseSpec.candidates().contains(number)) {
+                Owner owner = new Owner(world, checker, this, scenario, leaseSpec);
+                Elector elector = context.candidates().start(leaseSpec.config(number, machine.name(), scenario.drift()),
                         around,
                         owner);
-                opened.elects(topic.lease(), elector);
-                candidacies.add(new Candidacy(topic, elector, owner));
+                opened.elects(leaseSpec.lease(), elector);
+                candidacies.add(new Candidacy(leaseSpec, elector, owner));
             }
         }
     }
@@ -82,22 +85,22 @@ final class Node {
             connection = null;
         }
         candidacies.clear();
-        witness.crashed(machine);
+        checker.crashed(machine);
     }
 
     void pause(long duration) {
-        world.note(() -> machine.name() + "   stands still for " + duration / 1_000_000 + " ms");
+        world.note(() -> machine.name() + "   pauses for " + duration / 1_000_000 + " ms");
         world.count(Occurrence.PAUSES);
-        machine.standStill(duration);
+        machine.pause(duration);
     }
 
     void suspend(long duration) {
-        world.note(() -> machine.name() + "   is suspended, clock and all, for " + duration / 1_000_000 + " ms");
+        world.note(() -> machine.name() + "   is suspended, including its clock, for " + duration / 1_000_000 + " ms");
         world.count(Occurrence.SUSPENSIONS);
         machine.suspend(duration);
     }
 
-    /** Cuts some of the links for a while: at times one direction only. */
+    /** Cuts a random subset of the node's links for a while, so the partition may be asymmetric. */
     void cut(long duration) {
         world.count(Occurrence.CUTS);
         long until = world.now() + duration;
@@ -113,7 +116,7 @@ final class Node {
                 + which[1] + ", to target " + which[2] + ", from target " + which[3]);
     }
 
-    /** Makes one direction between it and the store slow for a while. */
+    /** Adds latency to or from the store for a while. */
     void slow(long duration, long extra) {
         world.count(Occurrence.SLOW_LINKS);
         boolean out = world.chance(0.3);
@@ -122,30 +125,30 @@ final class Node {
         (out ? toStore : fromStore).slow(world.now() + duration, extra);
     }
 
-    /** Everything that was done to it is over. */
+    /** Heals the node's links, and resumes or restarts it. */
     void recover() {
-        List.of(toStore, fromStore, toTarget, fromTarget).forEach(Network.Link::mend);
-        machine.goOn();
+        List.of(toStore, fromStore, toTarget, fromTarget).forEach(Network.Link::heal);
+        machine.resume();
         if (!machine.isUp()) {
             boot();
         }
     }
 
-    void wakeForNothing() {
+    void wakeSpuriously() {
         if (connection != null) {
             world.count(Occurrence.FALSE_WAKES);
-            connection.wakeForNothing();
+            connection.wakeSpuriously();
         }
     }
 
-    /** Sets its wall clock, which nothing that is right reads. */
+    /** Steps the wall clock, on which correct code does not depend. */
     void jump(long ahead) {
         world.note(() -> machine.name() + "   wall clock set by " + ahead / 1_000_000 + " ms");
         world.count(Occurrence.CLOCK_JUMPS);
         machine.jump(ahead);
     }
 
-    /** Asks its owners to hand over, to anybody or to a named successor. */
+    /** Hands over each lease that this node owns, randomly with or without a named successor. */
     void handOver(List<String> successors) {
         for (Candidacy candidacy : candidacies) {
             machine.later(0, () -> {
@@ -153,7 +156,7 @@ final class Node {
                     world.count(Occurrence.HAND_OVERS);
                     boolean named = world.chance(0.5);
                     String successor = successors.get((int) world.between(0, successors.size() - 1));
-                    world.note(() -> machine.name() + "   hands over " + candidacy.topic.lease()
+                    world.note(() -> machine.name() + "   hands over " + candidacy.leaseSpec.lease()
                             + (named ? " to " + successor : ""));
                     CompletionStage<Void> _ = named
                             ? candidacy.elector.handOver(successor)
@@ -163,7 +166,7 @@ final class Node {
         }
     }
 
-    /** Sends an effect to the target, and reports a refusal if that is heard. */
+    /** Sends a write to the target. If a rejection comes back, it is reported to the ownership. */
     void send(Ownership ownership) {
         int sending = machine.incarnation();
         network.send(toTarget, target.machine(), Machine.ANY, () -> {
@@ -189,13 +192,13 @@ final class Node {
         for (Candidacy candidacy : candidacies) {
             ElectorState state = candidacy.elector.status().state();
             if (state != ElectorState.STOPPED) {
-                witness.violated(Violation.Rule.STOPS,
-                        machine.name() + ": elector of " + candidacy.topic.lease() + " is "
+                checker.violated(Violation.Rule.STOPS,
+                        machine.name() + ": elector of " + candidacy.leaseSpec.lease() + " is "
                                 + state + " long after it was told to stop");
             }
             if (candidacy.owner.isToldToOwn()) {
-                witness.violated(Violation.Rule.TOLD_IN_PAIRS,
-                        machine.name() + ": was never told that it lost " + candidacy.topic.lease());
+                checker.violated(Violation.Rule.TOLD_IN_PAIRS,
+                        machine.name() + ": was never told that it lost " + candidacy.leaseSpec.lease());
             }
         }
     }
@@ -211,8 +214,8 @@ final class Node {
         return answer;
     }
 
-    /** Listeners run soon, but not at once. */
+    /** Runs a listener callback after a short random delay. */
     private void announce(Runnable task) {
-        machine.later(world.skewed(10_000, 5_000_000), task);
+        machine.later(world.logUniform(10_000, 5_000_000), task);
     }
 }

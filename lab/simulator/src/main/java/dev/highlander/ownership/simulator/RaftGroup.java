@@ -19,16 +19,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes themselves, as a Raft group: no store beside them. Elections and the log are modelled by the paper, what the log says is
- * carried out by the real state and clock, and who may take part is decided by the real rules.
+ * Models a Raft group formed by the candidates themselves, and injects faults into it. Elections and replication are
+ * modelled on the Raft paper. The state machine, group clock and membership rules are the production code.
  */
 final class RaftGroup implements StoreModel {
     private static final int NAMED_PORT = 7070;
 
-    private final Stage stage;
+    private final SimulationContext context;
     private final World world;
     private final RaftRules rules;
-    private final RaftAgreement agreement;
+    private final RaftSafetyChecker safety;
     private final MembershipRules membership;
     private final Map<String, Host> hosts = new TreeMap<>();
     private final List<RaftMember> members = new ArrayList<>();
@@ -41,41 +41,41 @@ final class RaftGroup implements StoreModel {
     private final boolean forgets;
     private final int snapshotEvery;
     private final int batch;
-    /** How probable it is that a node goes down right after a step on which others rely. */
-    private final double brittle;
+    /** The probability that a node crashes right after a vote, acknowledgement or commit, before weighting. */
+    private final double crashProbability;
     private List<Node> nodes = List.of();
 
     /** A group whose timeouts are drawn from the seed. */
-    RaftGroup(Stage stage) {
-        this(stage, null);
+    RaftGroup(SimulationContext context) {
+        this(context, null);
     }
 
-    /** A group on disk whose timeouts are those of this configuration, and back off. */
-    RaftGroup(Stage stage, @Nullable RaftConfig config) {
-        this.stage = stage;
-        this.world = stage.world();
-        this.rules = stage.candidates().raft();
-        this.agreement = new RaftAgreement(stage);
-        long ttl = stage.scenario().topics().stream().mapToLong(topic -> topic.ttl().toNanos()).min().orElseThrow();
-        this.electionMin = config == null ? world.skewed(ttl / 12, ttl / 5) : config.electionMin().toNanos();
+    /** A group with logs on disk, the timeouts of this configuration, and election backoff. */
+    RaftGroup(SimulationContext context, @Nullable RaftConfig config) {
+        this.context = context;
+        this.world = context.world();
+        this.rules = context.candidates().raft();
+        this.safety = new RaftSafetyChecker(context);
+        long ttl = context.scenario().leaseSpecs().stream().mapToLong(leaseSpec -> leaseSpec.ttl().toNanos()).min().orElseThrow();
+        this.electionMin = config == null ? world.logUniform(ttl / 12, ttl / 5) : config.electionMin().toNanos();
         this.electionMax = config == null ? electionMin * world.between(12, 20) / 10 : config.electionMax().toNanos();
-        this.requestTimeout = config == null ? world.skewed(electionMin, ttl) : config.requestTimeout().toNanos();
+        this.requestTimeout = config == null ? world.logUniform(electionMin, ttl) : config.requestTimeout().toNanos();
         this.backsOff = config != null;
         this.onDisk = config != null || world.chance(0.5);
         this.forgets = world.chance(0.4);
-        this.snapshotEvery = (int) world.skewed(4, 400);
-        this.batch = (int) world.skewed(1, 40);
-        this.brittle = world.chance(0.4) ? 0.1 * world.random().nextDouble() : 0;
+        this.snapshotEvery = (int) world.logUniform(4, 400);
+        this.batch = (int) world.logUniform(1, 40);
+        this.crashProbability = world.chance(0.4) ? 0.1 * world.random().nextDouble() : 0;
         this.membership = new MembershipRules(Duration.ofHours(1), Duration.ofNanos(4 * electionMax), 4);
-        for (int i = 0; i < stage.scenario().machines(); i++) {
+        for (int i = 0; i < context.scenario().machines(); i++) {
             members.add(new RaftMember("node-" + i, "node-" + i, NAMED_PORT));
         }
         world.note(() -> "group    of " + members.size() + ", elections after " + electionMin / 1_000_000 + " to "
-                + electionMax / 1_000_000 + " ms, patience " + requestTimeout / 1_000_000 + " ms, "
-                + (onDisk ? "on disk" : "in memory") + (forgets ? ", forgets" : ""));
+                + electionMax / 1_000_000 + " ms, request timeout " + requestTimeout / 1_000_000 + " ms, "
+                + (onDisk ? "on disk" : "in memory") + (forgets ? ", can lose logs" : ""));
     }
 
-    /** One node: what stays of it when its process ends, and the process that is there now. */
+    /** A node's persistent state and its current process. */
     final class Host {
         private final Machine machine;
         private final Network.Link out;
@@ -103,14 +103,14 @@ final class RaftGroup implements StoreModel {
             return process;
         }
 
-        /** How long it takes until an entry is kept. */
+        /** Draws the latency of a durable log write. */
         long writeTime() {
             if (!onDisk) {
                 return 0;
             }
             return world.now() < writesSlowUntil
-                    ? world.skewed(1_000_000, electionMax)
-                    : world.skewed(50_000, 3_000_000) + machine.lateness();
+                    ? world.logUniform(1_000_000, electionMax)
+                    : world.logUniform(50_000, 3_000_000) + machine.lateness();
         }
 
         void leaderChanged(RaftPeer peer, String leader) {
@@ -125,29 +125,29 @@ final class RaftGroup implements StoreModel {
             }
         }
 
-        /** It takes part with an empty log. */
+        /** Opens an empty log with the initial configuration. */
         void began(RaftConf begun) {
             log.open(begun);
         }
     }
 
-    Stage stage() {
-        return stage;
+    SimulationContext context() {
+        return context;
     }
 
     RaftRules rules() {
         return rules;
     }
 
-    RaftAgreement agreement() {
-        return agreement;
+    RaftSafetyChecker safety() {
+        return safety;
     }
 
     MembershipRules membership() {
         return membership;
     }
 
-    /** All that shall take part. */
+    /** The configured members. */
     List<RaftMember> members() {
         return members;
     }
@@ -168,54 +168,53 @@ final class RaftGroup implements StoreModel {
         return backsOff;
     }
 
-    /** After how many entries a node keeps its state and trims its log. */
+    /** The number of entries between snapshots. */
     int snapshotEvery() {
         return snapshotEvery;
     }
 
-    /** How many entries a message carries at most. */
+    /** The maximum number of entries in an AppendEntries request. */
     int batch() {
         return batch;
     }
 
-    /** Whether a lease is owned where the group's leader is. */
+    /** Whether a lease is granted only on the Raft leader. */
     boolean ownedByLeader(LeaseName lease) {
-        return stage.scenario().topics().stream().filter(topic -> topic.lease().equals(lease))
-                .allMatch(topic -> topic.candidates().size() == members.size());
+        return context.scenario().leaseSpecs().stream().filter(leaseSpec -> leaseSpec.lease().equals(lease))
+                .allMatch(leaseSpec -> leaseSpec.candidates().size() == members.size());
     }
 
-    /** A node has voted or acknowledged: at times that is the last it does for a moment. */
-    void relied(Host host, double share) {
-        if (brittle > 0 && world.now() < stage.scenario().troubled() && world.chance(brittle * share)) {
+    /** Sometimes crashes a node right after it has voted, acknowledged or committed, to test durability. */
+    void maybeCrash(Host host, double share) {
+        if (crashProbability > 0 && world.now() < context.scenario().faultsUntil() && world.chance(crashProbability * share)) {
             nodes.stream().filter(node -> node.machine() == host.machine).forEach(node -> {
                 int incarnation = host.machine.incarnation();
-                world.fate(world.skewed(1_000, 1_000_000), () -> {
+                world.scheduleGlobal(world.logUniform(1_000, 1_000_000), () -> {
                     if (host.machine.incarnation() == incarnation) {
                         crash(node);
-                        bootAfter(node, world.chance(0.7) ? world.skewed(10_000, 2_000_000) : 2 * electionMax);
+                        bootAfter(node, world.chance(0.7) ? world.logUniform(10_000, 2_000_000) : 2 * electionMax);
                     }
                 });
             });
         }
     }
 
-    // ---- The network
 
-    /** Sends something to the process that is there now: it travels on a connection, which ends with that. */
+    /** Sends a message to a node's current process. The message is lost if that process exits first. */
     void send(Host from, String to, Consumer<RaftPeer> arrival) {
         Host receiver = hosts.get(to);
         if (receiver == null || !receiver.machine.isUp()) {
             world.count(Occurrence.MESSAGES_LOST);
             return;
         }
-        stage.network().send(receiver.machine, receiver.machine.incarnation(), () -> {
+        context.network().send(receiver.machine, receiver.machine.incarnation(), () -> {
             if (receiver.process != null) {
                 arrival.accept(receiver.process.peer());
             }
         }, from.out, receiver.in, link(from.machine.name(), to));
     }
 
-    /** Answers who has asked: on the same connection, which ends with that process. */
+    /** Sends a response, unless the requesting process has exited. */
     void answer(Host from, RaftPeer asker, Runnable arrival) {
         if (asker.isAlive()) {
             send(from, asker.id(), _ -> arrival.run());
@@ -228,11 +227,10 @@ final class RaftGroup implements StoreModel {
         return Objects.requireNonNull(links.computeIfAbsent(from + ">" + to, _ -> new Network.Link()));
     }
 
-    // ---- As a store
 
     @Override
-    public void inhabit(List<Node> inhabitants) {
-        nodes = List.copyOf(inhabitants);
+    public void setNodes(List<Node> all) {
+        nodes = List.copyOf(all);
     }
 
     @Override
@@ -245,7 +243,7 @@ final class RaftGroup implements StoreModel {
         return process;
     }
 
-    /** A process has ended; those who are connected to it find its port refused soon, unless its host went with it. */
+    /** Handles a process crash. Its peers soon find that its port refuses connections, unless the host failed too. */
     void ended(Host host) {
         host.process = null;
         if (!rules.keepsVotes()) {
@@ -262,7 +260,7 @@ final class RaftGroup implements StoreModel {
         for (Host other : hosts.values()) {
             RaftConnection process = other.process;
             if (other != host && process != null) {
-                other.machine.later(world.skewed(1_000_000, electionMax), () -> {
+                other.machine.later(world.logUniform(1_000_000, electionMax), () -> {
                     if (!host.machine.isUp() && !link(other.machine.name(), gone).isCut(world.now())
                             && !other.out.isCut(world.now())) {
                         process.peer().refused(gone);
@@ -272,20 +270,20 @@ final class RaftGroup implements StoreModel {
         }
     }
 
-    /** As many may forget as the others can do without: a majority knows that it is one, whichever members are the newest. */
+    /** Erases a node's log, but only if the others still form a quorum in every configuration that any node has. */
     private void forget(Host host) {
         if (!host.log.isOpen()) {
             return;
         }
         List<Host> open = hosts.values().stream().filter(other -> other.log.isOpen()).toList();
-        // Nor while one learns: it is soon counted as a voter, and does not know that yet.
+        // Never erase a log while there is a listener, which may count as a voter before it learns of its promotion.
         boolean spared = open.stream().map(other -> other.log.conf()).filter(conf -> !conf.voters().isEmpty())
                 .allMatch(conf -> conf.listeners().isEmpty() && conf.majority(id -> open.stream()
                         .anyMatch(other -> other != host && other.machine.name().equals(id)
                                 && other.log.conf().votes(id))));
-        boolean first = open.size() == 1 && !agreement.hasBegun();
+        boolean first = open.size() == 1 && !safety.hasBegun();
         if (spared || first) {
-            world.note(() -> host.machine.name() + "   forgets its log");
+            world.note(() -> host.machine.name() + "   loses its log");
             world.count(Occurrence.LOGS_LOST);
             host.log.forget();
         }
@@ -308,36 +306,36 @@ final class RaftGroup implements StoreModel {
         advanceAgain(lease, atLeast);
     }
 
-    /** The operator's command has found no leader, or has not heard of its success. */
+    /** Retries the operator's command, which found no leader or was not confirmed. */
     private void advanceAgain(LeaseName lease, Epoch atLeast) {
-        long life = agreement.life();
-        world.fate(electionMax, () -> {
-            if (life == agreement.life()) {
+        long generation = safety.generation();
+        world.scheduleGlobal(electionMax, () -> {
+            if (generation == safety.generation()) {
                 advance(lease, atLeast);
             }
         });
     }
 
     @Override
-    public void strike() {
-        long ttl = stage.scenario().ttl();
+    public void injectFault() {
+        long ttl = context.scenario().ttl();
         switch ((int) world.between(0, 13)) {
-            case 0, 1 -> crashLeader(world.skewed(electionMin, ttl));
+            case 0, 1 -> crashLeader(world.logUniform(electionMin, ttl));
             case 12, 13 -> flutter();
             case 2, 3 -> transfer();
-            case 4, 5 -> split(world.skewed(electionMin / 2, 2 * ttl));
-            case 6 -> cutOne(world.skewed(electionMin / 2, 2 * ttl));
-            case 7 -> crashAll(world.skewed(electionMin, ttl), false);
-            case 8 -> crashAll(world.skewed(electionMin, ttl), stage.scenario().losesData());
-            case 9 -> slowWrites(world.skewed(electionMin, ttl));
+            case 4, 5 -> split(world.logUniform(electionMin / 2, 2 * ttl));
+            case 6 -> cutOne(world.logUniform(electionMin / 2, 2 * ttl));
+            case 7 -> crashAll(world.logUniform(electionMin, ttl), false);
+            case 8 -> crashAll(world.logUniform(electionMin, ttl), context.scenario().losesData());
+            case 9 -> slowWrites(world.logUniform(electionMin, ttl));
             case 10 -> refuse();
-            default -> pauseLeader(world.skewed(electionMin / 2, ttl));
+            default -> pauseLeader(world.logUniform(electionMin / 2, ttl));
         }
     }
 
     @Override
     public void recover() {
-        links.values().forEach(Network.Link::mend);
+        links.values().forEach(Network.Link::heal);
         hosts.values().forEach(host -> host.writesSlowUntil = 0);
     }
 
@@ -347,30 +345,29 @@ final class RaftGroup implements StoreModel {
     }
 
     @Override
-    public void checkWell() {
+    public void checkRecovered() {
         List<String> leading = hosts.values().stream().map(Host::process).filter(Objects::nonNull)
                 .map(RaftConnection::peer).filter(RaftPeer::leads).map(RaftPeer::id).toList();
         if (leading.size() != 1) {
-            stage.witness().violated(Rule.SOMEBODY_LEADS, "long after the last fault " + leading + " lead");
+            context.checker().violated(Rule.SOMEBODY_LEADS, "long after the last fault " + leading + " lead");
             return;
         }
-        for (LeaseName lease : stage.leases()) {
-            List<String> owners = stage.witness().owners(lease).stream().map(Machine::name).toList();
+        for (LeaseName lease : context.leases()) {
+            List<String> owners = context.checker().owners(lease).stream().map(Machine::name).toList();
             if (ownedByLeader(lease) && !leading.containsAll(owners)) {
-                stage.witness().violated(Rule.OWNER_LEADS, lease + ": owned by " + owners + ", led by " + leading);
+                context.checker().violated(Rule.OWNER_LEADS, lease + ": owned by " + owners + ", led by " + leading);
             }
         }
         TreeSet<String> expected = new TreeSet<>();
         hosts.values().stream().filter(host -> host.process == null || !host.process.isOut())
                 .forEach(host -> expected.add(host.machine.name()));
-        RaftConf conf = agreement.conf();
-        if (agreement.size() > 0 && !conf.equals(RaftConf.NOBODY) && !conf.voters().containsAll(expected)) {
-            stage.witness().violated(Rule.SOMEBODY_LEADS,
+        RaftConf conf = safety.conf();
+        if (safety.size() > 0 && !conf.equals(RaftConf.NOBODY) && !conf.voters().containsAll(expected)) {
+            context.checker().violated(Rule.SOMEBODY_LEADS,
                     "long after the last fault only " + conf.voters() + " vote, expected " + expected);
         }
     }
 
-    // ---- What happens to it
 
     private @Nullable Node leader() {
         return nodes.stream().filter(node -> {
@@ -390,7 +387,7 @@ final class RaftGroup implements StoreModel {
     }
 
     private void bootAfter(Node node, long away) {
-        world.fate(away, () -> {
+        world.scheduleGlobal(away, () -> {
             if (!node.machine().isUp()) {
                 node.boot();
             }
@@ -406,7 +403,7 @@ final class RaftGroup implements StoreModel {
     }
 
     private void crashAll(long away, boolean forgetting) {
-        world.note(() -> "group    all go down" + (forgetting ? " and forget" : ""));
+        world.note(() -> "group    all go down" + (forgetting ? " and lose their logs" : ""));
         world.count(forgetting ? Occurrence.STORE_LOSSES : Occurrence.STORE_RESTARTS);
         nodes.forEach(this::crash);
         if (forgetting) {
@@ -417,7 +414,7 @@ final class RaftGroup implements StoreModel {
 
     private void forgetAll() {
         hosts.values().forEach(host -> host.log.forget());
-        agreement.forgotten();
+        safety.forgotten();
     }
 
     private void pauseLeader(long duration) {
@@ -449,7 +446,7 @@ final class RaftGroup implements StoreModel {
             }
         });
         boolean bothWays = world.chance(0.7);
-        world.note(() -> "group    " + here + " can't reach the others" + (bothWays ? ", nor they them" : "") + " for "
+        world.note(() -> "group    " + here + " can't reach the others" + (bothWays ? ", in both directions," : "") + " for "
                 + duration / 1_000_000 + " ms");
         world.count(Occurrence.PARTITIONS);
         for (RaftMember from : members) {
@@ -471,7 +468,9 @@ final class RaftGroup implements StoreModel {
         link(from, to).cut(world.now() + duration);
     }
 
-    /** Disks turn slow: one, or, as when they share a machine, all; and at times everything stops before they are quick again. */
+    /**
+     * Slows down one disk, or all of them as on a shared host. Sometimes all nodes crash while their writes are slow.
+     */
     private void slowWrites(long duration) {
         if (!onDisk) {
             return;
@@ -487,8 +486,8 @@ final class RaftGroup implements StoreModel {
             }
         }
         if (all && world.chance(0.5)) {
-            world.fate(world.between(0, duration), () -> {
-                if (world.now() < stage.scenario().troubled()) {
+            world.scheduleGlobal(world.between(0, duration), () -> {
+                if (world.now() < context.scenario().faultsUntil()) {
                     crashAll(electionMin, false);
                 }
             });
@@ -496,8 +495,8 @@ final class RaftGroup implements StoreModel {
     }
 
     /**
-     * The leader goes for a moment, in which all others find it gone, and stand for election at once, perhaps without hearing of each other. While
-     * they do, some go and are back at once, again and again.
+     * Crashes the leader briefly, so that followers campaign at the same time, possibly partitioned from each other.
+     * Random nodes crash and restart during that election.
      */
     private void flutter() {
         Node leader = leader();
@@ -507,7 +506,7 @@ final class RaftGroup implements StoreModel {
         world.count(Occurrence.FLUTTERS);
         String gone = leader.machine().name();
         crash(leader);
-        bootAfter(leader, world.skewed(10_000, 3_000_000));
+        bootAfter(leader, world.logUniform(10_000, 3_000_000));
         for (Host host : hosts.values()) {
             RaftConnection process = host.process;
             if (process != null && world.chance(0.8)) {
@@ -521,16 +520,16 @@ final class RaftGroup implements StoreModel {
         }
         for (int i = 0; i < nodes.size(); i++) {
             Node node = world.chance(0.5) ? leader : any();
-            world.fate(world.between(3_000_000, 20_000_000), () -> {
-                if (world.now() < stage.scenario().troubled() && node.machine().isUp()) {
+            world.scheduleGlobal(world.between(3_000_000, 20_000_000), () -> {
+                if (world.now() < context.scenario().faultsUntil() && node.machine().isUp()) {
                     crash(node);
-                    bootAfter(node, world.skewed(10_000, 2_000_000));
+                    bootAfter(node, world.logUniform(10_000, 2_000_000));
                 }
             });
         }
     }
 
-    /** Something between refuses a connection to a leader that lives. */
+    /** Makes a follower see a refused connection although the leader is alive, as a firewall might. */
     private void refuse() {
         Node node = any();
         Host host = hosts.get(node.machine().name());

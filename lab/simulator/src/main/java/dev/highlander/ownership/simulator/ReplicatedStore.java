@@ -7,32 +7,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A primary with a replica that may take its place, and the clients' connections to whichever they take for the primary.
+ * Models a primary with a replica and their clients' connections, and injects restarts, failovers, split brains, clock
+ * steps and session failures. {@link ServerRules} defines what each request does.
  *
- * <p>What one step does say the {@link ServerRules}; this is about everything that goes wrong around them.
- *
- * @param <R> what a server keeps of one lease
+ * @param <R> the record stored for each lease
  */
 final class ReplicatedStore<R> implements StoreModel {
-    private final Stage stage;
+    private final SimulationContext context;
     private final World world;
     private final ServerRules<R> rules;
     private final List<RemoteStore> connections = new ArrayList<>();
     private DatabaseServer<R> primary;
-    /** Was the primary, and doesn't know that it is not any more. */
+    /** A former primary that still serves clients during a split brain. */
     private @Nullable DatabaseServer<R> deposed;
     private int servers = 1;
 
-    ReplicatedStore(Stage stage, ServerRules<R> rules) {
-        this.stage = stage;
-        this.world = stage.world();
+    ReplicatedStore(SimulationContext context, ServerRules<R> rules) {
+        this.context = context;
+        this.world = context.world();
         this.rules = rules;
-        this.primary = new DatabaseServer<>(stage, rules, "store-1", 0);
+        this.primary = new DatabaseServer<>(context, rules, "store-1", 0);
     }
 
     @Override
     public Connection connect(Machine client, Network.Link toStore, Network.Link fromStore) {
-        RemoteStore connection = new RemoteStore(stage, client, primary, toStore, fromStore, connections);
+        RemoteStore connection = new RemoteStore(context, client, primary, toStore, fromStore, connections);
         connections.add(connection);
         return connection;
     }
@@ -43,17 +42,17 @@ final class ReplicatedStore<R> implements StoreModel {
     }
 
     @Override
-    public void strike() {
-        long ttl = stage.scenario().ttl();
-        Scenario.Servers servers = stage.scenario().servers();
+    public void injectFault() {
+        long ttl = context.scenario().ttl();
+        Scenario.Servers servers = context.scenario().servers();
         switch ((int) world.between(0, 11)) {
-            case 0 -> pause(world.skewed(ttl / 50, ttl));
-            case 1 -> restart(world.skewed(ttl / 50, ttl), false);
-            case 2 -> restart(world.skewed(ttl / 50, ttl), stage.scenario().losesData());
-            case 3, 4 -> failOver(world.skewed(ttl / 50, ttl), servers.failsOver());
-            case 5 -> split(world.skewed(ttl / 20, 2 * ttl), servers.failsOver());
+            case 0 -> pause(world.logUniform(ttl / 50, ttl));
+            case 1 -> restart(world.logUniform(ttl / 50, ttl), false);
+            case 2 -> restart(world.logUniform(ttl / 50, ttl), context.scenario().losesData());
+            case 3, 4 -> failOver(world.logUniform(ttl / 50, ttl), servers.failsOver());
+            case 5 -> split(world.logUniform(ttl / 20, 2 * ttl), servers.failsOver());
             case 6, 7 -> jump(servers.jumps());
-            case 8 -> stallReplica(world.skewed(ttl / 20, 2 * ttl));
+            case 8 -> stallReplica(world.logUniform(ttl / 20, 2 * ttl));
             case 9 -> endSession(false);
             case 10 -> endSession(servers.cutsSessions());
             default -> sweep();
@@ -62,22 +61,22 @@ final class ReplicatedStore<R> implements StoreModel {
 
     @Override
     public void recover() {
-        primary.machine().goOn();
+        primary.machine().resume();
         retireDeposed();
         if (!primary.machine().isUp()) {
             comeUp();
         }
-        primary.calmReplica();
+        primary.healReplica();
     }
 
     @Override
     public long overhang() {
-        return primary.overhang(stage.scenario().ttl());
+        return primary.overhang(context.scenario().ttl());
     }
 
     private void pause(long duration) {
-        note("stands still for " + duration / 1_000_000 + " ms", Occurrence.STORE_PAUSES);
-        primary.machine().standStill(duration);
+        note("pauses for " + duration / 1_000_000 + " ms", Occurrence.STORE_PAUSES);
+        primary.machine().pause(duration);
     }
 
     private void restart(long away, boolean losingData) {
@@ -93,7 +92,7 @@ final class ReplicatedStore<R> implements StoreModel {
         comeUpAfter(away);
     }
 
-    /** The primary is gone for good; some time later its replica is in its place, with what it had been sent. */
+    /** Fails the primary permanently. After a delay, the replica takes over with the writes that it has received. */
     private void failOver(long away, boolean may) {
         if (!may || !primary.machine().isUp() || deposed != null) {
             return;
@@ -105,7 +104,7 @@ final class ReplicatedStore<R> implements StoreModel {
         comeUpAfter(away);
     }
 
-    /** The replica takes the primary's place, which goes on serving some of its clients for a while. */
+    /** Causes a split brain: the replica is promoted while the old primary still serves some clients. */
     private void split(long until, boolean may) {
         if (!may || !primary.machine().isUp() || deposed != null) {
             return;
@@ -119,7 +118,7 @@ final class ReplicatedStore<R> implements StoreModel {
                 reconnect(connection, until);
             }
         }
-        world.fate(until, () -> {
+        world.scheduleGlobal(until, () -> {
             if (deposed == old) {
                 retireDeposed();
             }
@@ -128,8 +127,8 @@ final class ReplicatedStore<R> implements StoreModel {
 
     private DatabaseServer<R> promote(boolean oldGoesOn) {
         DatabaseServer<R> old = primary;
-        // Its clock agrees with the old one's unless clocks are a trouble of this schedule.
-        long ahead = stage.scenario().servers().jumps() && world.chance(0.5) ? stage.scenario().drawJump(world) : 0;
+        // The two servers' clocks agree unless this scenario includes clock steps.
+        long ahead = context.scenario().servers().jumps() && world.chance(0.5) ? context.scenario().drawJump(world) : 0;
         primary = new DatabaseServer<>(old, "store-" + ++servers, 0);
         primary.machine().jump(old.machine().wall() - primary.machine().wall() + ahead);
         primary.takeOver(old, oldGoesOn);
@@ -149,25 +148,28 @@ final class ReplicatedStore<R> implements StoreModel {
         deposed = null;
         for (RemoteStore connection : List.copyOf(connections)) {
             if (connection.session().server() == old) {
-                reconnect(connection, stage.scenario().ttl() / 4);
+                reconnect(connection, context.scenario().ttl() / 4);
             }
         }
     }
 
     private void jump(boolean may) {
         if (may) {
-            long ahead = stage.scenario().drawJump(world);
+            long ahead = context.scenario().drawJump(world);
             note("wall clock set by " + ahead / 1_000_000 + " ms", Occurrence.CLOCK_JUMPS);
             primary.jump(ahead);
         }
     }
 
     private void stallReplica(long duration) {
-        note("replica stands still for " + duration / 1_000_000 + " ms", Occurrence.REPLICA_STALLS);
+        note("replica pauses for " + duration / 1_000_000 + " ms", Occurrence.REPLICA_STALLS);
         primary.stallReplica(duration);
     }
 
-    /** Ends the session of a process that goes on: by an administrator's hand, or by something on the way that nobody counts. */
+    /**
+     * Ends a live process's session, either by an administrator's kill or by a network cut that the server cannot tell
+     * from an exit.
+     */
     private void endSession(boolean onTheWay) {
         if (connections.isEmpty() || !primary.machine().isUp()) {
             return;
@@ -184,12 +186,12 @@ final class ReplicatedStore<R> implements StoreModel {
             note("session of " + session.client().name() + " is killed", Occurrence.SESSION_KILLS);
             primary.killSession(session);
         }
-        reconnect(connection, stage.scenario().ttl() / 2);
+        reconnect(connection, context.scenario().ttl() / 2);
     }
 
     private void sweep() {
         if (primary.machine().isUp() && rules.bindsSessions()) {
-            note("ends all sessions and goes on", Occurrence.SESSION_SWEEPS);
+            note("resets all sessions", Occurrence.SESSION_SWEEPS);
             primary.sweepSessions();
             reconnectAll();
         }
@@ -197,7 +199,7 @@ final class ReplicatedStore<R> implements StoreModel {
 
     private void comeUpAfter(long away) {
         DatabaseServer<R> down = primary;
-        world.fate(away, () -> {
+        world.scheduleGlobal(away, () -> {
             if (down == primary && !down.machine().isUp()) {
                 comeUp();
             }
@@ -211,7 +213,7 @@ final class ReplicatedStore<R> implements StoreModel {
     }
 
     private void reconnectAll() {
-        List.copyOf(connections).forEach(connection -> reconnect(connection, stage.scenario().ttl() / 4));
+        List.copyOf(connections).forEach(connection -> reconnect(connection, context.scenario().ttl() / 4));
     }
 
     private void reconnect(RemoteStore connection, long latest) {

@@ -13,19 +13,22 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Kubernetes' objects once more, with all leases held in sessions: the real {@link SessionLeaseStore} between each elector and the API. */
+/**
+ * The Kubernetes model with all leases held in sessions. The production {@link SessionLeaseStore} sits between each
+ * elector and the API server.
+ */
 final class SessionStore implements StoreModel {
     private static final Duration WINDOW = Duration.ofMillis(50);
 
-    private final Stage stage;
+    private final SimulationContext context;
     private final KubernetesStore api;
     private final LeaseStore operator;
 
-    SessionStore(Stage stage) {
-        this.stage = stage;
-        this.api = new KubernetesStore(stage);
-        stage.leases().forEach(stage.witness()::excused);
-        Machine desk = new Machine(stage.world(), "operator", 0, 0);
+    SessionStore(SimulationContext context) {
+        this.context = context;
+        this.api = new KubernetesStore(context);
+        context.leases().forEach(context.checker()::excused);
+        Machine desk = new Machine(context.world(), "operator", 0, 0);
         this.operator = inSessions(api.connect(desk, new Network.Link(), new Network.Link()), desk);
     }
 
@@ -35,15 +38,15 @@ final class SessionStore implements StoreModel {
         return new InSessions(connection, inSessions(connection, client));
     }
 
-    /** As it is done with the command line: by who knows of sessions. */
+    /** Advances the epoch through a session-aware client, as the CLI does. */
     @Override
     public void advance(LeaseName lease, Epoch atLeast) {
         var _ = operator.advance(lease, atLeast);
     }
 
     @Override
-    public void strike() {
-        api.strike();
+    public void injectFault() {
+        api.injectFault();
     }
 
     @Override
@@ -57,11 +60,11 @@ final class SessionStore implements StoreModel {
     }
 
     private LeaseStore inSessions(Connection connection, Machine machine) {
-        return new SessionLeaseStore(stage.candidates().beneathSessions(connection), machine, machine.name(),
-                stage.world().random(), WINDOW);
+        return new SessionLeaseStore(context.candidates().beneathSessions(connection), machine, machine.name(),
+                context.world().random(), WINDOW);
     }
 
-    /** A process's connection, and what its electors see of it. */
+    /** A process's connection, and the session store on top of it that its electors use. */
     private record InSessions(Connection connection, LeaseStore store) implements Connection {
         @Override
         public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch) {
@@ -89,8 +92,8 @@ final class SessionStore implements StoreModel {
         }
 
         @Override
-        public void wakeForNothing() {
-            connection.wakeForNothing();
+        public void wakeSpuriously() {
+            connection.wakeSpuriously();
         }
     }
 }

@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One schedule: a handful of nodes, a store, a target, trouble, then peace, then the end.
- *
+ * Runs one seeded schedule with a few nodes, a store and a fenced target. It has three phases:
  * <ol>
- * <li>Trouble: machines stand still and crash, links are cut, messages are lost, doubled, late and overtaken, the store goes away,
- * owners are asked to hand over. At no instant may there be two owners, and no effect of an old one may be accepted.
- * <li>Peace: two times to live later somebody must own each lease, and stay; four if the store has lost data, and without an operator.
- * <li>The end: all are told to stop; each must, and must have been told of as many losses as gains.
+ * <li>Faults: machines pause and crash, links are cut, messages are dropped, duplicated, delayed and reordered, the
+ *     store fails, and owners hand over. There must never be two owners, and the target must accept no stale write.
+ * <li>Recovery: within two TTLs, each lease must have a stable owner. After data loss the limit is four TTLs, without
+ *     an operator's help.
+ * <li>Shutdown: every elector must stop, and must have reported a loss for each gain.
  * </ol>
  */
 public final class Simulation {
@@ -20,9 +20,9 @@ public final class Simulation {
     private final StoreKind kind;
     private final World world;
     private final Scenario scenario;
-    private final Witness witness;
+    private final InvariantChecker checker;
     private final StoreModel store;
-    private final Disturbances disturbances;
+    private final FaultInjector faults;
     private final List<Node> nodes = new ArrayList<>();
 
     private Simulation(long seed, SimulationOptions options) {
@@ -30,32 +30,27 @@ public final class Simulation {
         this.kind = options.store();
         world = new World(seed, options.history());
         scenario = Scenario.draw(world, kind);
-        witness = new Witness(world);
+        checker = new InvariantChecker(world);
         Network network = new Network(world);
-        Stage stage = new Stage(world, network, witness, scenario, options.candidates());
-        store = options.store().open(stage);
-        Target target = new Target(world, new Machine(world, "target", 0, 0), witness);
+        SimulationContext context = new SimulationContext(world, network, checker, scenario, options.candidates());
+        store = options.store().open(context);
+        Target target = new Target(world, new Machine(world, "target", 0, 0), checker);
         for (int i = 0; i < scenario.machines(); i++) {
-            nodes.add(new Node(stage, store, target, i));
+            nodes.add(new Node(context, store, target, i));
         }
-        store.inhabit(nodes);
-        disturbances = new Disturbances(stage, store, nodes);
+        store.setNodes(nodes);
+        faults = new FaultInjector(context, store, nodes);
     }
 
-    /**
-     * Runs the schedule of a seed. The same seed and options always give the same result.
-     *
-     * @param seed any number
-     * @param options how
-     */
+    /** Runs the schedule of a seed. The same seed and options always give the same result. */
     public static SimulationResult run(long seed, SimulationOptions options) {
         Simulation simulation = new Simulation(seed, options);
         try {
             simulation.run();
         } catch (RuntimeException e) {
-            // Whatever is thrown is a finding; the seed tells the rest.
+            // Any exception is a violation, which the seed reproduces.
             StackTraceElement[] trace = e.getStackTrace();
-            simulation.witness.violated(Violation.Rule.NO_ERROR, e + (trace.length > 0 ? " at " + trace[0] : ""));
+            simulation.checker.violated(Violation.Rule.NO_ERROR, e + (trace.length > 0 ? " at " + trace[0] : ""));
         }
         return simulation.result();
     }
@@ -65,23 +60,24 @@ public final class Simulation {
         for (Node node : nodes) {
             node.machine().later(world.between(0, ttl / 10), node::boot);
         }
-        disturbances.begin();
-        world.runUntil(scenario.troubled());
+        faults.begin();
+        world.runUntil(scenario.faultsUntil());
 
-        disturbances.end();
-        // What was sent before may still be on its way, and a lease that a clock set back made longer lasts as long as that.
+        faults.end();
+        // Wait for messages in flight, and for leases that a backward clock step has extended.
         long overhang = store.overhang();
-        world.runUntil(world.now() + Math.max(scenario.storm().latest(), ttl) + overhang);
+        world.runUntil(world.now() + Math.max(scenario.faultyNetwork().latest(), ttl) + overhang);
         world.runUntil(world.now() + 2 * ttl + ttl / 20 + SETTLING);
-        if (witness.anyDisturbed()) {
-            // One lease is waited out for the epoch that a candidate remembers, and one more if the target knows a higher one.
+        if (checker.anyDisturbed()) {
+            // Candidates wait one TTL for the epoch that they remember, and another if the target has seen a higher
+            // one.
             world.runUntil(world.now() + 2 * ttl + ttl / 5 + SETTLING);
         }
-        store.checkWell();
-        scenario.topics().forEach(topic -> witness.checkOwned(topic.lease()));
+        store.checkRecovered();
+        scenario.leaseSpecs().forEach(leaseSpec -> checker.checkOwned(leaseSpec.lease()));
         world.runUntil(world.now() + ttl);
 
-        scenario.topics().forEach(topic -> witness.release(topic.lease()));
+        scenario.leaseSpecs().forEach(leaseSpec -> checker.release(leaseSpec.lease()));
         nodes.forEach(Node::stop);
         world.runUntil(world.now() + 3 * ttl + SETTLING);
         nodes.forEach(Node::checkStopped);
@@ -89,7 +85,7 @@ public final class Simulation {
 
     private SimulationResult result() {
         return new SimulationResult(seed, kind, scenario.toString(), world.now() / 1e9,
-                List.copyOf(witness.violations()),
+                List.copyOf(checker.violations()),
                 world.tally(), world.history());
     }
 }

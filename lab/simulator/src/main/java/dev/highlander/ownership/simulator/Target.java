@@ -6,17 +6,20 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LocalFence;
 
-/** What the owners act upon: it remembers the highest epoch it has seen and refuses lower ones. Never fails, never forgets. */
+/**
+ * The fenced resource to which owners write. It rejects epochs below the highest that it has seen, and never fails or
+ * loses data.
+ */
 final class Target {
     private final World world;
     private final Machine machine;
-    private final Witness witness;
+    private final InvariantChecker checker;
     private final LocalFence fence = new LocalFence();
 
-    Target(World world, Machine machine, Witness witness) {
+    Target(World world, Machine machine, InvariantChecker checker) {
         this.world = world;
         this.machine = machine;
-        this.witness = witness;
+        this.checker = checker;
     }
 
     Machine machine() {
@@ -29,14 +32,14 @@ final class Target {
         return answer;
     }
 
-    /** Whether it accepts the effect. */
+    /** Attempts a write, and returns whether it was accepted. */
     boolean effect(LeaseName lease, HolderId holder, Epoch epoch) {
         boolean accepted = fence.admit(lease, epoch);
         world.note(() -> "target   effect on " + lease + " with epoch " + epoch + " of " + holder
                 + (accepted ? " accepted" : " refused"));
         world.count(accepted ? Occurrence.EFFECTS_ACCEPTED : Occurrence.EFFECTS_FENCED);
         if (accepted) {
-            witness.effectAccepted(lease, holder, epoch);
+            checker.effectAccepted(lease, holder, epoch);
         }
         return accepted;
     }

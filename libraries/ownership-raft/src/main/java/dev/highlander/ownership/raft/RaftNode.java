@@ -65,13 +65,13 @@ public final class RaftNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
     /** The lease that a group's leader owns. */
     public static final String LEADER = "leader";
-    /** Between two looks at connections that are all open. */
+    /** The interval between connection checks while all peers are connected. */
     private static final Duration WHILE_CONNECTED = Duration.ofMillis(500);
     /** Half of a pod's default grace period. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration CLOSE_POLL = Duration.ofMillis(20);
     static {
-        // Where Ratis would end the process, it throws: whoever embeds a node decides for himself.
+        // Make Ratis throw instead of calling System.exit: only the embedding application may end the process.
         ExitUtils.disableSystemExit();
     }
 
@@ -79,24 +79,24 @@ public final class RaftNode implements AutoCloseable {
     private final TimeSource time;
     private final RaftServer server;
     private final Map<String, RaftReplica> replicas;
-    private final List<GroupKeeper> keepers;
+    private final List<GroupLifecycle> lifecycles;
     private final PromptElections elections;
     private final ElectionTimeouts timeouts;
     private final PromptChannels channels;
-    private final LeaderRoute route;
+    private final LeaderForwarder route;
     private final PeerAddresses addresses;
-    private final Map<String, HealthWatch> health = new ConcurrentHashMap<>();
+    private final Map<String, HealthMonitor> health = new ConcurrentHashMap<>();
     private final Map<String, Elector> electors = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     private RaftNode(RaftConfig config, TimeSource time, RaftServer server, Map<String, RaftReplica> replicas,
-            List<GroupKeeper> keepers, PromptElections elections, ElectionTimeouts timeouts, PromptChannels channels,
-            LeaderRoute route, PeerAddresses addresses) {
+            List<GroupLifecycle> lifecycles, PromptElections elections, ElectionTimeouts timeouts, PromptChannels channels,
+            LeaderForwarder route, PeerAddresses addresses) {
         this.config = config;
         this.time = time;
         this.server = server;
         this.replicas = replicas;
-        this.keepers = List.copyOf(keepers);
+        this.lifecycles = List.copyOf(lifecycles);
         this.elections = elections;
         this.timeouts = timeouts;
         this.channels = channels;
@@ -105,11 +105,11 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Starts the node in all configured groups. With a log it resumes from there. Without one it bootstraps a group with the other
-     * members, or joins theirs ({@link dev.highlander.ownership.raft.membership.Admission}). That continues in the background, and
-     * {@link #waitingFor} shows its progress.
+     * Starts the node in all configured groups. If it has a log, it resumes from there. Otherwise it bootstraps a group
+     * with the other members, or joins their existing one. That continues in the background, and {@link #waitingFor}
+     * shows its progress.
      *
-     * @param time the monotonic clock of leases; outlives the node
+     * @param time the monotonic clock for leases, which must outlive the node
      * @param wall the clock for the history of owners
      * @throws IOException if the port is taken, or the log or the certificates cannot be read
      */
@@ -117,18 +117,18 @@ public final class RaftNode implements AutoCloseable {
         return start(config, CommandCodec.VERSION, time, wall);
     }
 
-    /** Likewise, as a node of the release that reads this version. */
+    /** Starts a node that supports formats only up to the given version, to test groups with mixed releases. */
     static RaftNode start(RaftConfig config, int reads, TimeSource time, InstantSource wall) throws IOException {
         NodeTls tls = config.tls() == null ? null : new NodeTls(config.tls(), time);
         Path folder = StorageFolder.of(config);
         RaftProperties properties = RatisSettings.properties(config);
         Parameters parameters = RatisSettings.parameters(tls);
-        Map<RaftGroupId, GroupMachine> machines = new ConcurrentHashMap<>();
+        Map<RaftGroupId, GroupStateMachine> machines = new ConcurrentHashMap<>();
         Map<RaftGroupId, GroupStorage> storages = new HashMap<>();
         for (String name : config.groups()) {
             GroupStorage storage = new GroupStorage(name, folder);
             storages.put(RatisSettings.groupId(name), storage);
-            machines.put(RatisSettings.groupId(name), new GroupMachine(name, config.id(), reads, storage, time, wall));
+            machines.put(RatisSettings.groupId(name), new GroupStateMachine(name, config.id(), reads, storage, time, wall));
         }
         Map<RaftGroupId, LeadershipSigns> signs = new HashMap<>();
         machines.forEach((id, machine) -> signs.put(id, machine.signs()));
@@ -137,7 +137,8 @@ public final class RaftNode implements AutoCloseable {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> secured.customize(builder, types)
                 .intercept(new SignsFromOthers(signs, time)).intercept(new ReadAhead())
                 .intercept(membership).intercept(new RequestGate(config.id(), storages)));
-        // Ratis would begin by itself whatever it finds; here each group is begun by its keeper, once that knows that it may.
+        // Ratis starts every group that it finds in its storage directory. Build it on an unused one, so that each
+        // group starts only after its checks.
         RaftServerConfigKeys.setStorageDir(properties, List.of(folder.resolve("none").toFile()));
         RaftServer server = RaftServer.newBuilder().setServerId(RaftPeerId.valueOf(config.id()))
                 .setProperties(properties).setParameters(parameters).setOption(RaftStorage.StartupOption.RECOVER)
@@ -148,23 +149,23 @@ public final class RaftNode implements AutoCloseable {
                 config.electionMin().dividedBy(2), config.electionMax());
         PromptChannels channels = new PromptChannels(server, elections::disconnected);
         PeerAddresses addresses = new PeerAddresses(server, channels::isConnected, time);
-        LeaderRoute route = new LeaderRoute(server, channels::to, config.requestTimeout(), time);
+        LeaderForwarder route = new LeaderForwarder(server, channels::to, config.requestTimeout(), time);
         Map<String, RaftReplica> replicas = new LinkedHashMap<>();
-        List<GroupKeeper> keepers = new ArrayList<>();
+        List<GroupLifecycle> lifecycles = new ArrayList<>();
         for (String name : config.groups()) {
             RaftReplica replica = new RaftReplica(name, server, machine(machines, RatisSettings.groupId(name)),
                     config.requestTimeout(), route, time);
             replicas.put(name, replica);
-            keepers.add(new GroupKeeper(replica, config, server, folder, parameters, addresses));
+            lifecycles.add(new GroupLifecycle(replica, config, server, folder, parameters, addresses));
             membership.register(replica, addresses);
         }
         ElectionTimeouts timeouts = new ElectionTimeouts(server.getProperties(), replicas.values(),
                 new ElectionBackoff.Timeouts(config.electionMin(), config.electionMax()));
-        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections, timeouts, channels, route,
+        RaftNode node = new RaftNode(config, time, server, replicas, lifecycles, elections, timeouts, channels, route,
                 addresses);
         try {
-            for (GroupKeeper keeper : keepers) {
-                keeper.resume();
+            for (GroupLifecycle lifecycle : lifecycles) {
+                lifecycle.resume();
             }
             server.start();
         } catch (ExitUtils.ExitException e) {
@@ -174,8 +175,8 @@ public final class RaftNode implements AutoCloseable {
             node.close();
             throw e;
         }
-        keepers.forEach(GroupKeeper::start);
-        node.keepPrompt();
+        lifecycles.forEach(GroupLifecycle::start);
+        node.maintainConnections();
         return node;
     }
 
@@ -240,9 +241,9 @@ public final class RaftNode implements AutoCloseable {
      */
     public void requireHealthy(String group, Callable<?> check) {
         RaftReplica replica = replica(group);
-        HealthWatch watch = new HealthWatch(group, check, time, THREADS, replica::leads,
+        HealthMonitor watch = new HealthMonitor(group, check, time, THREADS, replica::leads,
                 () -> replica.passOn(config.electionMax()));
-        Optional.ofNullable(health.put(group, watch)).ifPresent(HealthWatch::close);
+        Optional.ofNullable(health.put(group, watch)).ifPresent(HealthMonitor::close);
         watch.poll();
     }
 
@@ -256,7 +257,7 @@ public final class RaftNode implements AutoCloseable {
         if (status.members().stream().noneMatch(peer -> peer.votes() && peer.id().equals(config.id()))) {
             return Optional.of("this Raft member is catching up, and does not vote yet");
         }
-        return Optional.ofNullable(health.get(group)).flatMap(HealthWatch::failure);
+        return Optional.ofNullable(health.get(group)).flatMap(HealthMonitor::failure);
     }
 
     /** Whether this process holds the group's leader lease now, through {@link #lead} or {@link #whileLeader}. */
@@ -284,7 +285,7 @@ public final class RaftNode implements AutoCloseable {
     /** What keeps this node from taking part in a group, such as a disk that fails; otherwise empty. */
     public String waitingFor(String group) {
         RaftReplica replica = replica(group);
-        return keepers.stream().filter(keeper -> keeper.keeps(replica)).map(GroupKeeper::waiting).findFirst()
+        return lifecycles.stream().filter(lifecycle -> lifecycle.manages(replica)).map(GroupLifecycle::waiting).findFirst()
                 .orElse("");
     }
 
@@ -299,7 +300,7 @@ public final class RaftNode implements AutoCloseable {
         if (closed) {
             return;
         }
-        health.values().forEach(HealthWatch::close);
+        health.values().forEach(HealthMonitor::close);
         // If one of two voters left, and lost its log, the group could never finish adding the third.
         if (!awaitNone(RaftReplica::isNeededForChange)) {
             LOG.warn("event=raft-stops-during-membership-change node={} next=\"start it again with its log\"",
@@ -307,7 +308,7 @@ public final class RaftNode implements AutoCloseable {
         }
         closed = true;
         elections.close();
-        keepers.forEach(GroupKeeper::close);
+        lifecycles.forEach(GroupLifecycle::close);
         handOver();
         replicas.values().forEach(RaftReplica::close);
         route.close();
@@ -322,12 +323,15 @@ public final class RaftNode implements AutoCloseable {
         replicas.values().forEach(replica -> replica.machine().disk().unlock());
     }
 
-    /** What Ratis runs of it; closed by itself it is gone for the others as a killed process is. */
+    /** The Ratis server. To the peers, closing it directly looks like a crash. */
     RaftServer server() {
         return server;
     }
 
-    /** Whether all replicas have left a state in time. Ratis keeps real time, and has no events for these states. */
+    /**
+     * Polls until no replica is busy, and returns false on a timeout or interrupt. Ratis uses the system clock, and has
+     * no events for these states.
+     */
     private boolean awaitNone(Predicate<RaftReplica> busy) {
         long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
         while (replicas.values().stream().anyMatch(busy)) {
@@ -352,17 +356,20 @@ public final class RaftNode implements AutoCloseable {
         electors.values().forEach(Elector::close);
     }
 
-    private static GroupMachine machine(Map<RaftGroupId, GroupMachine> machines, RaftGroupId id) {
-        GroupMachine machine = machines.get(id);
+    private static GroupStateMachine machine(Map<RaftGroupId, GroupStateMachine> machines, RaftGroupId id) {
+        GroupStateMachine machine = machines.get(id);
         if (machine == null) {
             throw new IllegalStateException("raft group " + id.getUuid()
-                    + " has a log here, but no name in the configuration; expected all groups that were there before");
+                    + " has a log on this node but is not configured; add it to the configured groups");
         }
         return machine;
     }
 
-    /** Again and again, as nobody tells when a vote is about to be asked for; seldom while all are connected: {@link PromptChannels}. */
-    private void keepPrompt() {
+    /**
+     * Periodically adjusts the election timeouts and reconnects to peers, since an election can start at any time. Runs
+     * less often while all peers are connected. See {@link PromptChannels}.
+     */
+    private void maintainConnections() {
         if (closed) {
             return;
         }
@@ -374,10 +381,10 @@ public final class RaftNode implements AutoCloseable {
             LOG.warn("event=raft-maintenance-failed node={}", config.id(), e);
         }
         time.after(open ? WHILE_CONNECTED : config.electionMin().dividedBy(2),
-                () -> THREADS.execute(this::keepPrompt));
+                () -> THREADS.execute(this::maintainConnections));
     }
 
-    /** Opens connections to all others that are not open; says whether all were. */
+    /** Connects to all disconnected peers. Returns whether all were already connected. */
     boolean connect() {
         List<RaftPeer> others = replicas.values().stream().flatMap(replica -> replica.others().stream()).distinct()
                 .toList();

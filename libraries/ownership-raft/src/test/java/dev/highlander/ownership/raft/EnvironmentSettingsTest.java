@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A pod's environment as a node's configuration. */
+/** Tests reading a node's configuration from environment variables. */
 class EnvironmentSettingsTest {
     private static final String MEMBERS = "a=10.0.0.1:7070, b=10.0.0.2:7070,c=10.0.0.3:7070";
 
@@ -46,7 +46,7 @@ class EnvironmentSettingsTest {
         assertThat(config.self()).isEqualTo(
                 new RaftMember("my-operator-2", "my-operator-2.my-operator-headless.my-namespace.svc", 7070));
         assertThat(config.discovery().watched()).isTrue();
-        assertThat(config.discovery().founding("my-operator-0", List.of()).toString()).contains("name 5 pods");
+        assertThat(config.discovery().founding("my-operator-0", List.of()).toString()).contains("list 5 pods");
     }
 
     @Test
@@ -83,7 +83,7 @@ class EnvironmentSettingsTest {
         "HIGHLANDER_RAFT_MEMBERS||HIGHLANDER_RAFT_MEMBERS: missing, expected id=host:port",
         "HIGHLANDER_RAFT_MEMBERS|a:1|raft member 'a:1', expected id=host:port",
         "HIGHLANDER_RAFT_MEMBERS|b=host:1|HIGHLANDER_RAFT_MEMBERS='b=host:1' with HOSTNAME='a': raft id 'a': expected one",
-        "HIGHLANDER_RAFT_MEMBERS|dns:service:1|expected the name of a stateful set's pod, like my-operator-0",
+        "HIGHLANDER_RAFT_MEMBERS|dns:service:1|expected the name of a StatefulSet's pod, like my-operator-0",
         "HIGHLANDER_RAFT_MEMBERS|dns:service|raft members 'dns:service', expected dns:SERVICE:PORT",
         "HIGHLANDER_ID|d|HIGHLANDER_ID='d': raft id 'd': expected one of the members",
         "HOSTNAME||HIGHLANDER_ID: missing, and so is HOSTNAME; expected this node's name",

@@ -4,15 +4,15 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import dev.highlander.resources.schema.Field;
 
 /**
- * Neighbouring positions of the ring, whose positions are the unsigned numbers of 32 bits.
+ * A contiguous range of the hash ring, whose positions are unsigned 32-bit integers.
  *
- * @param start the first
- * @param end the last
+ * @param start the first position
+ * @param end the last position, inclusive
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record HashRange(
-        @Field(doc = "The first position.", presence = Field.Presence.REQUIRED, min = 0, max = HashRange.LAST) long start,
-        @Field(doc = "The last position.", presence = Field.Presence.REQUIRED, min = 0, max = HashRange.LAST) long end) {
+        @Field(doc = "The range's first position on the hash ring.", presence = Field.Presence.REQUIRED, min = 0, max = HashRange.LAST) long start,
+        @Field(doc = "The range's last position on the hash ring, inclusive.", presence = Field.Presence.REQUIRED, min = 0, max = HashRange.LAST) long end) {
 
     /** The ring's last position. */
     public static final long LAST = 0xFFFF_FFFFL;

@@ -9,32 +9,33 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a shard owns. Written by the manager alone, but for the first version, which is a worker's and owns nothing.
+ * A shard's assignment. A worker creates it empty, and after that only the manager writes it.
  *
- * @param shardId the shard's name, which is its object's
+ * @param shardId the shard's name, which is also the object's name
  * @param config the ShardConfig to which it belongs
- * @param epoch raised with every change of this; higher than any epoch under which anybody else owned any of its positions
- * @param holder token of the process that may act for the shard; empty if none may
+ * @param epoch increases with every change, and exceeds the epochs of all previous owners of its ranges
+ * @param holder the token of the process that may act for the shard; empty if none may
  * @param hashRange the first of its ranges; null if it owns nothing
- * @param hashRanges its positions, in order and without gaps that could be closed
- * @param leaving what its worker must let go of
- * @param arriving what its worker may expect
- * @param recovering owned or leaving positions whose earlier worker died; the mark moves with them until a worker reports them recovered
+ * @param hashRanges its ranges, sorted, with adjacent ones merged
+ * @param leaving the ranges that its worker must release
+ * @param arriving the ranges that its worker is about to receive
+ * @param recovering owned or leaving positions whose earlier worker died; the mark moves with them until a worker
+ *     reports them recovered
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ShardInstanceSpec(
         @Field(doc = "The shard's name.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String shardId,
         @Field(doc = "The ShardConfig to which it belongs.", format = Format.SUBDOMAIN) String config,
-        @Field(doc = "Grows with every change of what the shard owns.", min = 0, max = Long.MAX_VALUE) long epoch,
+        @Field(doc = "The fencing token, which increases with every change of the shard's assignment.", min = 0, max = Long.MAX_VALUE) long epoch,
         @Field(doc = "The process that may act for the shard.") String holder,
-        @Field(doc = "The first of its ranges.") @Nullable HashRange hashRange,
-        @Field(doc = "The positions of the ring whose keys it owns.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges,
+        @Field(doc = "The first of the shard's hash ranges.") @Nullable HashRange hashRange,
+        @Field(doc = "The hash ranges that the shard owns.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges,
         @Field(doc = "Ranges that its worker must release.", max = ShardConfigSpec.MOST_SHARDS) List<Leaving> leaving,
         @Field(doc = "Ranges that are moving to this shard.", max = ShardConfigSpec.MOST_SHARDS) List<Arriving> arriving,
         @Field(doc = "Ranges whose earlier worker died. Their tasks are recorded, to find an object that kills workers.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> recovering) {
 
-    /** Even if every other slot of the ring were a shard's, it would have no more. */
+    /** The maximum number of ranges, enough for a shard that owns every second slot. */
     public static final int MOST_RANGES = 8192;
 
     // What an API server hands back may lack anything.
@@ -66,19 +67,19 @@ public record ShardInstanceSpec(
     }
 
     /**
-     * Positions on their way out.
+     * Ranges that are moving to another shard.
      *
      * @param to the shard that will own them
-     * @param epoch the shard's epoch since which they are no longer its own
-     * @param since when that was, as RFC 3339 in UTC; for people and for no decision
-     * @param hashRanges which
+     * @param epoch this shard's first epoch without them
+     * @param since when the move began, as RFC 3339 in UTC; for display only
+     * @param hashRanges the ranges
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Leaving(
             @Field(doc = "The shard that will own them.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String to,
-            @Field(doc = "Since which epoch they are no longer the shard's own.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
+            @Field(doc = "The shard's first epoch without these ranges.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
             @Field(doc = "When the move began.") String since,
-            @Field(doc = "The positions.", presence = Field.Presence.REQUIRED, max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges) {
+            @Field(doc = "The hash ranges that are moving.", presence = Field.Presence.REQUIRED, max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges) {
 
         public Leaving {
             since = Objects.requireNonNullElse(since, "");
@@ -87,17 +88,17 @@ public record ShardInstanceSpec(
     }
 
     /**
-     * Positions on their way in.
+     * Ranges that are moving to this shard.
      *
-     * @param from the shard that owns them still
-     * @param epoch the expecting shard's epoch since which it has been told
-     * @param hashRanges which
+     * @param from the shard that still owns them
+     * @param epoch this shard's epoch in which the move was announced
+     * @param hashRanges the ranges
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Arriving(
             @Field(doc = "The shard that still owns them.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String from,
-            @Field(doc = "Since which epoch they are expected.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
-            @Field(doc = "The positions.", presence = Field.Presence.REQUIRED, max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges) {
+            @Field(doc = "The shard's epoch in which the move was announced.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
+            @Field(doc = "The hash ranges that are moving.", presence = Field.Presence.REQUIRED, max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges) {
 
         public Arriving {
             hashRanges = List.copyOf(Objects.requireNonNullElse(hashRanges, List.of()));

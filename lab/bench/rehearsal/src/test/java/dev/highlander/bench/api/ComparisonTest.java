@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole run, small, with bare servers of this JVM in both places. */
+/** Runs a small comparison of two in-process baseline servers. */
 @Tag("long")
 class ComparisonTest {
     private static final RunOptions SMALL = new RunOptions(List.of(Phase.values()), 1, Duration.ofMillis(10),
@@ -67,7 +67,7 @@ class ComparisonTest {
             Endpoint endpoint = KubeconfigFile.read(one.kubeconfig(), null);
             Target target = new Target(endpoint, "bench", time, Optional::empty);
             target.demand(BodySink.NOTHING, "POST", "/api/v1/namespaces",
-                    Shape.ascii("{\"metadata\":{\"name\":\"bench\"}}"));
+                    ObjectTemplate.ascii("{\"metadata\":{\"name\":\"bench\"}}"));
 
             ServerUnderTest external = new ServerUnderTest.External("other", endpoint);
             assertThatThrownBy(

@@ -1,13 +1,12 @@
 package dev.highlander.bench.election.faults;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.bench.api.Machine;
 import dev.highlander.bench.election.witness.Checker;
 
-/** A report for programs: times in milliseconds. */
+/** Formats a {@link FaultReport} as JSON, with times in milliseconds. */
 public final class FaultReportJson {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -25,11 +24,7 @@ public final class FaultReportJson {
         root.put("clean", report.isClean()).put("complete", report.isComplete());
         ArrayNode rows = root.putArray("rows");
         report.rows().forEach(row -> row(rows.addObject(), row));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
-        }
+        return root.toPrettyString();
     }
 
     private static void machine(ObjectNode node, Machine machine) {

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Changes of owners of one kind in one arena, again and again. */
+/** Repeatedly forces a change of owner by handover, kill or partition, and measures the gap. */
 final class GapTrial {
-    /** Long enough for a successor to be in its stride. */
-    private static final Duration CALM = Duration.ofMillis(300);
+    /** The time for a new owner to reach a steady state. */
+    private static final Duration SETTLING_TIME = Duration.ofMillis(300);
     private static final Duration PRESENT = Duration.ofMillis(250);
 
     private final Part part;
@@ -26,7 +26,7 @@ final class GapTrial {
     private final WitnessProcess witness;
     private final TimeSource time;
     private final RandomGenerator random;
-    private final Duration patience;
+    private final Duration timeout;
     private int read;
 
     GapTrial(Part part, Arena arena, WitnessProcess witness, TimeSource time, RandomGenerator random) {
@@ -36,18 +36,21 @@ final class GapTrial {
         this.witness = witness;
         this.time = time;
         this.random = random;
-        this.patience = arena.ttl().multipliedBy(5).plusSeconds(10);
-    }
-
-    /** Who has handed over lets others go first: ours for a third of the time to live, peers for all of it. */
-    static Duration rest(Duration ttl) {
-        return CALM.plus(ttl);
+        this.timeout = arena.ttl().multipliedBy(5).plusSeconds(10);
     }
 
     /**
-     * Does it once.
+     * The pause between handovers. A previous owner does not compete for a third of the TTL in Highlander, and for a
+     * whole TTL in the other libraries.
+     */
+    static Duration rest(Duration ttl) {
+        return SETTLING_TIME.plus(ttl);
+    }
+
+    /**
+     * Performs one run.
      *
-     * @throws ElectionException if nobody owns before, so that there is nothing to measure
+     * @throws ElectionException if the lease has no stable owner beforehand
      */
     GapRun run() throws ElectionException, IOException, InterruptedException {
         Arena.Seat owner = settle();
@@ -60,26 +63,27 @@ final class GapTrial {
             case PARTITION -> owner.network().silence(Direction.TO_SERVER, Direction.TO_CLIENT);
             case LATENCY, COST, SUCCESSION -> throw new IllegalStateException(part + " has no gaps");
         }
-        boolean taken = arena.awaitEffect(began, owner, patience).isPresent();
+        boolean taken = arena.awaitEffect(began, owner, timeout).isPresent();
         if (part == Part.PARTITION && taken) {
-            // The old owner has its chance to go on for too long.
+            // Give the old owner time to make stale writes.
             Waiting.pause(time, arena.ttl().dividedBy(4));
         }
         GapRun run = taken ? judge(owner, next, began) : GapRun.NOT_TAKEN_OVER;
-        mend(owner, began);
+        heal(owner, began);
         return run;
     }
 
-    /** Waits until one has acted for a while, and chance says when it has done so long enough. */
+    /** Waits until one contender has been writing for a random period, and returns it. */
     private Arena.Seat settle() throws ElectionException, InterruptedException {
         arena.awaitReady();
         long began = time.nanos();
         while (time.since(began).compareTo(Arena.PATIENCE) < 0) {
-            Optional<Sighting> before = arena.awaitEffect(time.nanos(), null, patience);
-            // A planned hand-over does not depend on where in its life a lease is, the others do.
+            Optional<Sighting> before = arena.awaitEffect(time.nanos(), null, timeout);
+            // The result of a kill or partition depends on the point in the renewal cycle, so randomize that. A
+            // handover's does not.
             Duration third = arena.ttl().dividedBy(3);
             Waiting.pause(time, part == Part.HAND_OVER
-                    ? rest.plusNanos(random.nextLong(CALM.toNanos()))
+                    ? rest.plusNanos(random.nextLong(SETTLING_TIME.toNanos()))
                     : third.plusNanos(random.nextLong(third.toNanos())));
             Optional<Sighting> after = arena.last();
             if (before.isPresent() && after.isPresent() && before.get().epoch().equals(after.get().epoch())
@@ -87,7 +91,7 @@ final class GapTrial {
                 return arena.seat(after.get());
             }
         }
-        throw new ElectionException("nobody keeps the ownership of " + arena.lease(), null);
+        throw new ElectionException("no stable owner of " + arena.lease(), null);
     }
 
     private GapRun judge(Arena.Seat owner, Arena.Seat next, long began) throws ElectionException, InterruptedException {
@@ -98,11 +102,11 @@ final class GapTrial {
     }
 
     /**
-     * What a history says of a change.
+     * Computes the gap from the witness's history.
      *
-     * @param history from an effect of the old owner's before the change on
+     * @param history starts with a write by the old owner, before the change
      * @param owner the old owner's name
-     * @param began when it was brought about
+     * @param began when the change was triggered
      */
     static GapRun judge(List<Sighting> history, String owner, long began) {
         Sighting last = null;
@@ -130,13 +134,13 @@ final class GapTrial {
 
     private Duration releasedToGained(Arena.Seat owner, Arena.Seat next, long began)
             throws ElectionException, InterruptedException {
-        // What contenders tell may be read later than what the witness saw.
-        boolean told = Waiting.until(time, patience,
+        // The contenders' events may arrive after the witness has seen the new owner.
+        boolean told = Waiting.until(time, timeout,
                 () -> first(owner, ContenderEvent.Kind.LOST, began).isPresent()
                         && first(next, ContenderEvent.Kind.GAINED, began).isPresent());
         if (!told) {
             throw new ElectionException("contenders " + owner.name() + " and " + next.name()
-                    + " do not tell of the hand-over that the witness saw", null);
+                    + " did not report the hand-over that the witness saw", null);
         }
         return Duration.ofNanos(first(next, ContenderEvent.Kind.GAINED, began).orElseThrow()
                 - first(owner, ContenderEvent.Kind.LOST, began).orElseThrow());
@@ -147,16 +151,16 @@ final class GapTrial {
                 .map(ContenderEvent::nanos).findFirst();
     }
 
-    private void mend(Arena.Seat owner, long began) throws ElectionException, IOException, InterruptedException {
+    private void heal(Arena.Seat owner, long began) throws ElectionException, IOException, InterruptedException {
         switch (part) {
             case KILL -> owner.start();
             case PARTITION -> {
                 owner.network().heal();
-                if (!Waiting.until(time, patience, () -> owner.contender().hasTold(ContenderEvent.Kind.LOST, began))) {
+                if (!Waiting.until(time, timeout, () -> owner.contender().hasTold(ContenderEvent.Kind.LOST, began))) {
                     throw new ElectionException("contender " + owner.name()
-                            + " goes on after its partition, and does not notice that it owns no more", null);
+                            + " did not notice the loss of its lease after the partition", null);
                 }
-                // Connections come back with a back-off.
+                // Wait for the client's reconnect backoff.
                 Waiting.pause(time, arena.ttl());
             }
             case HAND_OVER, LATENCY, COST, SUCCESSION -> {

@@ -17,12 +17,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** One client that takes a lease, renews it and releases it, one step after the answer to the one before. */
+/** Measures the latency of acquire, renew and release with a single sequential client. */
 final class LatencyTrial {
-    /** So few that their rows are in every cache, as with any store that is in use. */
+    /** Few enough to stay in the store's caches, as leases in active use would. */
     private static final int LEASES = 16;
     private static final int WARM_UP_PART = 2;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final LeaseStore store;
     private final String prefix;
@@ -41,10 +41,10 @@ final class LatencyTrial {
     }
 
     /**
-     * Some rounds, after half a round that does not count.
+     * Runs the rounds, after a warm-up of half a round.
      *
      * @param server the store's name
-     * @throws ElectionException if the store refuses, or does not answer
+     * @throws ElectionException if a request is rejected or times out
      */
     List<LatencyRow> run(String server, int operations, int rounds) throws ElectionException, InterruptedException {
         connect(server);
@@ -66,18 +66,18 @@ final class LatencyTrial {
                 LatencyRow.of(server, "release", released));
     }
 
-    /** The first connection may take its time. */
+    /** Waits for the first connection, which is not measured. */
     private void connect(String server) throws ElectionException, InterruptedException {
-        boolean answers = Waiting.until(time, PATIENCE, () -> {
+        boolean answers = Waiting.until(time, TIMEOUT, () -> {
             try {
-                store.read(LeaseName.of(prefix + 0)).toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                store.read(LeaseName.of(prefix + 0)).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 return true;
             } catch (ExecutionException | TimeoutException e) {
                 return false;
             }
         });
         if (!answers) {
-            throw new ElectionException(server + " does not answer for " + PATIENCE.toSeconds() + " s", null);
+            throw new ElectionException(server + " does not answer for " + TIMEOUT.toSeconds() + " s", null);
         }
     }
 
@@ -92,12 +92,12 @@ final class LatencyTrial {
         }
         LeaseAnswer kept = timed(renew, () -> store.renew(lease, holder, epoch, ttl));
         if (!(kept instanceof LeaseAnswer.Renewed)) {
-            throw new ElectionException("renewal of " + lease + ": " + kept + ", expected that it stands", null);
+            throw new ElectionException("renewal of " + lease + ": " + kept + ", expected success", null);
         }
         timed(release, () -> store.release(lease, holder, epoch));
     }
 
-    /** A step at the store. */
+    /** One request to the store. */
     private interface Step {
         CompletionStage<LeaseAnswer> take();
     }
@@ -105,7 +105,7 @@ final class LatencyTrial {
     private LeaseAnswer timed(Histogram histogram, Step step) throws ElectionException, InterruptedException {
         long began = time.nanos();
         try {
-            LeaseAnswer answer = step.take().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            LeaseAnswer answer = step.take().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             histogram.record(Math.max(0, time.nanos() - began));
             return answer;
         } catch (ExecutionException | TimeoutException e) {

@@ -1,13 +1,12 @@
 package dev.highlander.bench.election.speed;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.bench.api.Aim;
 import java.util.Optional;
 
-/** A report for programs: times in milliseconds. */
+/** Formats a {@link SpeedReport} as JSON, with times in milliseconds. */
 public final class SpeedJson {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -27,11 +26,7 @@ public final class SpeedJson {
         ArrayNode missing = root.putArray("missing");
         report.missing().forEach(each -> missing.addObject().put("store", each.store()).put("what", each.what())
                 .put("why", each.why()).put("failed", each.failed()));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
-        }
+        return root.toPrettyString();
     }
 
     private static void options(ObjectNode node, SpeedOptions options) {

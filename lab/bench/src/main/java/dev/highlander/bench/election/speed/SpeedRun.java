@@ -29,14 +29,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything on all stores, one store after the other. On a store ours and the peer have their turns alternately, so that whatever else the
- * machine does happens to both.
+ * Runs the election benchmark on one store after another. Highlander's rounds alternate with those of the compared
+ * library, so that background noise affects both equally.
  */
 public final class SpeedRun {
     private static final String MEMORY = "memory";
-    /** From so many leases on a process had better hold them in a session where each renewal is a request of its own: they are measured there. */
+    /**
+     * On Kubernetes each renewal is a separate request, so this many leases or more are measured only with sessions.
+     */
     private static final int MANY = 1_000;
-    /** Tries of a round whose processes did not do their part. */
+    /** The attempts at a round whose processes fail. */
     private static final int TRIES = 2;
 
     private final SpeedOptions options;
@@ -55,12 +57,12 @@ public final class SpeedRun {
     private final List<Missing> missing = new CopyOnWriteArrayList<>();
 
     /**
-     * A run.
+     * Prepares a run.
      *
-     * @param peers the folder with the libraries of the peers; null if there is none
-     * @param folder where processes log
-     * @param clock says when it began
-     * @param progress told in a line what happens
+     * @param peers the directory of the compared libraries; may be null
+     * @param folder the log directory
+     * @param clock provides the report's start time
+     * @param progress receives progress messages
      */
     public SpeedRun(SpeedOptions options, @Nullable Path peers, Path folder, TimeSource time, InstantSource clock,
             Consumer<String> progress) {
@@ -75,7 +77,7 @@ public final class SpeedRun {
         this.start = time.nanos();
     }
 
-    /** Measures. A store that fails ends its own figures only. Once for each object. */
+    /** Runs the benchmark. If a store fails, the others are still measured. Call it only once. */
     public SpeedReport run(List<SpeedStore> stores) throws IOException, InterruptedException {
         for (SpeedStore store : stores) {
             if (store.isMemory()) {
@@ -87,7 +89,7 @@ public final class SpeedRun {
         return report();
     }
 
-    /** What has been measured by now; from any thread. */
+    /** The results so far. Thread-safe. */
     public SpeedReport report() {
         return new SpeedReport(began, time.since(start), machine, options, latencies, gaps, costs, settings, missing);
     }
@@ -158,7 +160,7 @@ public final class SpeedRun {
                 .accept("%s: %s, p50 %.2f ms, p99 %.2f ms".formatted(server, row.step(), row.p50(), row.p99())));
     }
 
-    /** How many leases nobody would hold there. */
+    /** The exclusive upper limit on the number of leases measured on a store. */
     private static int most(SpeedStore store) {
         return store.kind() == StoreKind.KUBERNETES ? MANY : Integer.MAX_VALUE;
     }
@@ -171,8 +173,8 @@ public final class SpeedRun {
         gaps.add(new GapRow(Part.SUCCESSION, server.name(), store.kind(), Contestant.OURS.name(), true,
                 options.heldTtl(), List.of(run),
                 "%,d leases of %d s".formatted(count, options.heldTtl().toSeconds())));
-        progress.accept("%s: %,d leases of a killed process taken over in %s".formatted(server.name(), count,
-                run.takeOver().map(gap -> "%.1f s".formatted(gap.toMillis() / 1e3)).orElse("vain")));
+        progress.accept("%s: %,d leases of a killed process %s".formatted(server.name(), count,
+                run.takeOver().map(gap -> "taken over in %.1f s".formatted(gap.toMillis() / 1e3)).orElse("not taken over")));
     }
 
     private CostTrial cost(String server, @Nullable StoreAddress address) {
@@ -200,25 +202,24 @@ public final class SpeedRun {
         return contestants;
     }
 
-    // ---- Changes of owners
 
-    /** What has been found of a library so far. */
-    private record Turns(Contestant contestant, List<GapRun> found) {}
+    /** One library's results so far. */
+    private record LibraryRuns(Contestant contestant, List<GapRun> found) {}
 
     private void gaps(Part part, SpeedStore store, StoreServer server, List<Contestant> contestants)
             throws IOException, InterruptedException {
         if (part == Part.PARTITION && server.address().socket().isEmpty()) {
             missing.add(
-                    new Missing(server.name(), part.title(), "no proxy can stand before " + server.address(), false));
+                    new Missing(server.name(), part.title(), "cannot put a proxy in front of " + server.address(), false));
             return;
         }
-        List<Turns> all = contestants.stream().map(contestant -> new Turns(contestant, new ArrayList<>())).toList();
+        List<LibraryRuns> all = contestants.stream().map(contestant -> new LibraryRuns(contestant, new ArrayList<>())).toList();
         int times = part == Part.HAND_OVER ? options.handOvers() : options.runs();
         for (int round = 1; round <= options.rounds(); round++) {
-            for (Turns turns : all) {
-                Contestant contestant = turns.contestant();
-                List<GapRun> found = turns.found();
-                // The last round takes what the division left over.
+            for (LibraryRuns library : all) {
+                Contestant contestant = library.contestant();
+                List<GapRun> found = library.found();
+                // Spread the runs over the rounds, so that the last round completes the total.
                 int upTo = times * round / options.rounds();
                 try {
                     round(part, contestant, server, upTo, found);
@@ -228,12 +229,12 @@ public final class SpeedRun {
                 }
                 progress.accept("%s: %s, %s, round %d of %d: %s".formatted(server.name(), part.title(),
                         contestant.name(), round,
-                        options.rounds(), told(found)));
+                        options.rounds(), summary(found)));
             }
         }
-        all.stream().filter(turns -> !turns.found().isEmpty())
-                .forEach(turns -> gaps.add(new GapRow(part, server.name(), store.kind(), turns.contestant().name(),
-                        turns.contestant().ours(), options.ttl(), turns.found(), null)));
+        all.stream().filter(library -> !library.found().isEmpty())
+                .forEach(library -> gaps.add(new GapRow(part, server.name(), store.kind(), library.contestant().name(),
+                        library.contestant().ours(), options.ttl(), library.found(), null)));
     }
 
     private void round(Part part, Contestant contestant, StoreServer server, int upTo, List<GapRun> found)
@@ -247,7 +248,7 @@ public final class SpeedRun {
                 while (usable && found.size() < upTo) {
                     GapRun run = trial.run();
                     found.add(run);
-                    // Whoever did not take over may never do so: the next run begins with new contenders.
+                    // A contender that failed to take over may be stuck, so the next run starts new ones.
                     usable = run.takeOver().isPresent();
                 }
             } catch (ElectionException e) {
@@ -267,16 +268,15 @@ public final class SpeedRun {
                 contestant.program());
     }
 
-    private static String told(List<GapRun> runs) {
+    private static String summary(List<GapRun> runs) {
         return runs.isEmpty()
                 ? "nothing"
                 : runs.stream().flatMap(run -> run.idle().stream())
                         .map(gap -> "%.0f".formatted(gap.toNanos() / 1e6)).toList() + " ms without an effect";
     }
 
-    // ---- What can't be measured
 
-    /** A part of the measuring. */
+    /** One measurement. */
     private interface Step {
         void take() throws ElectionException, IOException, InterruptedException;
     }

@@ -17,26 +17,25 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
 
-/** What a store counts of the work that it is given. */
+/** Reads a store's own request and operation counters. */
 interface StoreMeter extends AutoCloseable {
-    /** How long a store may take to say it. */
-    Duration PATIENCE = Duration.ofSeconds(10);
+    /** The timeout for reading the counters. */
+    Duration TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * What has been counted so far, by everybody.
+     * The store's cumulative counters, for all clients.
      *
-     * @param requests from clients: calls of scripts, transactions, requests about leases
-     * @param operations inside: commands, rows written, requests about leases
+     * @param requests script calls in Redis, transactions in PostgreSQL, or Lease requests in Kubernetes
+     * @param operations commands in Redis, rows written in PostgreSQL, or Lease requests in Kubernetes
      */
     record Reading(long requests, long operations) {}
 
-    /** Reads it. */
     Reading read() throws ElectionException;
 
     @Override
     void close();
 
-    /** The meter of a store; nothing if it has several servers, whose counts nobody adds up. */
+    /** The meter for a store; empty if it has several servers, whose counters are not aggregated. */
     static Optional<StoreMeter> of(StoreAddress address) {
         return switch (address) {
             case StoreAddress.Redis redis -> redis.socket().map(_ -> new OfRedis(redis));
@@ -46,13 +45,13 @@ interface StoreMeter extends AutoCloseable {
         };
     }
 
-    /** {@code INFO commandstats}: commands inside scripts count as well. */
+    /** Reads {@code INFO commandstats}, which includes commands run by scripts. */
     final class OfRedis implements StoreMeter {
         private final RedisClient client;
 
         OfRedis(StoreAddress.Redis address) {
             RedisURI uri = RedisURI.create(address.uri());
-            uri.setTimeout(PATIENCE);
+            uri.setTimeout(TIMEOUT);
             client = RedisClient.create(uri);
         }
 
@@ -61,7 +60,7 @@ interface StoreMeter extends AutoCloseable {
             try (StatefulRedisConnection<String, String> connection = client.connect()) {
                 return parse(connection.sync().info("commandstats"));
             } catch (RedisException e) {
-                throw new ElectionException("redis does not tell its command counts: " + e.getMessage(), e);
+                throw new ElectionException("cannot read the command counts of redis: " + e.getMessage(), e);
             }
         }
 
@@ -87,12 +86,12 @@ interface StoreMeter extends AutoCloseable {
         }
     }
 
-    /** {@code pg_stat_database}, which sessions bring up to date about once a second. */
+    /** Reads {@code pg_stat_database}, which sessions update about once a second. */
     final class OfPostgres implements StoreMeter {
         private final DataSource database;
 
         OfPostgres(StoreAddress.Postgres address) {
-            database = Databases.at(address, PATIENCE);
+            database = Databases.at(address, TIMEOUT);
         }
 
         @Override
@@ -105,7 +104,7 @@ interface StoreMeter extends AutoCloseable {
                 row.next();
                 return new Reading(row.getLong(1), row.getLong(2));
             } catch (SQLException e) {
-                throw new ElectionException("postgres does not tell its transaction counts: " + e.getMessage(), e);
+                throw new ElectionException("cannot read the transaction counts of postgres: " + e.getMessage(), e);
             }
         }
 
@@ -113,12 +112,12 @@ interface StoreMeter extends AutoCloseable {
         public void close() {}
     }
 
-    /** {@code apiserver_request_total} of leases; watches count when they end. */
+    /** Reads {@code apiserver_request_total} for Leases. A watch is counted when it ends. */
     final class OfKubernetes implements StoreMeter {
         private final KubernetesClient client;
 
         OfKubernetes(StoreAddress.Kubernetes address) {
-            client = address.client(PATIENCE);
+            client = address.client(TIMEOUT);
         }
 
         @Override
@@ -126,7 +125,7 @@ interface StoreMeter extends AutoCloseable {
             try {
                 return parse(String.valueOf(client.raw("/metrics")));
             } catch (KubernetesClientException e) {
-                throw new ElectionException("the API server does not tell its metrics: " + e.getMessage(), e);
+                throw new ElectionException("cannot read the API server's metrics: " + e.getMessage(), e);
             }
         }
 

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** One process has many leases and is killed; how long it takes until another, which has waited for all of them, has the last. */
+/** Kills a process that holds many leases, and measures how long a standby takes to acquire them all. */
 final class SuccessionTrial {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final StoreAddress address;
     private final Duration ttl;
@@ -19,10 +19,10 @@ final class SuccessionTrial {
     private final TimeSource time;
 
     /**
-     * On a store.
+     * Creates a trial for one store.
      *
-     * @param ttl of the leases
-     * @param folder where the processes log
+     * @param ttl the leases' TTL
+     * @param folder the log directory
      */
     SuccessionTrial(StoreAddress address, Duration ttl, Path folder, TimeSource time) {
         this.address = address;
@@ -32,30 +32,30 @@ final class SuccessionTrial {
     }
 
     /**
-     * Does it once.
+     * Performs one run.
      *
-     * @param gently whether the leases are released in the end
-     * @throws ElectionException if the first process does not get all leases, so that there is nothing to take over
+     * @param release whether to release the leases at the end
+     * @throws ElectionException if the first process does not acquire all leases
      */
-    GapRun run(String prefix, int count, boolean gently) throws ElectionException, IOException, InterruptedException {
+    GapRun run(String prefix, int count, boolean release) throws ElectionException, IOException, InterruptedException {
         try (HolderProcess holder = HolderProcess.start(address, prefix, count, ttl, folder)) {
-            if (!holder.awaitAll(count, CostTrial.TO_TAKE, LOOK_EVERY, time)) {
+            if (!holder.awaitAll(count, CostTrial.ACQUIRE_TIMEOUT, POLL_INTERVAL, time)) {
                 throw new ElectionException(
                         "%,d of %,d leases taken within %d s".formatted(holder.count().held(), count,
-                                CostTrial.TO_TAKE.toSeconds()),
+                                CostTrial.ACQUIRE_TIMEOUT.toSeconds()),
                         null);
             }
-            try (HolderProcess heir = HolderProcess.start(address, prefix, count, ttl, folder)) {
-                // It answers once it has asked for all of them; a time to live later it waits as it would for days.
-                heir.count();
+            try (HolderProcess standby = HolderProcess.start(address, prefix, count, ttl, folder)) {
+                // The standby responds once it competes for all leases, and reaches its steady state one TTL later.
+                standby.count();
                 Waiting.pause(time, ttl);
                 long killed = time.nanos();
                 holder.kill();
-                GapRun run = heir.awaitAll(count, CostTrial.TO_TAKE, LOOK_EVERY, time)
+                GapRun run = standby.awaitAll(count, CostTrial.ACQUIRE_TIMEOUT, POLL_INTERVAL, time)
                         ? new GapRun(Optional.of(time.since(killed)), Optional.empty(), 0)
                         : GapRun.NOT_TAKEN_OVER;
-                if (gently) {
-                    heir.end();
+                if (release) {
+                    standby.end();
                 }
                 return run;
             }

@@ -17,19 +17,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * One run of a disk fault. Successive runs hit one follower, all members, the leader, the leader and a follower, and both followers.
+ * One run of a disk fault. Successive runs target one follower, all members, the leader, the leader and a follower, and
+ * both followers.
  *
- * <p>A member that only pretends to store does no visible harm while the others have everything. So after the fault, writes are committed through
- * a victim, and then its disk is the only one left that has them.
+ * <p>A member that acknowledges entries without storing them goes unnoticed while the others have them. After the
+ * fault, the run therefore commits writes with a victim in the quorum, and then makes its disk the only available copy.
  */
 record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource time, SplittableRandom random) {
-    /** The leader is 0. */
+    /** The victims of successive runs, as member indexes. The leader is 0. */
     private static final List<List<Integer>> VICTIMS = List.of(List.of(1), List.of(0, 1, 2), List.of(0), List.of(0, 1),
             List.of(1, 2));
     private static final Duration OUTAGE = Duration.ofSeconds(1);
     private static final String FILLER = "filler";
     private static final int BLOCK = 1024;
-    /** Together more than a segment of the log, whose space may be allocated already. */
+    /** Enough writes to exceed one log segment, whose space may be preallocated. */
     private static final int BALLAST_WRITES = 40;
     private static final String BALLAST = "x".repeat(8 * BLOCK);
     private static final int SEGMENT_HEADER = 8;
@@ -39,12 +40,12 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
         if (fault == RaftFault.FULL_DISK && missing != null) {
             throw new NotAvailableException(missing);
         }
-        if (fault == RaftFault.FAILING_WRITE && !SystemTool.isThere("prlimit")) {
+        if (fault == RaftFault.FAILING_WRITE && !SystemTool.isInstalled("prlimit")) {
             throw new NotAvailableException("no prlimit on the PATH");
         }
     }
 
-    /** Whether the group went on at each step. */
+    /** Injects the fault, and returns whether the group recovered at each step. */
     boolean run(int number, String leader) throws ElectionException, IOException, InterruptedException {
         List<String> members = Stream.concat(Stream.of(leader), group.others(leader).stream()).toList();
         List<String> victims = VICTIMS.get((number - 1) % VICTIMS.size()).stream().map(members::get).toList();
@@ -56,13 +57,13 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
             group.start(victims);
         } else {
             setFailing(victims, true);
-            IntStream.range(0, BALLAST_WRITES).mapToObj(_ -> group.life(leader).process().put("ballast", BALLAST))
+            IntStream.range(0, BALLAST_WRITES).mapToObj(_ -> group.incarnation(leader).process().put("ballast", BALLAST))
                     .toList()
                     .forEach(CompletableFuture::join);
             Waiting.pause(time, OUTAGE);
             setFailing(victims, false);
         }
-        return group.awaitWhole("recovered") && dependOn(victims.getLast());
+        return group.awaitRecovery("recovered") && dependOn(victims.getLast());
     }
 
     private boolean dependOn(String victim) throws ElectionException, IOException, InterruptedException {
@@ -77,7 +78,7 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
 
     private boolean acceptsWrites() throws ElectionException, InterruptedException {
         long since = time.nanos();
-        return Waiting.until(time, FaultGroup.PATIENCE, () -> load.hasAccepted(since, ""));
+        return Waiting.until(time, FaultGroup.TIMEOUT, () -> load.hasAccepted(since, ""));
     }
 
     private void setFailing(List<String> victims, boolean failing) throws IOException, InterruptedException {
@@ -87,7 +88,7 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
                 String limit = failing
                         ? Integer.toString(random.nextBoolean() ? 0 : random.nextInt(64 * BLOCK))
                         : "unlimited";
-                SystemTool.run("prlimit", "--pid", Long.toString(group.life(victim).process().child().pid()),
+                SystemTool.run("prlimit", "--pid", Long.toString(group.incarnation(victim).process().child().pid()),
                         "--fsize=" + limit + ":");
             } else if (failing) {
                 fill(group.folder(victim).resolveSibling(FILLER));

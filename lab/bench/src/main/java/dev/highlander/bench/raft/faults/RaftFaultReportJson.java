@@ -1,12 +1,11 @@
 package dev.highlander.bench.raft.faults;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.bench.api.Machine;
 
-/** A report for programs: times in milliseconds. */
+/** Formats a {@link RaftFaultReport} as JSON, with times in milliseconds. */
 public final class RaftFaultReportJson {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double NANOS_PER_MILLI = 1e6;
@@ -28,11 +27,7 @@ public final class RaftFaultReportJson {
         root.put("clean", report.isClean()).put("complete", report.isComplete());
         ArrayNode rows = root.putArray("rows");
         report.rows().forEach(row -> row(rows.addObject(), row));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of our own that can't be written", e);
-        }
+        return root.toPrettyString();
     }
 
     private static void row(ObjectNode node, RaftFaultRow row) {

@@ -1,6 +1,6 @@
 package dev.highlander.bench.raft.faults;
 
-import dev.highlander.bench.api.Machine;
+import dev.highlander.bench.internal.ReportHeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -9,16 +9,15 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** A report for people. */
+/** Formats a {@link RaftFaultReport} as a text table. */
 public final class RaftFaultReportTable {
-    private static final double GIBI = 1 << 30;
     private static final int MOST_VIOLATIONS = 20;
 
     private final StringBuilder text = new StringBuilder();
 
     private RaftFaultReportTable() {}
 
-    /** The table, each line ended. */
+    /** Returns the table, ending with a line break. */
     public static String of(RaftFaultReport report) {
         RaftFaultReportTable table = new RaftFaultReportTable();
         table.head(report);
@@ -30,17 +29,14 @@ public final class RaftFaultReportTable {
     }
 
     private void head(RaftFaultReport report) {
-        Machine machine = report.machine();
-        line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
-                machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
-                machine.system(), machine.java(), machine.load()));
+        line(ReportHeader.of(report.machine()));
         Set<String> isolations = new LinkedHashSet<>();
         report.rows().stream().map(RaftFaultRow::isolation).filter(name -> !name.isEmpty()).forEach(isolations::add);
         line("Nodes in processes of their own%s, election time-outs %d to %d ms, seed %d."
                 .formatted(isolations.isEmpty() ? "" : ", " + String.join("; ", isolations),
                         report.options().election().toMillis(), 2 * report.options().election().toMillis(),
                         report.options().seed()));
-        line("violations: of linearizability, one leader a term, one owner, kept writes; must be 0.");
+        line("violations (must be 0): of linearizability, one leader per term, one owner, or durability.");
         line("");
     }
 
@@ -81,10 +77,10 @@ public final class RaftFaultReportTable {
 
     private static String verdict(RaftFaultReport report) {
         return !report.isClean()
-                ? "A promise was BROKEN"
+                ? "A guarantee was VIOLATED"
                 : report.isComplete()
-                        ? "Every promise was kept"
-                        : "Every promise was kept where it was tried, which was not everywhere";
+                        ? "Every guarantee held"
+                        : "Every guarantee held, with some faults not run,";
     }
 
     private void cells(String... cells) {

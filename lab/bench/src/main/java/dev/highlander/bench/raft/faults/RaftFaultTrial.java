@@ -21,20 +21,19 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fault, again and again in one group.
- *
+ * Injects one fault repeatedly into a group. Each run:
  * <ol>
- * <li>Clients have worked for half a second to one and a half, by chance, on keys that hold nothing.
- * <li>The fault begins, and lasts: until another has taken over if that must come of it, or as long as the doing takes.
- * <li>It is mended, and all nodes take writes again. Whoever comes back has a chance to do what it must not.
- * <li>Clients stop, each node is asked what it holds, and the checker reads the history.
+ * <li>Runs the clients on new keys for a random 0.5 to 1.5 s.
+ * <li>Injects the fault, and keeps it until the takeover if one is expected.
+ * <li>Heals the fault, waits until all nodes accept writes, and allows time for stale actions by recovered nodes.
+ * <li>Stops the clients, reads each node's final state, and checks the history.
  * </ol>
  */
 final class RaftFaultTrial {
-    private static final Duration CALM = Duration.ofMillis(500);
-    private static final Duration CALM_SPREAD = Duration.ofSeconds(1);
+    private static final Duration WARM_UP = Duration.ofMillis(500);
+    private static final Duration WARM_UP_SPREAD = Duration.ofSeconds(1);
     private static final Duration AFTERMATH = Duration.ofMillis(700);
-    /** Leases that a leader stands still for or is cut off at least. */
+    /** The minimum duration of a leader's pause or partition, in lease TTLs. */
     private static final int LEASES = 3;
     private static final Duration OUTAGE = Duration.ofSeconds(3);
     private static final Duration AWAY = Duration.ofSeconds(1);
@@ -42,7 +41,10 @@ final class RaftFaultTrial {
     private static final int STALLS = 10;
     private static final Duration STALL = Duration.ofMillis(300);
     private static final Duration FLOW = Duration.ofMillis(100);
-    /** A process that stands still can't answer anybody; its leases end sooner than its disk's troubles would make them. */
+    /**
+     * The process pause that substitutes for a disk stall. It is shorter, because a paused process cannot even send
+     * heartbeats.
+     */
     private static final Duration SHORT_STALL = Duration.ofMillis(120);
 
     private static final int TRANSFERS = 4;
@@ -61,9 +63,9 @@ final class RaftFaultTrial {
     private @Nullable String how;
 
     /**
-     * A trial.
+     * Creates a trial.
      *
-     * @param folder where the histories of runs are written that broke a promise
+     * @param folder the directory for the histories of failed runs
      */
     RaftFaultTrial(RaftFault fault, FaultGroup group, Path folder, TimeSource time, SplittableRandom random) {
         this.fault = fault;
@@ -74,10 +76,10 @@ final class RaftFaultTrial {
     }
 
     /**
-     * Does it once.
+     * Performs one run.
      *
-     * @param number of the run, given to no other of this group
-     * @throws ElectionException if nodes do not do their part, so that the run says nothing
+     * @param number the run's number, unique within this group
+     * @throws ElectionException if a node fails unexpectedly, which makes the run inconclusive
      */
     RaftFaultRun run(int number) throws ElectionException, IOException, InterruptedException {
         String prefix = fault.id() + "/" + number + "/";
@@ -90,12 +92,12 @@ final class RaftFaultTrial {
         boolean goesOn;
         ClientLoad load = ClientLoad.start(group, prefix, time, random.split());
         try (load) {
-            Waiting.pause(time, CALM.plusNanos(random.nextLong(CALM_SPREAD.toNanos())));
+            Waiting.pause(time, WARM_UP.plusNanos(random.nextLong(WARM_UP_SPREAD.toNanos())));
             String leader = group.awaitOwner();
             began = time.nanos();
-            reached = happens(number, leader, load);
-            group.mend();
-            goesOn = group.awaitWhole("whole/" + number);
+            reached = inject(number, leader, load);
+            group.heal();
+            goesOn = group.awaitRecovery("whole/" + number);
             if (fault.outcome() == RaftFault.Outcome.KEPT) {
                 reached &= !group.anyGain(began);
             }
@@ -121,10 +123,11 @@ final class RaftFaultTrial {
         Files.write(folder.resolve("history-" + fault.id() + "-" + number + ".jsonl"), HistoryLines.of(history));
     }
 
-    // ---- What is done
 
-    /** Does it, and says whether what must come of it came; what is whole at the end was mended here, the rest is by the caller. */
-    private boolean happens(int number, String leader, ClientLoad load)
+    /**
+     * Injects the fault, and returns whether the expected outcome occurred. The caller heals whatever is still broken.
+     */
+    private boolean inject(int number, String leader, ClientLoad load)
             throws ElectionException, IOException, InterruptedException {
         List<String> others = group.others(leader);
         String follower = others.isEmpty() ? leader : others.get(random.nextInt(others.size()));
@@ -157,13 +160,13 @@ final class RaftFaultTrial {
         };
     }
 
-    /** Waits until another owns since an instant, and takes writes that are asked for from then on. */
+    /** Waits until another node has acquired the lease and new writes succeed. Returns false on a timeout. */
     private boolean takenOver(long since, String from, ClientLoad load) throws ElectionException, InterruptedException {
-        if (!group.awaitGain(since, from, FaultGroup.PATIENCE)) {
+        if (!group.awaitGain(since, from, FaultGroup.TIMEOUT)) {
             return false;
         }
         long gained = time.nanos();
-        return Waiting.until(time, FaultGroup.PATIENCE, () -> load.hasAccepted(gained, from));
+        return Waiting.until(time, FaultGroup.TIMEOUT, () -> load.hasAccepted(gained, from));
     }
 
     private boolean killed(List<String> victims, String leader, ClientLoad load)
@@ -227,12 +230,12 @@ final class RaftFaultTrial {
             } else {
                 disk.stall();
                 Waiting.pause(time, STALL);
-                disk.flow();
+                disk.thaw();
             }
             Waiting.pause(time, FLOW);
         }
         how = disk == null
-                ? "the process stood still in %d bursts of %d ms, as there is no disk that can be stopped: %s"
+                ? "the process was paused %d times for %d ms, because no disk can be frozen: %s"
                         .formatted(STALLS, SHORT_STALL.toMillis(), group.diskMissing())
                 : "ext4 in a file, frozen (fsfreeze) %d times for %d ms".formatted(STALLS, STALL.toMillis());
         return true;
@@ -240,10 +243,10 @@ final class RaftFaultTrial {
 
     private boolean rolling() throws ElectionException, IOException, InterruptedException {
         for (String id : group.ids()) {
-            group.life(id).process().snapshot().join();
+            group.incarnation(id).process().snapshot().join();
             group.stop(id);
             group.start(List.of(id));
-            if (!group.awaitWhole("rolling")) {
+            if (!group.awaitRecovery("rolling")) {
                 return false;
             }
         }
@@ -256,11 +259,11 @@ final class RaftFaultTrial {
             String from = group.awaitOwner();
             List<String> others = group.others(from);
             String to = others.get(random.nextInt(others.size()));
-            done += group.life(from).process().transfer(to).join().done() ? 1 : 0;
+            done += group.incarnation(from).process().transfer(to).join().done() ? 1 : 0;
             Waiting.pause(time, BETWEEN);
         }
         if (done < TRANSFERS) {
-            how = "%d of %d transfers were answered as done".formatted(done, TRANSFERS);
+            how = "%d of %d transfers succeeded".formatted(done, TRANSFERS);
         }
         return true;
     }
@@ -268,7 +271,7 @@ final class RaftFaultTrial {
     private boolean scaled() throws ElectionException, IOException, InterruptedException {
         for (int count : SIZES) {
             if (!group.scale(count)) {
-                how = "it did not come to " + count + " that vote";
+                how = "the group did not reach " + count + " voters";
                 return false;
             }
             Waiting.pause(time, BETWEEN);
@@ -280,9 +283,9 @@ final class RaftFaultTrial {
         group.kill(List.of(follower));
         group.impersonate(follower);
         Waiting.pause(time, IMPERSONATED);
-        boolean alone = group.unmask();
+        boolean alone = group.stopImpostor();
         if (!alone) {
-            how = "who has a certificate of another authority took part";
+            how = "a node with a certificate from an untrusted CA was accepted";
         }
         return alone;
     }
@@ -290,7 +293,7 @@ final class RaftFaultTrial {
     private boolean jumps() throws ElectionException, InterruptedException {
         List<String> ids = group.ids();
         for (int i = 0; i < JUMPS; i++) {
-            RaftProcess node = group.life(ids.get(random.nextInt(ids.size()))).process();
+            RaftProcess node = group.incarnation(ids.get(random.nextInt(ids.size()))).process();
             Duration shift = Duration.ofMillis(
                     random.nextLong(-Duration.ofDays(1).toMillis(), Duration.ofDays(1).toMillis()));
             node.await(node.clock(shift, 1));

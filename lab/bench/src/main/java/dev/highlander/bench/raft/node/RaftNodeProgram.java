@@ -26,11 +26,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process with one node of Raft and nothing else of Highlander.
+ * The main class of a process that runs only a Raft node.
  *
- * <p>Arguments: {@link RaftNodeOptions}. Standard input: questions, one in a line: a number, a command, its words; its end is the node's
- * ({@code kill -9} of who started it must not leave nodes behind). Standard output: {@link NodeEvent}s, and {@link NodeAnswer}s with the
- * questions' numbers, in the order in which they are found. On {@code SIGTERM} it hands over what it leads and ends.
+ * <p>Its arguments are {@link RaftNodeOptions}. Each line of standard input is a request: a sequence number, a command
+ * and its arguments. It prints {@link NodeEvent}s, and numbered {@link NodeAnswer}s in order of completion. It halts at
+ * the end of its input, so that killing the parent leaves no nodes behind. On {@code SIGTERM} it transfers its
+ * leadership and exits.
  */
 public final class RaftNodeProgram {
     private static final String GROUP = "default";
@@ -38,16 +39,16 @@ public final class RaftNodeProgram {
 
     private final PrintStream out;
     private final SystemTime time;
-    private final ShiftedWall wall;
+    private final OffsetClock wall;
     private final DriftingTime drifting;
     private final RaftNode node;
     private final RaftReplica replica;
-    private final RoleWatch watch;
-    private final HoldWatch holds;
+    private final RoleReporter watch;
+    private final DeadlineReporter holds;
     // Guarded by this.
     private @Nullable WriteProbe probe;
 
-    private RaftNodeProgram(PrintStream out, SystemTime time, DriftingTime drifting, ShiftedWall wall, RaftNode node,
+    private RaftNodeProgram(PrintStream out, SystemTime time, DriftingTime drifting, OffsetClock wall, RaftNode node,
             Duration lookEvery) {
         this.out = out;
         this.time = time;
@@ -55,20 +56,20 @@ public final class RaftNodeProgram {
         this.wall = wall;
         this.node = node;
         this.replica = node.replica(GROUP);
-        this.watch = RoleWatch.start(replica, lookEvery, place -> tell(NodeEvent.Kind.PLACE, place.words()));
-        this.holds = HoldWatch.start((ownership, deadline) -> tell(NodeEvent.Kind.HOLDS,
+        this.watch = RoleReporter.start(replica, lookEvery, place -> report(NodeEvent.Kind.PLACE, place.words()));
+        this.holds = DeadlineReporter.start((ownership, deadline) -> report(NodeEvent.Kind.HOLDS,
                 List.of(ownership.epoch().toString(), Long.toString(drifting.onMachine(deadline)))));
     }
 
-    /** Runs a node until it is told to stop, or the end of its standard input, or a signal. */
+    /** Runs a node until a stop command, the end of its input, or a signal. */
     public static void main(String[] arguments) throws IOException {
         PrintStream out = System.out;
-        // Logs and whatever else is printed must not come between the answers.
+        // Reserve standard output for responses and events.
         NodeLog.begin();
         RaftNodeOptions options = RaftNodeOptions.parse(arguments);
         SystemTime time = new SystemTime("node-timer");
-        ShiftedWall wall = new ShiftedWall(InstantSource.system());
-        // What is told of instants is told by the machine's clock, however the node's own drifts.
+        OffsetClock wall = new OffsetClock(InstantSource.system());
+        // Reported timestamps always use the machine's clock, even if the node's clock drifts.
         DriftingTime drifting = new DriftingTime(time);
         RaftNode node;
         try {
@@ -81,29 +82,29 @@ public final class RaftNodeProgram {
         }
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("node-end").unstarted(node::close));
         RaftNodeProgram program = new RaftNodeProgram(out, time, drifting, wall, node, options.lookEvery());
-        program.tell(NodeEvent.Kind.READY, List.of());
+        program.report(NodeEvent.Kind.READY, List.of());
         if (options.lead()) {
             node.lead(GROUP, Fence.none(), program.new Owner());
         }
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         String line;
         while ((line = in.readLine()) != null) {
-            program.hear(line);
+            program.handle(line);
         }
         Runtime.getRuntime().halt(0);
     }
 
-    /** Tells of the lease that the group's leader owns. */
+    /** Reports gains and losses of the leader's lease. */
     private final class Owner implements OwnershipListener {
         @Override
         public void gained(Ownership ownership) {
-            tell(NodeEvent.Kind.GAINED, List.of(ownership.epoch().toString()));
+            report(NodeEvent.Kind.GAINED, List.of(ownership.epoch().toString()));
             holds.watch(ownership);
         }
 
         @Override
         public void lost(Ownership ownership, Loss loss) {
-            tell(NodeEvent.Kind.LOST, List.of(ownership.epoch().toString(), loss.name()));
+            report(NodeEvent.Kind.LOST, List.of(ownership.epoch().toString(), loss.name()));
         }
 
         @Override
@@ -112,15 +113,15 @@ public final class RaftNodeProgram {
         }
     }
 
-    private void hear(String line) {
-        List<String> words = Words.split(line);
+    private void handle(String line) {
+        List<String> words = LineCodec.split(line);
         long question = Long.parseLong(words.getFirst());
         long began = time.nanos();
         CompletionStage<List<String>> found;
         try {
-            found = obey(words.get(1), words.subList(2, words.size()));
+            found = execute(words.get(1), words.subList(2, words.size()));
         } catch (RuntimeException e) {
-            // A mistake in the question: the next one may be better.
+            // Report the invalid request, and keep serving.
             found = CompletableFuture.failedFuture(e);
         }
         boolean stop = words.get(1).equals("stop");
@@ -135,7 +136,7 @@ public final class RaftNodeProgram {
         });
     }
 
-    private CompletionStage<List<String>> obey(String command, List<String> words) {
+    private CompletionStage<List<String>> execute(String command, List<String> words) {
         return switch (command) {
             case "put" -> put(words);
             case "remove" -> wrote(replica.map().remove(words.get(0), condition(words.get(1))));
@@ -165,7 +166,6 @@ public final class RaftNodeProgram {
         return CompletableFuture.completedFuture(words);
     }
 
-    // ---- The map
 
     private CompletionStage<List<String>> put(List<String> words) {
         return wrote(replica.map().put(words.get(0), words.get(1), condition(words.get(2))));
@@ -211,7 +211,6 @@ public final class RaftNodeProgram {
         return found;
     }
 
-    // ---- The probe
 
     private synchronized List<String> probe(String key) {
         if (probe != null) {
@@ -232,7 +231,6 @@ public final class RaftNodeProgram {
         return List.of(Long.toString(write.tried()), Long.toString(write.at()), Boolean.toString(write.led()));
     }
 
-    // ---- Itself
 
     private List<String> status() {
         return new NodeStatus(replica.status(), replica.leads(), node.isLeader(GROUP)).words();
@@ -258,7 +256,7 @@ public final class RaftNodeProgram {
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
-    private void tell(NodeEvent.Kind kind, List<String> words) {
+    private void report(NodeEvent.Kind kind, List<String> words) {
         print(out, new NodeEvent(time.nanos(), wall.millis(), kind, words).line());
     }
 

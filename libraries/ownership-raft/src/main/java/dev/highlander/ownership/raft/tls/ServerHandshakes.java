@@ -20,12 +20,13 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.Future;
 
 /**
- * Looks on while others knock at a node's server. A trust manager sees neither an address nor who shows no certificate at all, or does not speak TLS;
- * gRPC logs them where nobody looks. Who says nothing and goes, as a probe does, is passed over.
+ * Logs failed TLS handshakes on a node's gRPC server. A trust manager cannot do this: it sees neither the peer's
+ * address nor clients that send no certificate or do not use TLS, and gRPC's own log of them is normally off.
+ * Connections that close without sending data, such as TCP probes, are ignored.
  */
 final class ServerHandshakes implements GrpcServices.Customizer {
-    /** The alert of who ends a handshake for reasons of its own (RFC 8446, 6.1): it was not refused. */
-    private static final String GIVEN_UP = "user_canceled";
+    /** The alert with which a client cancels its own handshake (RFC 8446, 6.1). This is not a rejection. */
+    private static final String USER_CANCELED = "user_canceled";
 
     private final SslContext context;
     private final NodeTls tls;
@@ -37,20 +38,20 @@ final class ServerHandshakes implements GrpcServices.Customizer {
 
     @Override
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-        return builder.protocolNegotiator(new Watched(InternalProtocolNegotiators.serverTls(context)));
+        return builder.protocolNegotiator(new ObservingNegotiator(InternalProtocolNegotiators.serverTls(context)));
     }
 
     private void ended(SocketAddress peer, Throwable failure) {
-        if (failure instanceof SSLException && !String.valueOf(failure.getMessage()).contains(GIVEN_UP)) {
+        if (failure instanceof SSLException && !String.valueOf(failure.getMessage()).contains(USER_CANCELED)) {
             tls.refused(peer.toString().replaceFirst("^[^/]*/", ""), failure);
         }
     }
 
-    /** gRPC's own way to begin a connection, with somebody who looks on. */
-    private final class Watched implements InternalProtocolNegotiator.ProtocolNegotiator {
+    /** Wraps gRPC's TLS negotiator to observe each handshake. */
+    private final class ObservingNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
         private final InternalProtocolNegotiator.ProtocolNegotiator negotiator;
 
-        Watched(InternalProtocolNegotiator.ProtocolNegotiator negotiator) {
+        ObservingNegotiator(InternalProtocolNegotiator.ProtocolNegotiator negotiator) {
             this.negotiator = negotiator;
         }
 
@@ -61,7 +62,7 @@ final class ServerHandshakes implements GrpcServices.Customizer {
 
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-            return new Watch(negotiator.newHandler(grpc));
+            return new HandshakeObserver(negotiator.newHandler(grpc));
         }
 
         @Override
@@ -70,11 +71,14 @@ final class ServerHandshakes implements GrpcServices.Customizer {
         }
     }
 
-    /** Stands before the handshake until the first bytes come: then it is in the pipeline, and tells its end itself. */
-    private final class Watch extends ChannelInboundHandlerAdapter {
+    /**
+     * Waits for the first bytes, by which time the {@code SslHandler} is in the pipeline, then adds a listener to the
+     * handshake and removes itself.
+     */
+    private final class HandshakeObserver extends ChannelInboundHandlerAdapter {
         private final ChannelHandler next;
 
-        Watch(ChannelHandler next) {
+        HandshakeObserver(ChannelHandler next) {
             this.next = next;
         }
 

@@ -30,7 +30,7 @@ class DnsMembersTest {
     void withoutThemThePodsAreLookedForByTheirOrdinals() throws IOException {
         Names names = names(Map.of(), Map.of("my-operator-headless.ns.svc", List.of("10.0.0.1", "10.0.0.2"),
                 "my-operator-0.my-operator-headless.ns.svc", List.of("10.0.0.1"),
-                // The one in the middle is away.
+                // The middle pod is missing.
                 "my-operator-2.my-operator-headless.ns.svc", List.of("10.0.0.2")));
 
         assertThat(new DnsMembers(TEXT, "my-operator-2", 3, names).members()).extracting(RaftMember::id)
@@ -46,9 +46,9 @@ class DnsMembersTest {
 
         assertThat(members.founding("my-operator-1", List.of(first, second)))
                 .isInstanceOfSatisfying(Founding.Denied.class,
-                        denied -> assertThat(denied.reason()).contains("my-operator-0 is to begin it"));
+                        denied -> assertThat(denied.reason()).contains("my-operator-0 must bootstrap it"));
         assertThat(members.founding("my-operator-0", List.of(first))).isInstanceOfSatisfying(Founding.Denied.class,
-                denied -> assertThat(denied.reason()).contains("must name 2 pods").contains("raft.expected"));
+                denied -> assertThat(denied.reason()).contains("must list 2 pods").contains("raft.expected"));
         assertThat(members.founding("my-operator-0", List.of(second, members.self("my-operator-2"))))
                 .isInstanceOf(Founding.Denied.class);
         assertThat(members.founding("my-operator-0", List.of(first, second))).isEqualTo(

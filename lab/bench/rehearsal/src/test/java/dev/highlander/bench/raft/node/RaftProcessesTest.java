@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes, which wait long for each other: test machines are slow. */
+/** Tests real node processes, with long timeouts for slow test machines. */
 @Tag("long")
 class RaftProcessesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     Path folder;
@@ -35,7 +35,7 @@ class RaftProcessesTest {
         time = new SystemTime("test");
         group = RaftProcesses.prepare(3, RaftProcesses.Storage.MEMORY, true, RaftLaunch.usual(folder), time,
                 options -> options.withElection(Duration.ofMillis(500), Duration.ofMillis(1000))
-                        .withPatience(PATIENCE));
+                        .withPatience(TIMEOUT));
     }
 
     @AfterEach
