@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 /** The root of all commands. */
 @Command(name = "highlander", mixinStandardHelpOptions = true, versionProvider = Version.class, description = "Exactly one owner: for controllers, workloads and shards.", footer = {
     "", "Examples:",
-    "  highlander up                                starts a local cluster with two singletons",
+    "  highlander up                                starts a local cluster with sample workloads",
     "  highlander up --ephemeral                    the same, and keeps no data",
     "  highlander demo raft                         breaks one system, and shows how it recovers",
     "  highlander doctor --node worker-2            predicts what the loss of a node would do",

@@ -84,7 +84,7 @@ public final class Console implements AutoCloseable {
             throws IOException {
         if (!settings.access().isGuarded() && !HostRule.isLoopback(settings.bindAddress())) {
             throw new IllegalArgumentException("a console on " + settings.bindAddress()
-                    + " would let everybody in; expected a loopback address, or tokens or certificates");
+                    + " would expose the console without authentication; expected a loopback address, or tokens or certificates");
         }
         Console console = new Console(settings, source, control, workloads, metrics, clock);
         try {

@@ -76,7 +76,7 @@ final class ConsoleHandler extends Handler.Abstract {
         String path = Request.getPathInContext(request);
         boolean metricsOnly = METRICS_CONNECTOR.equals(request.getConnectionMetaData().getConnector().getName());
         if (!hosts.accepts(Request.getServerName(request))) {
-            send(request, response, callback, Answer.error(403, "this console answers to localhost only"));
+            send(request, response, callback, Answer.error(403, "this console accepts only the host name localhost"));
             return true;
         }
         if (path.equals(SESSION) && !metricsOnly) {
@@ -167,7 +167,7 @@ final class ConsoleHandler extends Handler.Abstract {
     private void aside(Request request, Response response, Callback callback, Runnable work) {
         if (!errands.tryAcquire()) {
             response.getHeaders().put(HttpHeader.RETRY_AFTER, "1");
-            send(request, response, callback, Answer.error(503, "too much is asked for at once; try again later"));
+            send(request, response, callback, Answer.error(503, "too many concurrent requests; try again later"));
             return;
         }
         Thread.ofVirtual().name("console-errand").start(() -> {
@@ -200,7 +200,7 @@ final class ConsoleHandler extends Handler.Abstract {
         if (!broadcast.join(response, callback, entrance.still(request, Role.READ))) {
             response.getHeaders().put(HttpHeader.RETRY_AFTER, "10");
             send(request, response, callback,
-                    Answer.error(503, "too many pages watch this console; close one or try again later"));
+                    Answer.error(503, "too many open event streams; close a console page or try again later"));
         }
     }
 

@@ -88,8 +88,8 @@ final class Entrance {
     private static Answer stranger(Request request, Response response) {
         response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer realm=\"highlander\"");
         return Answer.error(401, authorization(request).isEmpty()
-                ? "this console wants a token: Authorization: Bearer …"
-                : "this token is not known here");
+                ? "this console requires a token: Authorization: Bearer …"
+                : "this token is not valid");
     }
 
     private Optional<Role> role(Request request) {

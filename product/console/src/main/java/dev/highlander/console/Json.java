@@ -25,7 +25,7 @@ public final class Json {
         try {
             return MAPPER.writeValueAsBytes(document);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("the console's own records are JSON", e);
+            throw new IllegalStateException("cannot serialize a response as JSON", e);
         }
     }
 

@@ -60,7 +60,7 @@ final class Router {
                 case "/api/events" -> Answer.success(source.events());
                 case "/api/history" -> Answer.success(documents.history());
                 case "/api/raft" -> source.raft().map(Answer::success)
-                        .orElseGet(() -> Answer.error(404, "ownership is not kept by Raft here"));
+                        .orElseGet(() -> Answer.error(404, "this controller does not use Raft"));
                 default ->
                     path.startsWith(WORKLOAD) ? workload(path.substring(WORKLOAD.length()), namespace) : file(path);
             };

@@ -171,7 +171,7 @@ final class WorkloadRoutes {
             return Answer.error(409, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             log.error("event=order-failed path=\"{}\"", path, e);
-            return Answer.error(500, "this could not be carried out; the log says why");
+            return Answer.error(500, "the command failed; the controller's log says why");
         }
     }
 
@@ -373,7 +373,7 @@ final class WorkloadRoutes {
         if (found.size() > 1) {
             throw new Unanswerable(400, found.size() + " workloads are called " + name + ": "
                     + found.stream().map(w -> fullName.apply(w).toString()).collect(Collectors.joining(", "))
-                    + "; say which, by namespace or kind");
+                    + "; choose one by its namespace or kind");
         }
         return found.getFirst();
     }

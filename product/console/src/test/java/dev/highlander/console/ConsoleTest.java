@@ -327,7 +327,7 @@ class ConsoleTest {
                 }
                 HttpResponse<String> refused = get("/api/events-stream");
                 assertThat(refused.statusCode()).isEqualTo(503);
-                assertThat(refused.body()).contains("too many pages");
+                assertThat(refused.body()).contains("too many open event streams");
             }
         } finally {
             for (Socket socket : sleepers) {

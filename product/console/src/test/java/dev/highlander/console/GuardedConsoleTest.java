@@ -84,8 +84,8 @@ class GuardedConsoleTest {
         HttpResponse<String> answer = send("GET", path, "");
         assertThat(answer.statusCode()).isEqualTo(401);
         assertThat(answer.headers().firstValue("WWW-Authenticate")).contains("Bearer realm=\"highlander\"");
-        assertThat(said(answer)).contains("wants a token");
-        assertThat(said(send("GET", path, "nobody-0123456789abcdef"))).contains("not known");
+        assertThat(said(answer)).contains("requires a token");
+        assertThat(said(send("GET", path, "nobody-0123456789abcdef"))).contains("not valid");
     }
 
     @Test
@@ -185,6 +185,6 @@ class GuardedConsoleTest {
         assertThatThrownBy(() -> Console.start(
                 new ConsoleSettings("0.0.0.0", 0, Optional.empty(), "/metrics", Access.EVERYBODY, Optional.empty()),
                 source, source, source, new HighlanderMetrics(false), InstantSource.system()))
-                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("would let everybody in");
+                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("without authentication");
     }
 }

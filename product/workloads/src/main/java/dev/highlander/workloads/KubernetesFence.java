@@ -69,7 +69,7 @@ public final class KubernetesFence implements Fence {
         }
         return (e.getCode() > 0 ? "the cluster refuses" : "no response about") + " ConfigMap " + namespace + "/"
                 + name()
-                + ", in which a new owner shows its epoch: " + ApiErrors.message(e);
+                + ", the fence that stores the leader's epoch: " + ApiErrors.message(e);
     }
 
     /** The highest epoch, or 0 if there is no fence. Waits for the API server. */

@@ -119,7 +119,7 @@ public final class WorkloadOrders {
         if (desiredStates.entry(key).isPresent()) {
             if (suspended) {
                 throw new OrderRefusedException(key + " is suspended by " + workload.origin().describe()
-                        + " itself, which says `suspend: true`; take that out");
+                        + " itself, which says `suspend: true`; remove that setting");
             }
             suspended = overrides.change(key, override -> new Overrides.Entry(false, override.restartedAt()))
                     .suspended();
@@ -197,7 +197,7 @@ public final class WorkloadOrders {
         Workload workload = declared(key);
         if (key.kind() == WorkloadKind.CRON_JOB) {
             throw new OrderRefusedException(
-                    key + " has no pods that stay, so there is nothing to restart; a run of it begins with `highlander run "
+                    key + " is a cron job, which cannot be restarted; start a run with `highlander run "
                             + key.name() + "`");
         }
         if (isSuspended(workload)
@@ -242,7 +242,7 @@ public final class WorkloadOrders {
     public String stop(WorkloadKey key, Optional<String> name) {
         if (key.kind() != WorkloadKind.CRON_JOB) {
             throw new OrderRefusedException(
-                    key + " is no cron job, so it has no run to stop; stop its program with `highlander suspend "
+                    key + " is not a cron job, so it has no run to stop; stop its program with `highlander suspend "
                             + key.name() + "`");
         }
         List<Run> active = runs(key, records.history(key)).runs().stream()
@@ -362,7 +362,7 @@ public final class WorkloadOrders {
     private CronState runs(WorkloadKey key, RunHistory history) {
         if (!(declared(key).spec().orElseThrow() instanceof CronJobSpec)) {
             throw new OrderRefusedException(key
-                    + " is no cron job, so it has no runs; restart it with `highlander restart " + key.name() + "`");
+                    + " is not a cron job, so it has no runs; restart it with `highlander restart " + key.name() + "`");
         }
         Scope scope = snapshots.scope(key, OptionalLong.empty());
         ApiReader reader = new ApiReader(client);
@@ -381,7 +381,7 @@ public final class WorkloadOrders {
         return switch (desiredStates.declared(key)) {
             case DesiredState.Present(Workload workload) -> workload;
             case DesiredState.Invalid invalid ->
-                throw new OrderRefusedException(key + " can't be run as it is written: " + invalid.message());
+                throw new OrderRefusedException(key + " has an invalid spec: " + invalid.message());
             case DesiredState.Absent _ -> throw new OrderRefusedException(injected.of(key)
                     .map(report -> key + " is an " + report.origin() + "; change it with kubectl or Helm")
                     .orElse("nobody wants " + key));

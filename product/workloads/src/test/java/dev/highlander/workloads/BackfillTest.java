@@ -80,7 +80,7 @@ class BackfillTest {
 
         assertThat(backfill(2, 3)).contains("queued 1 of 2");
         end(4, 0);
-        assertThat(cancel()).endsWith("no time waits; dismissed 1 scheduled time that failed");
+        assertThat(cancel()).endsWith("no runs are queued; dismissed 1 scheduled time that failed");
         cluster.until("it is healthy", () -> cluster.status("c").healthy());
         assertThat(runs()).map(BackfillTest::hourOf).containsExactly(1, 2, 3, 2);
     }

@@ -136,7 +136,7 @@ final class BacklogModel {
         int waiting = catchUp.size() + backfill.size();
         boolean idle = waiting == 0 && running.isEmpty();
         assertThat(cluster.leader().orders().cancelBackfill(KEY))
-                .contains(idle ? "no time waits" : "cancelled " + waiting + " ");
+                .contains(idle ? "no runs are queued" : "cancelled " + waiting + " ");
         catchUp.clear();
         backfill.clear();
         if (idle) {

@@ -175,11 +175,11 @@ class WorkloadOrdersTest {
         WorkloadController controller = start(1, stopped, cron);
         await().until(controller::synced);
         assertThatThrownBy(() -> controller.orders().resume(KEY)).isInstanceOf(OrderRefusedException.class)
-                .hasMessageContaining("suspended by test.yaml:1:1 itself").hasMessageContaining("take that out");
+                .hasMessageContaining("suspended by test.yaml:1:1 itself").hasMessageContaining("remove that setting");
         assertThatThrownBy(() -> controller.orders().restart(cron.key())).isInstanceOf(OrderRefusedException.class)
                 .hasMessageContaining("`highlander run c`");
         assertThatThrownBy(() -> controller.orders().run(KEY)).isInstanceOf(OrderRefusedException.class)
-                .hasMessageContaining("is no cron job");
+                .hasMessageContaining("is not a cron job");
         assertThatThrownBy(() -> controller.orders().suspend(new WorkloadKey(WorkloadKind.SERVICE, "default", "p")))
                 .isInstanceOf(OrderRefusedException.class).hasMessage("nobody wants service default/p");
     }

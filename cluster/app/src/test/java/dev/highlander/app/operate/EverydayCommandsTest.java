@@ -194,7 +194,7 @@ class EverydayCommandsTest {
         Said said = run("run", "report");
         assertThat(said.out).matches("cronjob default/report runs now, as job report-\\w+\n");
         await().atMost(Duration.ofSeconds(60)).until(() -> run("logs", "report").out.equals("reported\n"));
-        assertThat(run("run", "beat").err).contains("is no cron job");
+        assertThat(run("run", "beat").err).contains("is not a cron job");
         await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(run("describe", "report").out)
                 .containsPattern("report-\\w+ +Succeeded +manual").containsPattern("Next run: +\\d{4}-01-01 00:00:00")
                 .contains("Completed: exited with code 0", "(gap)"));
@@ -283,7 +283,7 @@ class EverydayCommandsTest {
     void whoComesInMayDoWhatTheirTokenOrCertificateIsGoodFor() throws Exception {
         Said stranger = as(List.of(), "workloads");
         assertThat(stranger.code).isEqualTo(2);
-        assertThat(stranger.err).contains("this console wants a token", "--token-file FILE, or in HIGHLANDER_TOKEN");
+        assertThat(stranger.err).contains("this console requires a token", "--token-file FILE, or in HIGHLANDER_TOKEN");
         pki.client("jane", "jane", List.of("highlander:read"));
         pki.client("joe", "joe", List.of("highlander:operate"));
         pki.client("jim", "jim", List.of("others"));
@@ -294,7 +294,7 @@ class EverydayCommandsTest {
                     new Said(2, "", "highlander: this needs the role operate; yours is read\n"));
         }
         assertThat(as(certificate("joe"), "resume", "beat").out).contains("was not suspended");
-        assertThat(as(certificate("jim"), "leader").err).contains("wants a token");
+        assertThat(as(certificate("jim"), "leader").err).contains("requires a token");
     }
 
     @Test

@@ -137,7 +137,7 @@ public final class ControllerOrders implements WorkloadControl {
             throw new RefusedException(String.valueOf(e.getMessage()));
         } catch (KubernetesClientException e) {
             if (e.getCode() >= 400 && e.getCode() < 500) {
-                throw new RefusedException("the cluster refuses it: "
+                throw new RefusedException("the API server rejected the request: "
                         + (e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage()));
             }
             throw e;

@@ -54,7 +54,7 @@ final class RenewedTls {
             context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IOException("TLS can't be had: " + e.getMessage(), e);
+            throw new IOException("cannot set up TLS: " + e.getMessage(), e);
         }
     }
 
@@ -66,7 +66,7 @@ final class RenewedTls {
 
         @Override
         public void failed(TlsMaterial kept, IOException reason) {
-            LOG.warn("event=certificate-not-read file=\"{}\"; the last one is shown on", certificate, reason);
+            LOG.warn("event=certificate-not-read file=\"{}\"; still serving the previous certificate", certificate, reason);
         }
     }
 
@@ -102,18 +102,18 @@ final class RenewedTls {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
-            throw new CertificateException("this is a server, and asks none");
+            throw new CertificateException("this trust manager verifies only client certificates");
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
                 throws CertificateException {
-            throw new CertificateException("this is a server, and asks none");
+            throw new CertificateException("this trust manager verifies only client certificates");
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            throw new CertificateException("this is a server, and asks none");
+            throw new CertificateException("this trust manager verifies only client certificates");
         }
 
         @Override

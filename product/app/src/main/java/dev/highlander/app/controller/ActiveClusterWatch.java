@@ -188,12 +188,12 @@ final class ActiveClusterWatch implements AutoCloseable {
 
     private void report(String failure) {
         if (!failure.isEmpty() && trouble.isEmpty() && !closed()) {
-            LOG.warn("cannot find out or change which cluster is active cluster={} error=\"{}\"",
+            LOG.warn("cannot read or update the active cluster's lease cluster={} error=\"{}\"",
                     config.cluster().name(), failure);
         }
         trouble = failure.isEmpty()
                 ? ""
-                : "cannot find out or change which cluster is active (" + ActiveCluster.right(config.tenant()) + "): "
+                : "cannot read or update the active cluster's lease (" + ActiveCluster.right(config.tenant()) + "): "
                         + failure;
     }
 
@@ -264,7 +264,7 @@ final class ActiveClusterWatch implements AutoCloseable {
             if (epoch.isPresent()) {
                 parts.announce().accept("stops the workloads in cluster " + config.cluster().name() + ": "
                         + (why.cluster().isEmpty()
-                                ? "the store has been silent for too long"
+                                ? "the lease store has been unreachable for too long"
                                 : "they are to run in cluster " + why.cluster()));
                 parts.workloads().evacuate(new EvacuationAuthority(epoch.getAsLong()));
                 mode = Mode.EVACUATING;
@@ -308,7 +308,7 @@ final class ActiveClusterWatch implements AutoCloseable {
         if (!other.equals(waitsFor)) {
             parts.announce().accept((invited ? "owns the tenant, and" : "sees no leader, and") + " waits until cluster "
                     + other
-                    + " has stopped its workloads; if that cluster is off for certain, say so with: highlander epoch advance "
+                    + " has stopped its workloads; if you are sure that it is off, confirm that with: highlander epoch advance "
                     + ActiveCluster.right(config.tenant()) + " --to " + (cluster.epoch() + 1));
         }
         return other;

@@ -136,7 +136,7 @@ public final class Clusters {
         if (config.getCurrentContext() == null && !Files.isReadable(SERVICE_ACCOUNT)) {
             throw new UserError("no cluster: " + ambientSource()
                     + " has no current context and this is not a pod with a service "
-                    + "account, so say which one is meant with --kubeconfig FILE, cluster.kubeconfig or KUBECONFIG");
+                    + "account; choose a cluster with --kubeconfig FILE, cluster.kubeconfig or KUBECONFIG");
         }
         return config;
     }

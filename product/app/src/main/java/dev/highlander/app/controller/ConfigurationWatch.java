@@ -190,10 +190,10 @@ final class ConfigurationWatch implements AutoCloseable {
         loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
         LOG.info("event=configuration-read file=\"{}\" workloads={} changes=\"{}\"", file, next.workloads().size(),
                 changes);
-        said.accept("follows the changed configuration: " + changes
+        said.accept("reloaded the configuration: " + changes
                 + (next.withoutWorkloads().equals(started.withoutWorkloads())
                         ? ""
-                        : "; other settings have changed as well, and count from the next start"));
+                        : "; other changed settings take effect after a restart"));
     }
 
     private static void requireSame(Path file, String key, String found, String expected) {
@@ -207,7 +207,7 @@ final class ConfigurationWatch implements AutoCloseable {
         LOG.warn("event=configuration-refused file=\"{}\" problems=\"{}\"", file, why);
         view = Optional.of(new ConfigurationView(file.toString(),
                 view.map(ConfigurationView::loadedAt).orElseGet(clock::instant), why));
-        said.accept("the changed configuration is refused, and the last one followed on: " + why);
+        said.accept("the changed configuration is invalid; keeping the previous one: " + why);
     }
 
     @Override

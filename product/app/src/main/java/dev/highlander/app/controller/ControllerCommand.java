@@ -30,13 +30,13 @@ import picocli.CommandLine.Spec;
 /** Runs only the singleton controller, against an existing cluster. */
 @Command(name = "controller", mixinStandardHelpOptions = true, description = {
     "Keeps the configured singletons running in a Kubernetes cluster, while it leads its tenant.",
-    "Start as many as you like: exactly one acts, and another takes over when it goes.",
-    "Stays in the foreground; Ctrl-C hands leadership over and leaves what runs in the cluster running."}, footer = {"",
+    "Start as many as you like: exactly one leads, and a standby takes over when it fails.",
+    "Stays in the foreground; Ctrl-C hands leadership over, and the workloads keep running."}, footer = {"",
         "Examples:",
         "  highlander controller --config my.yaml --kubeconfig ~/.kube/config",
         "  highlander controller --id a --storage-type redis --redis-addr localhost:6379 --port 8081",
         "  highlander controller --id b --storage-type db --database-url postgres://me@localhost:5432/leases",
-        "  highlander controller --storage-type lease          ownership is a Lease of the cluster itself",
+        "  highlander controller --storage-type lease          elects the leader by a Kubernetes Lease",
         "", "Exit code 0 after a clean stop, 1 if something failed, 2 for a usage or configuration error."})
 public final class ControllerCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -98,7 +98,7 @@ public final class ControllerCommand implements Callable<Integer> {
                                 + controller.trouble().map(why -> "; " + why).orElse("")));
             }
             stop.await();
-            output.line("stopping: leadership goes to another; what runs in the cluster goes on running");
+            output.line("stopping: handing leadership over; the workloads keep running");
         }
         output.line("stopped");
     }

@@ -132,7 +132,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
                         Optional.ofNullable(election.trouble()).map(MissingPermission::explain), clusterTrouble.get(),
                         controller.trouble(),
                         configuration().map(ConfigurationView::refused).filter(refused -> !refused.isEmpty())
-                                .map(refused -> "the changed configuration is not followed: " + refused),
+                                .map(refused -> "the changed configuration was rejected: " + refused),
                         controller.workloads().failure()
                                 .map(why -> "cannot reconcile " + MissingPermission.explain(why)),
                         configMismatch,
@@ -167,7 +167,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
                     : "error: the store " + store.type() + " does not answer");
         }
         if (controller.activeClusterTrouble().isPresent()) {
-            return Readiness.not("error: the store " + store.type() + " does not tell which cluster is active");
+            return Readiness.not("error: the store " + store.type() + " has not reported which cluster is active");
         }
         // Who waits while another leads is ready, too: it takes over when it must.
         if (controller.leader().isPresent() || controller.passive()) {
@@ -278,7 +278,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
     private static WorkloadStatusView unknown(WorkloadStatusView last, String why) {
         return new WorkloadStatusView(last.kind(), last.namespace(), last.name(), false, false, Phase.Unknown.name(),
                 last.restarts(),
-                last.lastTransition(), "the status is not kept up: " + why, last.origin(), last.details(),
+                last.lastTransition(), "the status may be outdated: " + why, last.origin(), last.details(),
                 last.guard());
     }
 

@@ -78,7 +78,7 @@ public final class EpochCommand implements Runnable {
                 return question.ask(store, name).toCompletableFuture().get(TIMEOUT.toSeconds(),
                         TimeUnit.SECONDS);
             } catch (ExecutionException e) {
-                throw new UserError("the store " + config.storageType() + " did not do it: "
+                throw new UserError("the store " + config.storageType() + " failed the request: "
                         + (e.getCause() == null ? e : e.getCause()).getMessage());
             } catch (TimeoutException e) {
                 throw new UserError("the store " + config.storageType() + " has not answered for "
@@ -109,7 +109,7 @@ public final class EpochCommand implements Runnable {
     @Command(name = "show", mixinStandardHelpOptions = true, description = "Shows a lease's newest epoch and who owns it.", footer = {
         "", "Examples:", "  highlander epoch show --config my.yaml",
         "  highlander epoch show --storage-type redis --tenant blue", "",
-        "Exit code 0, or 2 if the store cannot be asked."})
+        "Exit code 0, or 2 if the store cannot be reached."})
     static final class Show implements Callable<Integer> {
         @Mixin
         Target target = new Target();
@@ -127,16 +127,16 @@ public final class EpochCommand implements Runnable {
     /** Raises the lease's epoch. */
     @Command(name = "advance", mixinStandardHelpOptions = true, description = {
         "Raises a lease's epoch, so that the next owner's is higher. After a loss of data controllers do so by themselves.",
-        "Whoever owns the lease with a lower epoch loses it. An epoch that is as high already stays."}, footer = {"",
+        "A holder with a lower epoch loses the lease. The epoch is never lowered."}, footer = {"",
             "Examples:",
             "  highlander epoch advance --to 42 --config my.yaml",
             "  highlander epoch advance highlander-leader-lock:blue --to 42 --storage-type redis", "",
-            "Exit code 0, or 2 if the store cannot be asked."})
+            "Exit code 0, or 2 if the store cannot be reached."})
     static final class Advance implements Callable<Integer> {
         @Mixin
         Target target = new Target();
 
-        @Option(names = "--to", required = true, paramLabel = "EPOCH", description = "The epoch that it shall have at least; the log names it.")
+        @Option(names = "--to", required = true, paramLabel = "EPOCH", description = "The minimum epoch; the controller's log names it.")
         long epoch;
 
         @Spec

@@ -110,7 +110,7 @@ public final class OwnershipStores {
         try {
             return switch (config.storageType()) {
                 case MEMORY -> throw new UserError(
-                        "storageType: `memory` is kept inside one process, and cannot be asked from another");
+                        "storageType: `memory` is kept inside one process, and cannot be read from another");
                 case REDIS -> redis(config, fence, time);
                 // The right to run workloads must outlast the controller that renewed it last.
                 case DATABASE -> database(config, fence, time, config.cluster().lossPolicy() != NodeLossPolicy.REPLACE

@@ -89,7 +89,7 @@ public final class SingletonController implements AutoCloseable {
                 new WorkloadMetrics(metrics, changed,
                         () -> started.get().flatMap(self -> self.clusters).ifPresent(ActiveClusterWatch::wake),
                         (seen, why) -> {
-                            announce.accept("is not the owner any more, says the cluster: " + why);
+                            announce.accept("was fenced by the API server: " + why);
                             CompletableFuture<Void> _ = candidate.thenAccept(elector -> giveUp(elector, seen));
                         }));
         workloads.pruneFileWorkloads(config.removesUnlisted());

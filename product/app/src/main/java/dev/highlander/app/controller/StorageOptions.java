@@ -9,19 +9,19 @@ import picocli.CommandLine.Option;
 
 /** The command-line options for the lease store and the cluster. */
 public final class StorageOptions {
-    @Option(names = "--storage-type", paramLabel = "TYPE", description = "Where ownership is kept: redis, db, raft, lease or memory. Default: redis.")
+    @Option(names = "--storage-type", paramLabel = "TYPE", description = "The lease store: redis, db, raft, lease or memory. Default: redis.")
     @Nullable
     String type;
 
-    @Option(names = "--redis-addr", paramLabel = "HOST:PORT", description = "Where Redis is. Default: localhost:6379.")
+    @Option(names = "--redis-addr", paramLabel = "HOST:PORT", description = "The address of Redis. Default: localhost:6379.")
     @Nullable
     String redisAddress;
 
-    @Option(names = "--redis-uri", paramLabel = "URI", description = "Redis by Sentinel, as a cluster, or with TLS: redis-sentinel://, redis-cluster://, rediss://. Wins over --redis-addr.")
+    @Option(names = "--redis-uri", paramLabel = "URI", description = "Redis by Sentinel, as a cluster, or with TLS: redis-sentinel://, redis-cluster://, rediss://. Overrides --redis-addr.")
     @Nullable
     String redisUri;
 
-    @Option(names = "--redis-password", paramLabel = "TEXT", description = "The password of Redis; better in HIGHLANDER_REDIS_PASSWORD, as others see command lines.")
+    @Option(names = "--redis-password", paramLabel = "TEXT", description = "The Redis password. Prefer HIGHLANDER_REDIS_PASSWORD, because other users can see command lines.")
     @Nullable
     String redisPassword;
 
@@ -33,35 +33,35 @@ public final class StorageOptions {
     @Nullable
     String databaseUrl;
 
-    @Option(names = "--raft-members", paramLabel = "ID=HOST:PORT,…", description = "The nodes that agree by Raft, this one (--id) among them; or dns:SERVICE:PORT for the pods of a headless service.")
+    @Option(names = "--raft-members", paramLabel = "ID=HOST:PORT,…", description = "The Raft members, including this one (--id); or dns:SERVICE:PORT for the pods of a headless service.")
     @Nullable
     String raftMembers;
 
-    @Option(names = "--raft-bind", paramLabel = "ADDRESS", description = "Listen for them on this address only. Default: on all.")
+    @Option(names = "--raft-bind", paramLabel = "ADDRESS", description = "Raft's listen address. Default: all addresses.")
     @Nullable
     String raftBind;
 
-    @Option(names = "--raft-data-dir", paramLabel = "DIR", description = "Keep Raft's log there. Default: in memory.")
+    @Option(names = "--raft-data-dir", paramLabel = "DIR", description = "The directory of the Raft log. Default: in memory.")
     @Nullable
     String raftDataDir;
 
-    @Option(names = "--raft-tls-dir", paramLabel = "DIR", description = "Certificates of mutual TLS: ca.crt, tls.crt and tls.key.")
+    @Option(names = "--raft-tls-dir", paramLabel = "DIR", description = "The directory with the mTLS files ca.crt, tls.crt and tls.key.")
     @Nullable
     String raftTlsDir;
 
-    @Option(names = "--raft-insecure", paramLabel = "BOOLEAN", arity = "0..1", fallbackValue = "true", description = "Let the nodes talk in plain text with anybody who comes.")
+    @Option(names = "--raft-insecure", paramLabel = "BOOLEAN", arity = "0..1", fallbackValue = "true", description = "Run Raft without TLS and without authentication.")
     @Nullable
     String raftInsecure;
 
-    @Option(names = "--raft-expected", paramLabel = "NUMBER", description = "How many pods DNS must name before a group is begun. Default: 3.")
+    @Option(names = "--raft-expected", paramLabel = "NUMBER", description = "How many pods DNS must list before a new group is bootstrapped. Default: 3.")
     @Nullable
     String raftExpected;
 
-    @Option(names = "--raft-removal-grace", paramLabel = "SECONDS", description = "How long a pod that DNS names no more stays a member. Default: 60.")
+    @Option(names = "--raft-removal-grace", paramLabel = "SECONDS", description = "How long a pod stays a member after DNS has stopped listing it. Default: 60.")
     @Nullable
     String raftRemovalGrace;
 
-    @Option(names = "--kubeconfig", paramLabel = "FILE", description = "How to reach the cluster. Default: KUBECONFIG, ~/.kube/config, or the service account of the pod.")
+    @Option(names = "--kubeconfig", paramLabel = "FILE", description = "Path to the kubeconfig file. Default: KUBECONFIG, ~/.kube/config, or the service account of the pod.")
     @Nullable
     String kubeconfig;
 

@@ -113,7 +113,7 @@ final class WitnessPort implements AutoCloseable {
         }
         if (!error.equals(lastError)) {
             lastError = error;
-            LOG.warn("this controller is no witness for guarded workloads yet; trying again error=\"{}\"", error);
+            LOG.warn("cannot start the witness for guarded workloads; trying again error=\"{}\"", error);
         }
         retry = time.after(RETRY, () -> Thread.ofVirtual().name("witness-port").start(this::open));
     }

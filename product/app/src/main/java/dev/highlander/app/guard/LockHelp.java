@@ -12,7 +12,7 @@ final class LockHelp implements IModelTransformer {
     private static final List<String> HIDDEN = List.of("--all-namespaces", "-A", "--prune", "--cluster-name", "--port",
             "--console-", "--raft-bind", "--raft-data-dir", "--raft-expected", "--raft-removal-grace");
     private static final Map<String, String> DESCRIPTIONS = Map.of(
-            "--id", "The holder's name, which those who wait are told. Default: the host name.",
+            "--id", "The holder's name, shown to waiting processes. Default: the host name.",
             "--tenant", "Separates locks of the same name in Redis, a database and Raft. Default: default.",
             "--namespace", "The namespace of the Kubernetes Lease. Default: default.",
             "--storage-type", "Where the lease is kept: redis, db, raft or lease. Default: redis.",

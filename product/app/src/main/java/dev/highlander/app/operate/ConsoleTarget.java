@@ -162,7 +162,7 @@ final class ConsoleTarget {
     /** Puts together what was given here and what the environment says. */
     Resolved resolve(Map<String, String> environment) {
         if (url != null && port != null) {
-            throw new UserError("--url " + url + " says the port already; leave out --port " + port);
+            throw new UserError("--url " + url + " already includes the port; leave out --port " + port);
         }
         String address = url != null ? url : port != null ? "" : environment.getOrDefault("HIGHLANDER_URL", "");
         Optional<Path> own = address.isEmpty() ? path(null, environment, OWN_TLS) : Optional.empty();

@@ -126,18 +126,18 @@ final class ConsoleTls {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
-            throw new CertificateException("this is a client, and asks none");
+            throw new CertificateException("this trust manager verifies only server certificates");
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
                 throws CertificateException {
-            throw new CertificateException("this is a client, and asks none");
+            throw new CertificateException("this trust manager verifies only server certificates");
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            throw new CertificateException("this is a client, and asks none");
+            throw new CertificateException("this trust manager verifies only server certificates");
         }
 
         @Override

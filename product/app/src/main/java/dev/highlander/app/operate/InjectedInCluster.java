@@ -60,7 +60,7 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
             throw new UserError(found.size() + " workloads are called " + name + ": "
                     + found.stream().map(object -> InjectedWorkload.keyOf(object).orElseThrow().toString())
                             .collect(Collectors.joining(", "))
-                    + "; say which, by namespace or kind");
+                    + "; choose one by its namespace or kind");
         }
         return found.isEmpty() ? Optional.empty() : Optional.of(read(found.getFirst()));
     }

@@ -10,7 +10,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 
 /** Says who leads. */
-@Command(name = "leader", mixinStandardHelpOptions = true, description = "Says who leads, by its id alone.", footer = {
+@Command(name = "leader", mixinStandardHelpOptions = true, description = "Prints the leader's id.", footer = {
     "",
     "Examples:", "  highlander leader", "  highlander leader -o json                   with its epoch, and since when",
     "  [ \"$(highlander leader)\" = a ] && echo \"a leads\"", "",

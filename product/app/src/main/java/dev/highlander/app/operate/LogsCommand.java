@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         "  highlander logs heartbeat", "  highlander logs -f --tail 20 heartbeat",
         "  highlander logs --since 10m api --pod api-7d9c5b6f4-x2k8p",
         "  highlander logs backup --run backup-29979480 --attempt 1",
-        "  highlander logs --previous now-and-then     of the container before this one", "",
+        "  highlander logs --previous now-and-then     the previous container's log", "",
         "Exit code 0, 1 if there is no log, 2 for a usage error or an unreachable controller."})
 public final class LogsCommand extends ConsoleCommand {
     private static final Duration PERIOD = Duration.ofMillis(500);
@@ -38,7 +38,7 @@ public final class LogsCommand extends ConsoleCommand {
     @Option(names = {"-f", "--follow"}, description = "Keep printing new lines, until Ctrl-C.")
     boolean follow;
 
-    @Option(names = "--tail", paramLabel = "LINES", description = "Only so many lines from the end. Default: all.")
+    @Option(names = "--tail", paramLabel = "LINES", description = "Print only this many lines from the end. Default: all.")
     @Nullable
     Integer tail;
 
@@ -47,22 +47,22 @@ public final class LogsCommand extends ConsoleCommand {
     String since;
 
     @Option(names = {"-p",
-        "--previous"}, description = "The log of the container before this one, which has ended. For a cron job, its last failed attempt.")
+        "--previous"}, description = "The log of the previous container. For a cron job, its last failed attempt.")
     boolean previous;
 
-    @Option(names = "--run", paramLabel = "RUN", description = "Of this run of a cron job, as `runs` lists it. Default: the last.")
+    @Option(names = "--run", paramLabel = "RUN", description = "The cron job's run, as `runs` lists it. Default: the last.")
     @Nullable
     String run;
 
-    @Option(names = "--attempt", paramLabel = "NUMBER", description = "Of this attempt of the --run, counted from 1. Default: the last.")
+    @Option(names = "--attempt", paramLabel = "NUMBER", description = "The attempt of that run, counted from 1. Default: the last.")
     @Nullable
     Integer attempt;
 
-    @Option(names = "--pod", paramLabel = "NAME", description = "Of which pod, where there are several. Default: the holder of the guard's lease, or else the newest.")
+    @Option(names = "--pod", paramLabel = "NAME", description = "The pod, if there are several. Default: the holder of the guard's lease, or else the newest.")
     @Nullable
     String pod;
 
-    @Option(names = {"-c", "--container"}, paramLabel = "NAME", description = "Of which container. Default: main.")
+    @Option(names = {"-c", "--container"}, paramLabel = "NAME", description = "The container. Default: main.")
     @Nullable
     String container;
 
@@ -73,7 +73,7 @@ public final class LogsCommand extends ConsoleCommand {
     int ask(ConsoleClient console) throws IOException, InterruptedException {
         WorkloadChoice.checked(name);
         if (follow && previous) {
-            throw new UserError("--previous is of a container that has ended, so there is nothing to --follow");
+            throw new UserError("--previous shows a container that has ended, so there is nothing to --follow");
         }
         Map<String, String> query = choice.query(name);
         put(query, "run", run);

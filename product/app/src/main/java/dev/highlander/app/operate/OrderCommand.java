@@ -123,7 +123,7 @@ public abstract class OrderCommand extends ConsoleCommand {
     @Command(name = "run", mixinStandardHelpOptions = true, description = {
         "Starts a run of cron jobs now, or backfills past scheduled times.",
         "A run now is refused while another is active, unless the workload's concurrencyPolicy is Allow.",
-        "A backfill runs its times one by one, oldest first. It skips those that have succeeded, run or wait, so it can be repeated."}, footer = {
+        "A backfill starts its runs one by one, oldest first. It skips those that are queued, active or successful, so it can be repeated."}, footer = {
             "",
             "Examples:", "  highlander run nightly-report",
             "  highlander run nightly-report --for 2027-03-01T02:00:00Z",
@@ -143,7 +143,7 @@ public abstract class OrderCommand extends ConsoleCommand {
         String to;
         @Option(names = "--force", description = "Backfill also the times that have succeeded.")
         boolean force;
-        @Option(names = "--cancel", description = "Drop the times that wait for a backfill or to be caught up. If none waits or runs, dismiss those that failed.")
+        @Option(names = "--cancel", description = "Drop the queued backfill and catch-up runs. If none is queued or active, dismiss the failed ones.")
         boolean cancel;
 
         @Option(names = "--wait", description = "Print the run's output until it ends, and exit with its result. Ctrl-C leaves it running. Several cron jobs run one by one, until one fails.")
@@ -176,7 +176,7 @@ public abstract class OrderCommand extends ConsoleCommand {
             }
             if (cancel && (time != null || from != null || to != null || force)) {
                 throw new UserError(
-                        "--cancel drops every time that waits, so it takes no --for, --from, --to or --force");
+                        "--cancel drops all queued runs, so it takes no --for, --from, --to or --force");
             }
             if (time != null && from == null && to == null) {
                 return range(utc("--for", time), utc("--for", time));

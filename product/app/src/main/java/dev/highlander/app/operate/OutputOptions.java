@@ -54,7 +54,7 @@ public final class OutputOptions {
         try {
             return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(document);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("what was read as JSON is JSON", e);
+            throw new IllegalStateException("cannot serialize the response", e);
         }
     }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
     "", "Examples:", "  highlander status", "  highlander status --watch                   a line for each change",
     "  highlander status -o json | jq .readyForTraffic",
     "  highlander status --url https://highlander.example:8080 --token-file token", "",
-    "Exit code 0 if all is well, 1 if the controller says that something is not, 2 if it cannot be reached."})
+    "Exit code 0 if the controller is healthy, 1 if it reports a problem, 2 if it cannot be reached."})
 public final class StatusCommand extends ConsoleCommand {
     @Mixin
     ControllerNamespace controllers = new ControllerNamespace();

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 
 /** Has a guarded workload hand over to a standby. */
 @Command(name = "switchover", mixinStandardHelpOptions = true, description = {
-    "Has the holder of a guarded workload's lease stop its program and hand over to a standby."}, footer = {"",
+    "Makes the holder of a guarded workload's lease stop its program and hand over to a standby."}, footer = {"",
         "Examples:", "  highlander switchover queue", "  highlander switchover queue --to queue-pod-2", "",
         "Exit code 0 once the holder is asked, 1 if that was refused, 2 for a mistake in the options."})
 public final class SwitchoverCommand extends ConsoleCommand {

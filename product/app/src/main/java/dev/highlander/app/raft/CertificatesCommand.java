@@ -86,7 +86,7 @@ public final class CertificatesCommand implements Callable<Integer> {
             said.println(out.resolve("tls.crt") + " is good until "
                     + Pem.certificates(out.resolve("tls.crt")).getFirst().getNotAfter().toInstant() + " for "
                     + String.join(", ", names));
-            said.println(folder.resolve("ca.crt") + " vouches for it until "
+            said.println(folder.resolve("ca.crt") + " is its CA, valid until "
                     + pki.authority().certificate().getNotAfter().toInstant() + "; keep its key, "
                     + folder.resolve("ca.key") + ", away from the nodes");
             said.flush();

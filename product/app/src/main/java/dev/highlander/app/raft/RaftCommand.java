@@ -95,7 +95,7 @@ public final class RaftCommand implements Runnable {
             if (status == null) {
                 return "%-20s %-24s %s".formatted(answer.id(), answer.address(), switch (answer.report()) {
                     case GroupReport.Unknown(String reason) -> "does not answer: " + reason;
-                    default -> "takes no part: waits for the others, or was taken out";
+                    default -> "not in the group: waiting for the other members, or removed";
                 });
             }
             Optional<RaftStatus.Peer> known = leader.stream().flatMap(it -> it.members().stream())
@@ -212,7 +212,7 @@ public final class RaftCommand implements Runnable {
                 throw new RaftException("no node answers");
             }
             for (String each : asked) {
-                out.println(each + " has kept everything up to entry " + admin.snapshot(each));
+                out.println(each + " has a snapshot up to entry " + admin.snapshot(each));
             }
             return ExitCode.OK;
         }

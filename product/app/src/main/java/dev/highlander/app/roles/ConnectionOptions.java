@@ -70,7 +70,7 @@ final class ConnectionOptions {
                 }
                 client.close();
                 throw new UserError("the API server at " + config.getMasterUrl() + " does not answer: " + e.getMessage()
-                        + "; is it up, and is --kubeconfig its own?");
+                        + "; check that it is running, and that --kubeconfig belongs to this cluster");
             }
         }
     }

@@ -97,7 +97,7 @@ abstract class ClusterCommand implements Callable<Integer> {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("reading throws nothing else", e);
+            throw new IllegalStateException("unexpected error while reading the cluster", e);
         }
     }
 

@@ -41,7 +41,7 @@ abstract class DrainCommand extends ClusterCommand {
             read(() -> client.resources(ShardInstance.class).inNamespace(namespace).withName(name)
                     .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\":{\"labels\":{\"" + ShardNames.DRAIN
                             + "\":" + (drains() ? "\"true\"" : "null") + "}}}"));
-            tell(name + (drains() ? " is to own nothing" : " may own keys"));
+            tell(name + (drains() ? " is being drained" : " may own keys"));
         }
         boolean done = true;
         for (String name : names) {
@@ -99,7 +99,7 @@ abstract class DrainCommand extends ClusterCommand {
             int held = division.held(name).size();
             int leaving = shard.getSpec().leaving().stream().mapToInt(one -> SlotSet.of(one.hashRanges()).size()).sum();
             if (held + leaving == 0) {
-                return new Progress.Stand(name + " owns nothing any more", true);
+                return new Progress.Stand(name + " is drained", true);
             }
             return new Progress.Stand(name + " has " + left(held) + (leaving > 0 ? ", and is releasing " + leaving : "")
                     + (division.members().isEmpty() ? "; there is no other worker that could take them" : ""), false);

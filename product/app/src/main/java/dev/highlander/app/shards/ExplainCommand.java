@@ -130,7 +130,7 @@ final class ExplainCommand extends ClusterCommand {
         line("fenced as", explanation.lease());
         explanation.why().forEach(why -> line("why", why));
         division.shard(owner).map(ShardInstance::statusOrSilent).filter(status -> status.queueDepth() > 0)
-                .ifPresent(status -> line("waits", owner + " has " + status.queueDepth() + " keys that wait"));
+                .ifPresent(status -> line("waits", owner + " has " + status.queueDepth() + " queued keys"));
         givenUp.ifPresent(letter -> line("given up",
                 "after " + letter.attempts() + " tries, until it changes: " + letter.reason()));
     }

@@ -158,16 +158,16 @@ final class PlanCommand extends ClusterCommand {
                         : plan.before() + " workers, then " + plan.after())
                 + ": ";
         if (plan.after() == 0) {
-            return rule + "there is no worker to own anything";
+            return rule + "no worker is available";
         }
-        String spread = String.format(Locale.ROOT, "the greatest part is %.2f times the mean", plan.peakAfter());
+        String spread = String.format(Locale.ROOT, "the largest share is %.2f times the mean", plan.peakAfter());
         if (plan.moves().isEmpty()) {
             return rule + "nothing would move; " + spread;
         }
         return rule + percent(plan.moved()) + " of the ring would move; " + spread
                 + (plan.peakBefore() > 0 ? String.format(Locale.ROOT, ", now %.2f", plan.peakBefore()) : "")
                 + (plan.strategy() == LoadBalanceStrategy.LEAST_LOADED
-                        ? ". By load it goes on from there, a little at a time"
+                        ? ". Rebalancing by load then continues in small steps"
                         : "");
     }
 }

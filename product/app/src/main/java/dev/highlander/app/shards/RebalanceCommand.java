@@ -70,7 +70,7 @@ final class RebalanceCommand extends ClusterCommand {
         boolean done = moving == 0 && plan.moves().isEmpty();
         return new Progress.Stand(done
                 ? division.fullName() + ": everything is where " + plan.strategy() + " wants it"
-                : "%s: %.1f %% of the ring has yet to set out, %d shards give or get keys".formatted(
+                : "%s: %.1f %% of the ring has yet to move, %d shards are moving keys".formatted(
                         division.fullName(), 100.0 * plan.moved() / SlotSet.SLOTS, moving),
                 done);
     }
@@ -78,7 +78,7 @@ final class RebalanceCommand extends ClusterCommand {
     private static List<String> advice(Division division) {
         Plan now = Plan.of(division, StrategyNames.spec(division), Plan.Change.NONE);
         List<String> lines = new ArrayList<>();
-        lines.add(String.format(Locale.ROOT, "the greatest of %d parts is %.2f times the mean", now.before(),
+        lines.add(String.format(Locale.ROOT, "the largest of %d shares is %.2f times the mean", now.before(),
                 now.peakBefore()));
         boolean hashed = now.strategy() == LoadBalanceStrategy.CONSISTENT_HASH
                 || now.strategy() == LoadBalanceStrategy.BOUNDED_HASH;
@@ -86,7 +86,7 @@ final class RebalanceCommand extends ClusterCommand {
             Plan even = Plan.of(division, StrategyNames.spec(division, LoadBalanceStrategy.ROUND_ROBIN),
                     Plan.Change.NONE);
             lines.add(String.format(Locale.ROOT,
-                    "round-robin would make it %.2f for %.1f %% of the ring that move; bounded-hash keeps it below maxLoadFactor",
+                    "round-robin would make it %.2f by moving %.1f %% of the ring; bounded-hash keeps it below maxLoadFactor",
                     even.peakAfter(), 100.0 * even.moved() / SlotSet.SLOTS));
         }
         return lines;

@@ -77,8 +77,8 @@ class ConfigurationWatchTest {
         assertThat(followed).as("it may be half written").isEmpty();
         looks(1);
         assertThat(followed).containsExactly(List.of("b", "c", "d"));
-        assertThat(said).containsExactly("follows the changed configuration: workloads added 2, changed 1, removed 1; "
-                + "other settings have changed as well, and count from the next start");
+        assertThat(said).containsExactly("reloaded the configuration: workloads added 2, changed 1, removed 1; "
+                + "other changed settings take effect after a restart");
         looks(3);
         assertThat(followed).hasSize(1);
     }
@@ -89,7 +89,7 @@ class ConfigurationWatchTest {
         looks(2);
         assertThat(followed).isEmpty();
         assertThat(watch.view().orElseThrow().refused()).contains("did you mean `image`?");
-        assertThat(said).singleElement().asString().startsWith("the changed configuration is refused");
+        assertThat(said).singleElement().asString().startsWith("the changed configuration is invalid");
         Files.writeString(file, ONE + "    - {name: c, image: busybox}\n");
         looks(2);
         assertThat(followed).containsExactly(List.of("a", "b", "c"));

@@ -89,7 +89,7 @@ class RaftOwnershipTest {
         stop();
         nodes.clear();
         assertThat(run("show")).isEqualTo(CommandLine.ExitCode.USAGE);
-        assertThat(err.toString()).contains("the store raft did not do it: raft group default: no leader",
+        assertThat(err.toString()).contains("the store raft failed the request: raft group default: no leader",
                 "a does not answer");
     }
 

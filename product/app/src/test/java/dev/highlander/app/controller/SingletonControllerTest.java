@@ -84,7 +84,7 @@ class SingletonControllerTest {
             assertThat(controller.history().newestFirst().subList(1, 3)).extracting(LeadershipChange::reason)
                     .containsExactly("superseded", "acquired");
             assertThat(spoken).contains(new EpochRegression(LEASE, new Epoch(2), new Epoch(8)).message())
-                    .filteredOn(line -> line.startsWith("is not the owner any more")).hasSize(1);
+                    .filteredOn(line -> line.startsWith("was fenced by the API server")).hasSize(1);
         }
     }
 

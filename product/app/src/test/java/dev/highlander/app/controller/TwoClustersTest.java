@@ -81,7 +81,7 @@ class TwoClustersTest {
                 .equals(Optional.of("east")) && east.pods().getFirst().getMetadata().getDeletionTimestamp() != null);
         assertThat(west.pods()).isEmpty();
         assertThat(west.spoken).anyMatch(line -> line.contains(
-                "waits until cluster east has stopped its workloads; if that cluster is off for certain, say so with: "
+                "waits until cluster east has stopped its workloads; if you are sure that it is off, confirm that with: "
                         + "highlander epoch advance highlander-active-cluster:default --to "));
         east.cluster.client().resource(east.pods().getFirst()).patch(PatchContext.of(PatchType.JSON_MERGE),
                 "{\"metadata\":{\"finalizers\":null}}");

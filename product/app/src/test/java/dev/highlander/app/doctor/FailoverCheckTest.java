@@ -262,7 +262,7 @@ class FailoverCheckTest {
                                 .contains("Last outage: 24 s", "Node loss:   22 s to 32 s"));
                 if (readyAfter == 3) {
                     await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(run("workloads", "--url", url))
-                            .contains("fails over in about 22 s to 32 s"));
+                            .contains("fails over in at least 22 s to 32 s"));
                     assertThat(run("status", "--url", url)).contains("1 would fail over, 0 at risk");
                 }
             }

@@ -53,7 +53,7 @@ class ConsoleTargetTest {
     @CsvSource(delimiter = '|', value = {"--port 0 | --port 0: expected a port from 1 to 65535",
         "--url ftp://x | the console's URL is 'ftp://x'; expected one such as",
         "--url https://u:p@x | the console's URL is",
-        "--port 1 --url http://x | says the port already",
+        "--port 1 --url http://x | already includes the port",
         "--token-file /none | `/none` cannot be read",
         "--client-key /k | give both --client-certificate and --client-key"})
     void aMistakeIsToldInALine(String line, String said) {

@@ -175,7 +175,7 @@ class ShardCommandsTest {
         JsonNode same = json(run("explain", found.path("key").asText(), "-o", "json"));
         assertThat(same.path("slot")).isEqualTo(found.path("slot"));
         assertThat(run("explain", "configmap/key-1").out()).contains("ConfigMap/default/key-1, keyed by uid",
-                "round-robin: it was dealt to");
+                "round-robin: it was assigned to");
         assertThat(run("explain", "configmap/key-2"))
                 .isEqualTo(new Said(2, "", "highlander: there is no ConfigMap default/key-2\n"));
     }
@@ -184,13 +184,13 @@ class ShardCommandsTest {
     void aShardIsDrainedAndComesBack() throws Exception {
         Said drained = run("drain", "demo-1");
         assertThat(drained.code()).as(drained.err()).isZero();
-        assertThat(drained.err()).contains("demo-1 is to own nothing", "demo-1 owns nothing any more");
+        assertThat(drained.err()).contains("demo-1 is being drained", "demo-1 is drained");
         assertThat(run("get").out()).containsPattern("demo-1 +Drained");
         Said back = run("undrain", "demo-1");
         assertThat(back.code()).as(back.err()).isZero();
         Said even = run("rebalance");
         assertThat(even.code()).as(even.err()).isZero();
-        assertThat(even.out()).contains("the greatest of 2 parts is 1.00 times the mean");
+        assertThat(even.out()).contains("the largest of 2 shares is 1.00 times the mean");
     }
 
     @Test

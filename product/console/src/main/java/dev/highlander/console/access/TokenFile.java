@@ -74,7 +74,7 @@ public final class TokenFile {
             }
         } catch (IOException e) {
             if (read != null) {
-                log.warn("event=tokens-not-read role={} file=\"{}\"; those of before stay good", role, file, e);
+                log.warn("event=tokens-not-read role={} file=\"{}\"; keeping the previous tokens", role, file, e);
                 read = null;
             }
         }

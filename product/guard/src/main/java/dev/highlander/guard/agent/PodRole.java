@@ -28,7 +28,7 @@ final class PodRole {
     private static final Duration SETTLED = Duration.ofSeconds(1);
     private static final String CANARY = "this revision has not served yet, so the rollout keeps the previous one; see the log of the container "
             + "highlander-guard";
-    private static final String NO_HOLDER = "the program runs nowhere that is known, and the failover waits for the outage tolerance; see the log of the container highlander-guard";
+    private static final String NO_HOLDER = "no pod is known to run the program, and the failover waits for the outage tolerance; see the log of the container highlander-guard";
     private static final String RESTARTING = "the program is being restarted";
 
     private final OwnPod pod;

@@ -61,7 +61,7 @@ final class BacklogRules {
         List<Instant> times = queued.stream().flatMap(run -> run.scheduledTime().stream())
                 .filter(Backlogs.pending(state.backlog()).negate()).distinct().sorted().toList();
         return Optional.of(times.isEmpty()
-                ? new CronAction.Delete(queued.getFirst().job(), "its time waits in the backlog now")
+                ? new CronAction.Delete(queued.getFirst().job(), "its run is queued in the backlog now")
                 : save(state, Backlogs.owe(state.backlog(), times, state.source(), false)));
     }
 
@@ -92,7 +92,7 @@ final class BacklogRules {
         Optional<Started> started = state.started(run);
         if (started.isPresent()) {
             return started.filter(entry -> entry.cancelled() && run.held())
-                    .map(_ -> new CronAction.Delete(run.job(), "its time was cancelled"));
+                    .map(_ -> new CronAction.Delete(run.job(), "its scheduled run was cancelled"));
         }
         if (!run.held() || run.isRetry()) {
             // An earlier version has started it, or the record was lost.
@@ -103,7 +103,7 @@ final class BacklogRules {
                         && !CronState.isSuspended(state.cron()) && !state.isOutdated(run)
                         && mayStart(state, next, other -> !other.uid().equals(run.uid())))
                 .map(next -> save(state, Backlogs.start(state.backlog(), next, run.name())))
-                .orElseGet(() -> new CronAction.Delete(run.job(), "its time is not to start now")));
+                .orElseGet(() -> new CronAction.Delete(run.job(), "its scheduled run may not start now")));
     }
 
     private static Optional<CronAction> result(CronState state, Started started) {
@@ -152,7 +152,7 @@ final class BacklogRules {
         return create.or(() -> state.runs().stream()
                 .filter(run -> run.isOfBacklog() && run.finished() && !run.deleting()
                         && run.scheduledTime().equals(Optional.of(time)))
-                .findFirst().map(run -> new CronAction.Delete(run.job(), "a new run of its time needs its name")));
+                .findFirst().map(run -> new CronAction.Delete(run.job(), "a new run for the same scheduled time needs its name")));
     }
 
     /** A due time and a Job that waits go first, and backfills run one at a time. */

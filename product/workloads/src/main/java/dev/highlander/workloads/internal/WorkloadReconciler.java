@@ -142,7 +142,7 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         } catch (KubernetesClientException e) {
             boolean process = snapshot.key().kind() == WorkloadKind.PROCESS;
             StepException failure = process && snapshot.main().isEmpty()
-                    ? new StepException(Reason.CreateFailed, "the pod cannot be made", e)
+                    ? new StepException(Reason.CreateFailed, "the pod cannot be created", e)
                     : new StepException(Reason.WriteFailed, "cannot be written", e);
             if (process || snapshot.main().isEmpty() || ApiErrors.isConflict(e)) {
                 throw failure;

@@ -31,7 +31,7 @@ final class Fingerprint {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(text);
             return HexFormat.of().formatHex(digest, 0, BYTES);
         } catch (NoSuchAlgorithmException | com.fasterxml.jackson.core.JsonProcessingException e) {
-            throw new IllegalStateException("every Java has SHA-256, and every object of ours is JSON", e);
+            throw new IllegalStateException("cannot compute the fingerprint", e);
         }
     }
 }

@@ -106,7 +106,7 @@ public final class ServiceWebhook implements AutoCloseable {
             endpoints.leave();
             Thread.sleep(DRAIN);
         } catch (IOException e) {
-            LOG.warn("cannot leave the webhook's Service; another controller will see to it error=\"{}\"",
+            LOG.warn("cannot leave the webhook's Service; another controller will remove this one error=\"{}\"",
                     e.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

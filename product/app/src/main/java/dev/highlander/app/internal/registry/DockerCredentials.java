@@ -127,7 +127,7 @@ final class DockerCredentials {
             return Optional.of(new DockerCredentialHelper(server, Path.of("docker-credential-" + helper)).retrieve());
         } catch (IOException | CredentialRetrievalException e) {
             // The message may quote the helper's output.
-            log.debug("a credential helper has no credential helper={} server={} error={}", helper, server,
+            log.debug("the credential helper returned no credentials helper={} server={} error={}", helper, server,
                     e.getClass().getSimpleName());
             return Optional.empty();
         }

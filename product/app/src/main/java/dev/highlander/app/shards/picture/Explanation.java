@@ -91,13 +91,13 @@ public record Explanation(String config, long position, int slot, String lease, 
             return spec.loadBalanceStrategy() + " wants it at " + there + ", where it goes next";
         }
         return switch (spec.loadBalanceStrategy()) {
-            case CONSISTENT_HASH -> "consistent-hash: " + owner + " has the next point of the ring from there on";
+            case CONSISTENT_HASH -> "consistent-hash: " + owner + " has the next point on the ring";
             case BOUNDED_HASH -> "bounded-hash: " + owner
                     + " had it or was the next on the ring with room, and is within its bounds";
-            case ROUND_ROBIN -> "round-robin: it was dealt to " + owner + ", which has no more than its equal part";
-            case WEIGHTED -> "weighted: it was dealt to " + owner + ", which has no more than it can do";
-            case ZONE_AWARE -> "zone-aware: it was dealt to " + owner + ", which has no more than its zone's part";
-            case LEAST_LOADED -> "least-loaded: it was dealt to " + owner + ", which is not so much busier than others";
+            case ROUND_ROBIN -> "round-robin: it was assigned to " + owner + ", which is within its equal share";
+            case WEIGHTED -> "weighted: it was assigned to " + owner + ", which is within the share for its capacity";
+            case ZONE_AWARE -> "zone-aware: it was assigned to " + owner + ", which is within its zone's share";
+            case LEAST_LOADED -> "least-loaded: it was assigned to " + owner + ", whose load is not far above the others'";
         };
     }
 

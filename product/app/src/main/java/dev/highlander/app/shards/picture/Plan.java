@@ -116,7 +116,7 @@ public record Plan(LoadBalanceStrategy strategy, int before, int after, List<Mov
                 return from + " is drained";
             }
             if (!loads.containsKey(from)) {
-                return from + " has no worker that stays";
+                return from + " has no remaining worker";
             }
             if (joined.contains(to)) {
                 return to + " is new";
@@ -126,7 +126,7 @@ public record Plan(LoadBalanceStrategy strategy, int before, int after, List<Mov
                         100 * loads.getOrDefault(from, 0.0), 100 * loads.getOrDefault(to, 0.0));
                 case CONSISTENT_HASH -> "its place on the ring";
                 case BOUNDED_HASH -> from + " has too much or " + to + " too little";
-                case ROUND_ROBIN, WEIGHTED, ZONE_AWARE -> from + " has more than its part";
+                case ROUND_ROBIN, WEIGHTED, ZONE_AWARE -> from + " has more than its share";
             };
         }
     }

@@ -74,7 +74,7 @@ final class Story {
         String name = after.getMetadata().getName();
         if (before.isDrainAsked() != after.isDrainAsked()) {
             tell(false, after.isDrainAsked() ? "Drain" : "Undrain", subject(after),
-                    name + (after.isDrainAsked() ? " is to own nothing" : " may own keys again"));
+                    name + (after.isDrainAsked() ? " is being drained" : " may own keys again"));
         }
         holders(before, after, name);
         for (Leaving leaving : after.getSpec().leaving()) {

@@ -103,7 +103,7 @@ class DivisionTest {
         assertThat(explanation.slot()).isEqualTo(5);
         assertThat(explanation.lease()).isEqualTo("shard.io/u-1/5");
         assertThat(explanation.epoch()).isEqualTo(1_000_001);
-        assertThat(explanation.why()).singleElement().asString().startsWith("round-robin: it was dealt to demo-0");
+        assertThat(explanation.why()).singleElement().asString().startsWith("round-robin: it was assigned to demo-0");
     }
 
     @Test

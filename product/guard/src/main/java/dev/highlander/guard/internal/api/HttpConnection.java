@@ -202,7 +202,7 @@ final class HttpConnection implements Closeable {
 
         private void nextChunk() throws IOException {
             if (inChunk && !readLine(in).isEmpty()) {
-                throw new ProtocolException("a chunk of the response is longer than it says");
+                throw new ProtocolException("a chunk of the response exceeds its declared size");
             }
             inChunk = true;
             left = number(readLine(in).split(";", -1)[0].strip(), 16);

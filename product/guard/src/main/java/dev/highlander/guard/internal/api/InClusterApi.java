@@ -276,7 +276,7 @@ public final class InClusterApi implements KubernetesApi {
 
         private synchronized HttpConnection take() throws IOException {
             if (aborted) {
-                throw new InterruptedIOException("nobody waits for the response any more");
+                throw new InterruptedIOException("the request was abandoned");
             }
             connection = Optional.of(pool.take());
             return connection.get();

@@ -183,7 +183,7 @@ public final class LockRun implements Agent.Listener, AutoCloseable {
         } catch (TimeoutException _) {
             return Optional.empty();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a gate's exit never fails", e);
+            throw new IllegalStateException("cannot wait for the gate's exit", e);
         }
     }
 

@@ -46,11 +46,11 @@ public record Backfill(Backlog backlog, String message) {
                 && (force || failed.contains(time) || !succeeded.contains(time))).toList();
         Backlog next = Backlogs.owe(backlog, open, source, false);
         if (next.owed().size() > Math.max(MAX_RANGES, backlog.owed().size())) {
-            throw new IllegalArgumentException("would owe " + next.owed().size() + " separate ranges of times, and "
+            throw new IllegalArgumentException("would have a backlog of " + next.owed().size() + " separate ranges of times, and "
                     + MAX_RANGES + " is the limit; give a shorter range, or wait for those that are queued");
         }
         return new Backfill(next, "queued " + open.size() + " of " + times.size() + " scheduled times"
-                + (open.size() == times.size() ? "" : "; the others have succeeded, run or wait")
+                + (open.size() == times.size() ? "" : "; the others are already queued, active or successful")
                 + (CronState.isSuspended(state.cron()) ? "; none starts until it is resumed" : ""));
     }
 
@@ -67,7 +67,7 @@ public record Backfill(Backlog backlog, String message) {
         }
         Backlog backlog = state.history().backlog();
         if (Backlogs.isIdle(backlog)) {
-            return new Backfill(Backlog.EMPTY, "no time waits"
+            return new Backfill(Backlog.EMPTY, "no runs are queued"
                     + (backlog.failures().isEmpty()
                             ? ""
                             : "; dismissed " + times(backlog.failures().size()) + " that failed"));

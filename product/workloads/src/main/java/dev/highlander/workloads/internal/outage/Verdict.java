@@ -52,7 +52,7 @@ public record Verdict(State state, Delay outage, String cause, String remedy) {
     /** Short enough for a column. */
     public String summary() {
         return switch (state) {
-            case FAILS_OVER -> "fails over in about " + outage.figures();
+            case FAILS_OVER -> "fails over in at least " + outage.figures();
             case UNKNOWN -> "unknown";
             case AT_RISK -> outage.rest() == Rest.INDEFINITE ? "at risk: stays down" : "at risk";
         };

@@ -76,7 +76,7 @@ public record StatusWriter(LeaderApi leader, InformerCache cache, StatusCache st
         WorkloadStatus before = StatusCache.stored(resource).orElse(WorkloadStatus.UNKNOWN);
         WorkloadStatus status = Finding.refused(Reason.NameClash.name(),
                 "the config file (" + position
-                        + ") has a workload of this kind, namespace and name, and that one is followed; rename one of the two")
+                        + ") has a workload of this kind, namespace and name, which takes precedence; rename one of the two")
                 .status(Figures.ofProcess("", before.restarts(), before.failuresInRow()),
                         requireNonNullElse(resource.getMetadata().getGeneration(), 0L), before, now);
         if (!status.equals(before)) {

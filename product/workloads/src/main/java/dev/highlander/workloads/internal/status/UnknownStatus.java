@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class UnknownStatus {
     private static final Logger log = LoggerFactory.getLogger(UnknownStatus.class);
     private static final String REASON = "NoLeader";
-    private static final String MESSAGE = "no controller leads, so nobody keeps this status up to date";
+    private static final String MESSAGE = "no controller leads, so this status may be outdated";
     private static final PatchContext MERGE = PatchContext.of(PatchType.JSON_MERGE);
 
     private UnknownStatus() {}

@@ -52,7 +52,7 @@ public record Protection(State state, String message, List<String> witnesses) {
         }
         return "the program stops if the API server is lost together with node "
                 + lease.witnesses().stream().map(Witness::node).collect(Collectors.joining(" or "))
-                + "; it would run on with controllers on three nodes, in one zone or three";
+                + "; to prevent that, run controllers on three nodes, either all in one zone or each in its own";
     }
 
     private static Protection withoutWitnesses(WitnessedLease lease, Pod holder) {
