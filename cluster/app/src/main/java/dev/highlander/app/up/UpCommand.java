@@ -15,8 +15,12 @@ import dev.highlander.app.node.ServiceRangeOption;
 import dev.highlander.controlplane.node.fleet.Simulation;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
+import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.StorageType;
+import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.document.Value;
+import dev.highlander.resources.document.YamlDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,7 +177,8 @@ public final class UpCommand implements Callable<Integer> {
                 // Controllers in other processes watch the file; "systemctl reload" must not stop this one.
                 Hangup.reloads(() -> {});
             }
-            if (!group.usesConfiguredStore()) {
+            if (!group.usesConfiguredStore() && (System.getenv("HIGHLANDER_STORAGE_TYPE") != null
+                    || loaded.file().filter(UpCommand::namesStore).isPresent())) {
                 unusedStoreNotice(loaded.config().storageType(), controllers).ifPresent(output::line);
             }
             try {
@@ -211,6 +216,15 @@ public final class UpCommand implements Callable<Integer> {
                 + (configured.spansClusters()
                         ? "--storage-type " + configured
                         : "--controllers 0 and run \"highlander controller\""));
+    }
+
+    /** Whether the file chooses a lease store. The loaded configuration cannot tell, because Redis is its default. */
+    static boolean namesStore(Path file) {
+        Problems problems = new Problems();
+        return ConfigReader.text(file, problems).flatMap(text -> YamlDocument.read(file.toString(), text, problems))
+                .filter(value -> value instanceof Value.Mapping root
+                        && (root.members().containsKey("storageType") || root.members().containsKey("redis")))
+                .isPresent();
     }
 
     private void serve(Running running, CountDownLatch stop) throws IOException, InterruptedException {

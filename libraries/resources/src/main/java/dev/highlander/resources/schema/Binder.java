@@ -76,11 +76,22 @@ public final class Binder {
 
     /** The problem of a name that nobody knows, with the nearest one that somebody does. */
     public static Problem unknownName(Location at, String path, String name, List<String> known) {
-        Optional<String> hint = NearestName.hint(name, known);
+        Optional<String> hint = synonymHint(name, known).or(() -> NearestName.hint(name, known));
         String expected = hint.isPresent()
                 ? "unknown field"
                 : "unknown field; expected one of " + String.join(", ", known);
         return Problem.missing(at, path, expected).hinting(hint);
+    }
+
+    /** Names our field for one that other schedulers have. */
+    private static Optional<String> synonymHint(String name, List<String> known) {
+        List<String> fields = switch (name) {
+            case "timeout" -> List.of("activeDeadlineSeconds");
+            case "retries" -> List.of("backoffLimit", "maxRestarts");
+            case "workingDir", "volumes", "volumeMounts" -> List.of("template");
+            default -> List.of();
+        };
+        return fields.stream().filter(known::contains).findFirst().map(field -> "set it with `" + field + "`");
     }
 
     private Optional<Record> build(Shape shape, Value.Mapping mapping, String path) {
@@ -175,6 +186,8 @@ public final class Binder {
             case Shape.Kind.Template ignored -> PodTemplateReader.read(value, path, problems);
             case Shape.Kind.Many many -> list(field, many.element(), value, path);
             case Shape.Kind.Texts ignored -> texts(field, value, path);
+            case Shape.Kind.Text ignored when value instanceof Value.Mapping ->
+                refuse(value, path, Scalars.expected(field, kind) + "; if the text contains `: `, put it in quotes");
             default ->
                 value instanceof Value.Scalar scalar
                         ? Scalars.read(field, kind, scalar, path, problems)

@@ -207,6 +207,25 @@ class ConfigReaderTest {
     }
 
     @Test
+    void commonMistakesInAJobGetTheirRemedy() {
+        assertThat(String.join("\n", refused("""
+                workloads:
+                  cronJobs:
+                    - name: backup
+                      image: host
+                      schedule: "@daily"
+                      timeout: 60
+                      retries: 2
+                      workingDir: /srv
+                      script:
+                        commands:
+                          - echo status: ok
+                """))).contains("timeout: unknown field; set it with `activeDeadlineSeconds`",
+                "retries: unknown field; set it with `backoffLimit`",
+                "workingDir: unknown field; set it with `template`", "put it in quotes");
+    }
+
+    @Test
     void secretsAreNeverShown() throws InvalidConfigException {
         assertThat(read(EVERYTHING).config().toString() + read(EVERYTHING).config().redis()
                 + read(EVERYTHING).config().databaseUrl())

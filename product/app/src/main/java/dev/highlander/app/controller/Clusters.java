@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.net.ConnectException;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -158,6 +159,9 @@ public final class Clusters {
         Throwable cause = failure;
         while (cause.getCause() != null) {
             cause = cause.getCause();
+            if (cause instanceof ConnectException && cause.getMessage() == null) {
+                return "cannot connect (is the cluster, or `highlander up`, running?)";
+            }
         }
         return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
     }

@@ -22,14 +22,14 @@ record GateCheck(KubernetesClient client, String namespace) implements Check {
 
     @Override
     public List<Finding> run() {
-        return check(client.pods().inAnyNamespace(), "")
-                .or(() -> check(client.pods().inNamespace(namespace), " of namespace " + namespace))
+        return check(client.pods().inAnyNamespace())
+                .or(() -> check(client.pods().inNamespace(namespace)))
                 .orElseGet(
                         () -> List.of(Finding.skip("the account cannot list pods", "allow that and run this again")));
     }
 
     /** Empty if listing is forbidden. */
-    private static Optional<List<Finding>> check(Listable<PodList> pods, String scope) {
+    private static Optional<List<Finding>> check(Listable<PodList> pods) {
         Map<String, List<String>> namesByRemedy = new LinkedHashMap<>();
         try {
             for (Pod pod : LivePods.matching(pods, GateVersion::isBash)) {
@@ -44,9 +44,9 @@ record GateCheck(KubernetesClient client, String namespace) implements Check {
             }
             throw e;
         }
-        return Optional.of(Finding.orOk(namesByRemedy.entrySet().stream()
+        return Optional.of(namesByRemedy.entrySet().stream()
                 .map(entry -> Finding.warn("the gate of version 0.2.0, which can let a program run twice, is still in "
                         + String.join(", ", entry.getValue()), entry.getKey()))
-                .toList(), "no pod" + scope + " has the gate of version 0.2.0"));
+                .toList());
     }
 }

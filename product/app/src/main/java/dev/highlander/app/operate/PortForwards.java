@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.LocalPortForward;
 import io.fabric8.kubernetes.client.http.WebSocketHandshakeException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -172,6 +173,9 @@ final class PortForwards implements ConsoleClient.Connector {
             }
             if (cause instanceof WebSocketHandshakeException refused) {
                 return "the API server responded with HTTP " + refused.getResponse().code();
+            }
+            if (cause instanceof ConnectException && cause.getMessage() == null) {
+                return "cannot connect (is the cluster, or `highlander up`, running?)";
             }
             if (cause.getCause() == null) {
                 return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();

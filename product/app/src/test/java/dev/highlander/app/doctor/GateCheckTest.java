@@ -21,8 +21,7 @@ class GateCheckTest {
         create("current", Map.of(), "/.highlander/bin/highlander-gate", "Running", "native gate 1");
         create("old-command-new-image", Map.of(), BASH, "Running", "native gate 1");
         create("ended", Map.of(), BASH, "Succeeded", "");
-        assertThat(new GateCheck(cluster.client(), "default").run())
-                .containsExactly(Finding.ok("no pod has the gate of version 0.2.0"));
+        assertThat(new GateCheck(cluster.client(), "default").run()).isEmpty();
 
         create("injected", Map.of(), BASH, "Running", "");
         create("queue-pod", Map.of(Marks.APP, "queue", Marks.MANAGED_BY, Marks.MANAGER, Marks.KIND, "process"), BASH,
