@@ -40,12 +40,14 @@ final class NodeLossDemo {
             witness.ignoreSigterm(true);
             Duration fault = witness.now();
             Undo reconnect = testbed.cutOff(node, cluster.uidsOn(node));
+            // On a busy machine the freeze takes seconds, during which the agent still renews.
+            Duration frozen = witness.now();
             try {
                 witness.await("the standby to take over", () -> witness.startedAfter(PROGRAM, fault));
                 List<History.Instance> copies = witness.history(PROGRAM).between(fault, witness.now());
-                say.accept("the last heartbeat on " + node + " came " + after(fault, copies.getFirst().last()));
+                say.accept("the last heartbeat on " + node + " came " + after(frozen, copies.getFirst().last()));
                 say.accept("the first heartbeat on " + copies.getLast().node() + " came "
-                        + after(fault, copies.getLast().first()));
+                        + after(frozen, copies.getLast().first()));
             } finally {
                 reconnect.run();
             }
@@ -56,7 +58,7 @@ final class NodeLossDemo {
         return witness.overlap(PROGRAM);
     }
 
-    private static String after(Duration fault, Duration event) {
-        return String.format(Locale.ROOT, "%.1f s after the fault", event.minus(fault).toMillis() / 1000.0);
+    private static String after(Duration frozen, Duration event) {
+        return String.format(Locale.ROOT, "%.1f s after the freeze", event.minus(frozen).toMillis() / 1000.0);
     }
 }

@@ -99,6 +99,7 @@ final class ControlPlaneDemo {
     private void checkFenced(String component, Replicas.Term deposed) throws ElectionException, InterruptedException {
         KubernetesClient stale = run.connect(Map.of("Highlander-Lease", "kube-system/kube-" + component,
                 "Highlander-Epoch", Long.toString(deposed.epoch())));
+        run.say("the demo now sends a write in the name of " + deposed.leader() + ", as if it had been delayed");
         run.checkRejected("a write with the epoch of " + deposed.leader(),
                 () -> stale.resource(REPLICA_SET.formatted(0)).serverSideApply());
     }

@@ -119,6 +119,7 @@ final class ControllerDemo {
         run.say("the program runs again, in a pod with epoch "
                 + pod.require().getMetadata().getAnnotations().get(Marks.EPOCH));
 
+        run.say("the demo now sends a write with the old leader's epoch, as if it had been delayed");
         run.checkRejected("a write with the old leader's epoch", () -> pod.patch(PatchContext.of(PatchType.JSON_MERGE),
                 "{\"metadata\":{\"annotations\":{\"%s\":\"%d\"}}}".formatted(Marks.EPOCH, deposed.epoch())));
         controllers.checkEpochs();

@@ -53,8 +53,8 @@ enum Demo {
         for (ShardFaultReport.Row row : report.rows()) {
             row.violations().forEach(run::say);
             run.check(row.violations().isEmpty(),
-                    "%s: %d objects processed, %d stale writes rejected, %d lost or with two owners"
-                            .formatted(row.fault().id(), row.effects(), row.refused(), row.violations().size()));
+                    "%s: %d objects processed, %d lost or with two owners"
+                            .formatted(row.fault().id(), row.effects(), row.violations().size()));
         }
     }
 }

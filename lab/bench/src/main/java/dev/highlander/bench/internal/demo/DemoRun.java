@@ -30,6 +30,7 @@ final class DemoRun implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration SHUTDOWN = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(10);
 
     final Path folder;
     final TimeSource time;
@@ -38,6 +39,9 @@ final class DemoRun implements AutoCloseable {
     private final List<Child> running = new ArrayList<>();
     private final List<Runnable> cleanUp = new ArrayList<>();
     private boolean passed = true;
+    // Both guarded by this.
+    private TimeSource.Cancellable progress = () -> {};
+    private boolean closed;
 
     /** A run in an empty scratch folder. */
     DemoRun(Path folder, TimeSource time, Consumer<String> out) {
@@ -52,8 +56,13 @@ final class DemoRun implements AutoCloseable {
         return passed;
     }
 
-    void say(String line) {
+    /** Prints a line, and a sign of life if no other follows soon. */
+    synchronized void say(String line) {
         out.accept(String.format(Locale.ROOT, "%5.1f s  %s", time.since(began).toMillis() / 1000.0, line));
+        progress.cancel();
+        if (!closed) {
+            progress = time.after(MAX_SILENCE, () -> say("still waiting"));
+        }
     }
 
     void check(boolean holds, String finding) {
@@ -160,6 +169,10 @@ final class DemoRun implements AutoCloseable {
 
     @Override
     public void close() {
+        synchronized (this) {
+            closed = true;
+            progress.cancel();
+        }
         cleanUp.reversed().forEach(Runnable::run);
     }
 

@@ -30,6 +30,7 @@ final class Receiver implements AutoCloseable {
 
     private final ObjectMapper json = new ObjectMapper();
     private final HttpFenceGate gate = new HttpFenceGate(new LocalFence());
+    final LateRequest lateRequest = new LateRequest(gate);
     private final TimeSource time;
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -101,6 +102,7 @@ final class Receiver implements AutoCloseable {
             JsonNode metadata = json.readTree(exchange.getRequestBody()).path("metadata");
             HttpFenceGate.Verdict verdict = gate.admit(exchange.getRequestHeaders()::getFirst);
             if (verdict.admitted()) {
+                lateRequest.record(exchange.getRequestHeaders());
                 work(String.valueOf(exchange.getRequestHeaders().getFirst(HttpFence.HOLDER)),
                         metadata.path("name").asText(), metadata.path("resourceVersion").asLong());
             } else {

@@ -86,6 +86,9 @@ public final class ShardFaultSuite {
         Duration settled = party.awaitSettled(workers);
         tellOwners(party);
         List<String> violations = new ArrayList<>(awaitDone(receiver));
+        if (fault == ShardFault.PAUSE) {
+            violations.addAll(receiver.lateRequest.replay(party.workers().getFirst(), progress));
+        }
         Receiver.Tally tally = receiver.take();
         violations.addAll(tally.doubles());
         return new ShardFaultReport.Row(fault, settled, tally.effects(), tally.again(), tally.refused(),
@@ -164,6 +167,7 @@ public final class ShardFaultSuite {
         party.killManager();
         party.nextManager();
         party.awaitSettled(party.workers().size());
+        tellOwners(party);
         party.leave(joined);
         party.awaitGone(joined);
         return party.workers().size();

@@ -6,6 +6,8 @@ import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +27,19 @@ class DemoChecksTest {
         replicas.checkEpochs();
 
         assertThat(run.passed()).isEqualTo(passes);
+    }
+
+    @Test
+    void aSilentStepShowsProgressUntilTheDemoEnds() {
+        ManualTime time = new ManualTime();
+        List<String> lines = new ArrayList<>();
+        try (DemoRun slow = new DemoRun(Path.of("unused"), time, lines::add)) {
+            slow.say("starting");
+            time.advance(Duration.ofSeconds(10));
+        }
+        time.advance(Duration.ofMinutes(1));
+
+        assertThat(lines).containsExactly("  0.0 s  starting", " 10.0 s  still waiting");
     }
 
     @Test
