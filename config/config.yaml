@@ -13,7 +13,7 @@ storageType: lease
 # storageType: db      # put postgres://user:password@host/name in HIGHLANDER_DATABASE_URL
 
 cluster:
-  name: default      # shown in labels and metrics
+  name: default      # shown in labels and metrics; a change replaces the pods
 
 # examples/all-kinds.yaml also has cronJobs, services and persistentSets.
 workloads:

@@ -1,6 +1,6 @@
 # One workload of each kind in a configuration file: ./highlander up --config examples/all-kinds.yaml
 #
-# Change it while it runs: what you change is changed, a second later, and nothing else. A mistake is told, and what ran runs on.
+# Edits apply a second after you save, and affect only the changed workloads. An invalid file is reported and ignored.
 
 storageType: memory
 cluster:

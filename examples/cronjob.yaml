@@ -1,4 +1,4 @@
-# A job that runs by the clock, and never twice at once:
+# A cron job whose runs never overlap:
 #
 #   kubectl apply -f examples/cronjob.yaml
 #   kubectl get wlc -o wide    # its schedule, and when it last ran
@@ -12,7 +12,7 @@ metadata:
 spec:
   image: busybox:1.36
   schedule: "* * * * *"          # each minute
-  timeZone: Europe/Berlin        # the cluster's if left out
+  timeZone: Europe/Berlin        # the controller's if left out
   script:
     strict: true
     commands:

@@ -1,4 +1,4 @@
-# A cluster of 1,004 nodes that run nothing and say what would have happened:
+# A cluster of 1,004 simulated nodes, which run no containers:
 #   ./highlander up --simulated-nodes examples/simulation.yaml
 
 nodes:

@@ -1,14 +1,14 @@
-# Where the controller's configuration has a name for something (docs/controller/configuration.md), it has the same name here.
+# Settings of the controller's config file (docs/controller/configuration.md) have the same names here.
 
-# -- How many controllers; one leads, and all are witnesses (docs/guard/machines.md). Empty: 3. With storageType raft the number must be odd.
+# -- The number of controllers. One leads, and all are witnesses (docs/guard/machines.md). Empty: 3. Must be odd with storageType raft.
 replicaCount:
 
 image:
-  # -- Where the image is. It is made by `./highlander image --product`.
+  # -- The image's repository. `./highlander image --product` builds the image.
   repository: k8-highlander
   # -- Empty: the chart's appVersion.
   tag: ""
-  # -- sha256:…; wins over the tag.
+  # -- sha256:…; overrides the tag.
   digest: ""
   # -- The CPU architectures that the image has, such as [amd64, arm64]; controllers and guarded pods stay on such nodes. A released
   #    chart names those of its own image, so set it together with `repository`. Empty: controllers run on any node.
@@ -16,31 +16,31 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# -- Whether the chart may make the console's tokens and Raft's certificates itself. They are random, so set it to false where
-#    `helm template` must give the same output twice (Argo CD, Flux, rendered manifests); the chart then asks for Secrets of yours.
+# -- Whether the chart generates the console's tokens and Raft's certificates. They are random, so set it to false where
+#    `helm template` must be reproducible (Argo CD, Flux, rendered manifests), and supply your own Secrets.
 generateSecrets: true
 
 nameOverride: ""
 fullnameOverride: ""
 
-# -- Which group of controllers these are. Two groups never see each other's workloads.
+# -- The tenant. Its controllers elect one leader, and ignore the workloads of other tenants.
 tenant: default
-# -- Namespace of workloads that name none, of custom resources without a tenant's label, and of the group's fence. It must exist.
+# -- The default namespace of workloads. It also holds the tenant's fence and its unlabelled custom resources, and must exist.
 namespace: default
-# -- Whether custom resources without a tenant's label are served in every namespace, not only in `namespace`. Turn it on for one group of
-#    a cluster at most; it cannot be combined with several `tenants` or with `rbac.namespaces`.
+# -- Whether custom resources without a tenant label are served in every namespace, not only in `namespace`. Enable it for at most one
+#    tenant of a cluster. It cannot be combined with several `tenants` or with `rbac.namespaces`.
 allNamespaces: false
-# -- Several groups in one release, instead of `tenant` and `namespace`:
+# -- Several tenants in one release, instead of `tenant` and `namespace`:
 #    - {name: team-a, namespace: team-a, workloads: {…}}
-#    The namespace is called as the tenant unless it is named. existingConfigMap may stand there, too.
+#    The namespace defaults to the tenant's name. An entry may also set existingConfigMap.
 tenants: []
 
 cluster:
-  # -- The name of this cluster, if several share a store: then one of them is active.
+  # -- This cluster's name. Of several clusters that share a lease store, one is active. A change replaces the workloads' pods.
   name: default
 
 guard:
-  # -- Whether every workload that can be guarded is, unless it has `guard: {enabled: false}` (docs/guard/guard.md). Recommended. A change
+  # -- Whether workloads are guarded by default; `guard: {enabled: false}` opts out (docs/guard/guard.md). Recommended. A change
   #    replaces the pods of those workloads.
   default: false
   # -- Whether an exclusive disk leaves a lost node as soon as the lease has expired, instead of after six minutes (docs/guard/volumes.md). false also
@@ -50,20 +50,20 @@ guard:
   fencingDrivers: []
   # -- The CPU architectures to which guarded pods are confined. Empty: image.architectures, or else those that the image was built for.
   architectures: []
-  # -- The only registries that are asked for the entry point of a guarded workload without a command, such as docker.io.
+  # -- The registries from which the controllers may read the entry point of a guarded container without a command, such as docker.io.
   registries: []
   # -- A Secret of type kubernetes.io/dockerconfigjson with their credentials.
   registrySecret: ""
   # -- A Secret whose ca.crt is their CA.
   registryCASecret: ""
-  # -- What is asked in a registry's place, each as docker.io=mirror.example.com/hub.
+  # -- Registry mirrors, each as docker.io=mirror.example.com/hub.
   registryMirrors: []
-  # -- The registries and mirrors that may be asked without TLS.
+  # -- The registries and mirrors that may be reached without TLS.
   plainHttpRegistries: []
   # -- The admission policies that confine each agent to its own workload's pods, and its tokens to those pods. They belong to the whole
   #    cluster, as those of `fencing`.
   admissionPolicy: true
-  # -- A priority level of the API server for renewals of Leases. It belongs to the whole cluster too.
+  # -- Whether to install a cluster-wide FlowSchema that gives Lease renewals their own priority level.
   flowSchema: true
   label:
     # -- Whether the pod label highlander.plexobject.io/guard: "true" guards a workload (docs/guard/label.md). Pods without it never reach the
@@ -71,20 +71,20 @@ guard:
     enabled: true
     # -- The controllers' port that the API server must reach. The firewall of a private GKE cluster allows 10250.
     port: 9443
-    # -- Have cert-manager make the webhooks' certificate, instead of each controller its own.
+    # -- Whether cert-manager issues the webhooks' certificate. Otherwise each controller generates its own.
     certManager: false
 
-# -- Where ownership is kept: redis, db, raft or lease. Empty: redis if redis.addr or redis.uri is set, db if a database is, else lease,
-#    which needs nothing but the cluster.
+# -- The lease store: redis, db, raft or lease. Empty: redis if redis.addr or redis.uri is set, db if a database is set, and otherwise
+#    lease, which needs no external server.
 storageType: ""
 
 redis:
   # -- host:port
   addr: ""
-  # -- rediss://…, redis-sentinel://… and the like; wins over addr. Kept in a Secret.
+  # -- A URI such as rediss://… or redis-sentinel://…; overrides addr. The chart stores it in a Secret.
   uri: ""
   username: ""
-  # -- Kept in a Secret. Better: existingSecret.
+  # -- The chart stores it in a Secret. Prefer existingSecret.
   password: ""
   db: 0
   # -- A Secret that has the password, in the release's namespace.
@@ -92,18 +92,18 @@ redis:
   existingSecretKey: redis-password
   # -- For a redis-sentinel:// uri whose sentinels ask for credentials.
   sentinelUsername: ""
-  # -- Kept in a Secret. Better: existingSecretSentinelKey.
+  # -- The chart stores it in a Secret. Prefer existingSecretSentinelKey.
   sentinelPassword: ""
   # -- The key of existingSecret that has the sentinels' password; may be the same as existingSecretKey.
   existingSecretSentinelKey: ""
   # -- For a rediss:// uri: a Secret whose ca.crt is trusted instead of the public CAs.
   tlsSecret: ""
-  # -- Whether tls.crt and tls.key of that Secret are shown as a client certificate.
+  # -- Whether tls.crt and tls.key of that Secret are used as a client certificate.
   tlsClientCertificate: false
-  # -- How many replicas must have a write before it counts.
+  # -- How many replicas must acknowledge each write (WAIT).
   replicas: 0
 
-# -- postgres://user:password@host:5432/name?sslmode=require. Kept in a Secret. Better: database.existingSecret.
+# -- postgres://user:password@host:5432/name?sslmode=require. The chart stores it in a Secret. Prefer database.existingSecret.
 databaseURL: ""
 database:
   # -- A Secret that has the whole URL, in the release's namespace.
@@ -113,22 +113,22 @@ database:
 raft:
   port: 7070
   persistence:
-    # -- Raft's log on a volume of each pod, instead of memory: all pods may end at once and forget nothing.
+    # -- Whether each pod keeps its Raft log on a persistent volume instead of in memory, so that it survives the loss of all pods.
     enabled: false
     size: 1Gi
     storageClassName: ""
   tls:
-    # -- A Secret with ca.crt, tls.crt and tls.key. Empty: the chart makes one, once, and keeps it.
+    # -- A Secret with ca.crt, tls.crt and tls.key. Empty: the chart generates one, and keeps it across upgrades.
     existingSecret: ""
-    # -- Have cert-manager make and renew the certificates instead.
+    # -- Whether cert-manager issues and renews the certificates instead.
     certManager: false
-    # -- The cluster's domain, which stands in the certificates' names.
+    # -- The cluster's DNS domain, for the names in the certificates.
     clusterDomain: cluster.local
 
 leader:
-  # -- How long a lost owner may keep others waiting: seconds or a duration. Empty: 15, and 5 with raft.
+  # -- The TTL of the leader's lease, which a failover waits for: seconds or a duration. Empty: 15, or 5 with raft.
   lockTTL: ""
-  # -- How often the owner renews. Empty: 5, and at most a third of lockTTL.
+  # -- How often the leader renews its lease. Empty: 5, and at most a third of lockTTL.
   renewInterval: ""
 
 log:
@@ -136,7 +136,7 @@ log:
   format: json
 
 notifications:
-  # -- Who is told of failures (docs/controller/notifications.md), such as {name: ops, format: slack}.
+  # -- The receivers of notifications (docs/controller/notifications.md), such as {name: ops, format: slack}.
   receivers: []
   # -- A Secret with each receiver's URL under the receiver's name.
   existingSecret: ""
@@ -145,25 +145,25 @@ notifications:
   # -- How long a workload may be unhealthy before that is reported. Empty: 5m.
   unhealthyAfter: ""
 
-# -- What is to run once: processes, cronJobs, services, persistentSets (docs/controller/workloads.md). A change is followed without a restart.
+# -- The workloads: processes, cronJobs, services, persistentSets (docs/controller/workloads.md). Changes apply without a restart.
 workloads: {}
-# -- A ConfigMap with a whole config.yaml, in the release's namespace, instead of the one that is made of these values. What stands there
-#    counts; of these values still do tenant and namespace (for the controllers' permissions: they must be the same) and secrets.
+# -- A ConfigMap with a complete config.yaml, in the release's namespace. It replaces the file generated from these values. The values
+#    for secrets still apply, and `tenant` and `namespace` must match the file, because the controllers' RBAC rules use them.
 existingConfigMap: ""
 
 console:
   port: 8080
-  # -- An IP address. With 127.0.0.1 nobody reaches it but through `kubectl port-forward`, who then needs no token; nor does Prometheus.
+  # -- The listen address. With 127.0.0.1 the console needs no token, but only `kubectl port-forward` reaches it, and Prometheus does not.
   bind: 0.0.0.0
-  # -- A Secret with files of tokens, `read` for who may look and `operate` for who may change something. Empty: the chart makes one of
-  #    each, once, and keeps them.
+  # -- A Secret with the token files `read` (read-only access) and `operate` (full access). Empty: the chart generates both tokens, and
+  #    keeps them across upgrades.
   existingSecret: ""
-  # -- Whether the metrics are for everybody who reaches the console.
+  # -- Whether /metrics is served without authentication.
   openMetrics: false
   tls:
-    # -- A Secret with tls.crt and tls.key. Empty: plain HTTP, in which tokens can be read on the way.
+    # -- A Secret with tls.crt and tls.key. Empty: plain HTTP, which sends tokens unencrypted.
     existingSecret: ""
-    # -- Whether that Secret has ca.crt, too, whose certificates let somebody in without a token.
+    # -- Whether clients may authenticate by a certificate that the ca.crt of that Secret has signed (mTLS).
     clientCA: false
   service:
     type: ClusterIP
@@ -175,26 +175,25 @@ serviceAccount:
   annotations: {}
 rbac:
   create: true
-  # -- Namespaces in which the controllers may write; reading is always allowed everywhere. Empty: everywhere.
-  #    The namespaces of the tenants belong to them by themselves.
+  # -- The namespaces in which the controllers may write, besides those of the tenants. Empty: all. They may always read in all.
   namespaces: []
   # -- Whether they may get ConfigMaps where they may write, which `restartOnChange` needs.
   readConfigMaps: false
   # -- Whether they may delete Secrets and request tokens where they may write, by which guards outlast a change of the signing key (docs/security.md).
   guardTokens: true
 crds:
-  # -- Whether the controllers may bring the definitions of their custom resources up to date. Helm installs those in the chart's crds
-  #    folder, but never changes them; without this an upgrade asks for `kubectl apply --server-side -f` of that folder.
+  # -- Whether the controllers may update their CRDs. Helm installs the chart's crds folder but never upgrades it, so with false each
+  #    upgrade needs `kubectl apply --server-side -f` of that folder.
   keepCurrent: true
 fencing:
-  # -- The admission policies by which the API server refuses what an old owner still sends (docs/libraries/fencing.md). They belong to the whole
-  #    cluster: the first release has them, and later ones leave them to it. Needs Kubernetes 1.30; left out on older ones.
+  # -- Whether to install the admission policies that reject a deposed leader's writes (docs/libraries/fencing.md). They are cluster-wide:
+  #    the first release owns them, and later releases skip them. Needs Kubernetes 1.30; left out on older versions.
   enabled: true
 
 podDisruptionBudget:
   enabled: true
 networkPolicy:
-  # -- Who may connect to the controllers: anybody to the console and the witnesses' port, only controllers of the same group to Raft's port.
+  # -- Whether to create a NetworkPolicy. It opens the console and witness ports to all, and the Raft port only to the tenant's controllers.
   enabled: true
   # -- Who may reach the console, as in a NetworkPolicy's ingress.from; empty: anybody.
   consoleFrom: []
@@ -221,20 +220,19 @@ monitoring:
       grafana_dashboard: "1"
 
 resources:
-  # No limit on the processor: who is stopped for a tenth of a second in ten is taken for dead in three.
+  # No CPU limit: throttling delays lease renewals and Raft heartbeats, which can cause a failover.
   requests:
     cpu: 100m
     memory: 320Mi
   limits:
     memory: 512Mi
-# -- Whether the cluster chooses the pods' user and groups, instead of 65532. On OpenShift that is so by itself, unless the chart is rendered
-#    without a cluster.
+# -- Whether the cluster assigns the pods' user and groups, instead of 65532. OpenShift is detected, except by `helm template`.
 arbitraryUser: false
 podAnnotations: {}
 podLabels: {}
 nodeSelector: {}
 tolerations: []
-# -- Empty: on different nodes and in different zones where there are enough.
+# -- Empty: the controllers prefer different nodes and zones.
 affinity: {}
 priorityClassName: ""
 # -- Whether controllers that serve the label get a PriorityClass of their own if priorityClassName is empty. It preempts no pod.

@@ -1,5 +1,5 @@
-# For the Prometheus Operator as the chart wraps it, and for a plain Prometheus as it is (rule_files).
-# `tenant` is the label that the ServiceMonitor adds; where targets are found otherwise it is missing, and all controllers count as one group.
+# The chart wraps these rules in a PrometheusRule. A plain Prometheus can load this file by rule_files.
+# The ServiceMonitor adds the label `tenant`. Without it, all controllers count as one tenant.
 groups:
   - name: highlander
     rules:
@@ -9,9 +9,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Nobody looks after the singletons of tenant {{ $labels.tenant }}
+          summary: No controller leads tenant {{ $labels.tenant }}
           description: >-
-            For a minute no controller has led. What runs goes on running, but nothing is started, replaced or moved.
+            For a minute no controller has led. Running pods continue, but nothing is started, replaced or moved.
             See "nobody leads" in docs/operations.md.
       - alert: HighlanderTwoLeaders
         expr: sum by (job, tenant) (k8_highlander_is_leader) > 1
@@ -29,7 +29,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No controller can be asked for its metrics
+          summary: No controller can be scraped
           description: None runs, or Prometheus does not find or reach them, or its token is refused.
       - alert: HighlanderNoStandby
         expr: count by (job, tenant) (k8_highlander_is_leader) < 2
@@ -44,26 +44,26 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Leadership of tenant {{ $labels.tenant }} changes again and again
+          summary: Leadership of tenant {{ $labels.tenant }} is flapping
           description: >-
             {{ $value | printf "%.0f" }} times within a quarter of an hour. The store answers too slowly, or the controllers get too little
-            processor time, for the lease's length. See "leadership moves again and again" in docs/operations.md.
+            CPU, for the lease's TTL. See "leadership moves again and again" in docs/operations.md.
       - alert: HighlanderStoreFails
         expr: sum by (job, tenant, error_type) (rate(k8_highlander_db_errors_total[5m])) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: The store in which leadership is kept fails ({{ $labels.error_type }})
+          summary: Requests to the lease store fail ({{ $labels.error_type }})
           description: If it does so for longer than the lease lasts, the leader stops.
       - alert: HighlanderEpochsLost
         expr: increase(k8_highlander_failover_errors_total[10m]) > 0
         labels:
           severity: critical
         annotations:
-          summary: The store has forgotten who led
+          summary: The lease store has lost its epochs
           description: >-
-            The cluster has seen a newer owner than the store knows, so nobody leads for one lease. Check the store's persistence.
+            The fence has a higher epoch than the store, so nobody leads for one lease. Check the store's persistence.
             See "the store has lost its data" in docs/operations.md.
       - alert: HighlanderClusterUnreachable
         expr: k8_highlander_cluster_health == 0
@@ -71,16 +71,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Controller {{ $labels.instance }} does not see cluster {{ $labels.cluster }}
+          summary: Controller {{ $labels.instance }} cannot reach cluster {{ $labels.cluster }}
           description: Its API server does not answer, or refuses what the controller wants to list; the controller's log says which.
       - alert: HighlanderWorkloadUnhealthy
-        # Each controller sees the workloads; the leader's word counts.
+        # Every controller reports the workloads; only the leader's series is used.
         expr: k8_highlander_workload_healthy == 0 and on (job, instance) k8_highlander_is_leader == 1
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} does not run as wanted"
+          summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} is unhealthy"
           # The reason is no label of the alert: it changes while a pod crashes, which would restart the ten minutes.
           description: >-
             {{ with printf "k8_highlander_workload_unhealthy{instance=%q,type=%q,namespace=%q,name=%q}" $labels.instance $labels.type $labels.namespace $labels.name | query -}}
@@ -93,7 +93,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.type }} {{ $labels.name }} fails again and again"
+          summary: "{{ $labels.type }} {{ $labels.name }} keeps failing"
           description: "`highlander logs {{ $labels.name }} --previous` shows its exit code and last lines."
       - alert: HighlanderCronJobOverdue
         # A run is allowed twice the duration of the last success, and two hours for retries.
@@ -126,7 +126,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.type }} {{ $labels.name }} is not tried any more ({{ $labels.error_type }})"
+          summary: "{{ $labels.type }} {{ $labels.name }} is no longer restarted ({{ $labels.error_type }})"
           description: It has failed too often, or cannot be run as it is written. Change it, or delete its pod to have it tried again.
       - alert: HighlanderGuardVacant
         # Without the instance, so that a change of leader does not restart the two minutes.
@@ -240,8 +240,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The changed configuration is not followed
-          description: It has a mistake, which /status and the log name; the one before it counts until it is mended.
+          summary: The changed configuration was rejected
+          description: /status and the log name the error. The previous configuration stays in force until it is fixed.
       - alert: HighlanderConfigurationsDiffer
         expr: k8_highlander_config_mismatch == 1
         for: 5m
@@ -271,5 +271,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Controller {{ $labels.member }} is not heard by its Raft group
-          description: The group can bear fewer losses while it is away.
+          summary: Controller {{ $labels.member }} does not respond to its Raft leader
+          description: The group tolerates one failure less while it is down.

@@ -20,7 +20,7 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
-{{/* The pods of one group of controllers. Never the label managed-by=k8-highlander, by which they find their workloads. */}}
+{{/* The selector labels of one tenant's controllers. They must not include managed-by=k8-highlander, which marks workloads. */}}
 {{- define "k8-highlander.selector" -}}
 app: k8-highlander
 app.kubernetes.io/instance: {{ .root.Release.Name }}
@@ -42,7 +42,7 @@ workloads and existingConfigMap.
 {{- toYaml $groups }}
 {{- end }}
 
-{{/* A tenant is a label's value; what no object could be called by becomes x and hexadecimal digits, as the controllers do it. */}}
+{{/* A tenant can be any label value. One that is not a valid object name is encoded as x and hex digits, as in the controller. */}}
 {{- define "k8-highlander.namePart" -}}
 {{- if regexMatch "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$" . }}{{ . }}{{ else }}{{ printf "x%x" . }}{{ end }}
 {{- end }}
@@ -100,7 +100,7 @@ renders with the old chart's defaults, so the value is missing.
 {{- end }}
 {{- end }}
 
-{{/* The Secret with what of the store's address is secret; empty if nothing is. */}}
+{{/* The Secret with the lease store's credentials; empty if there are none. */}}
 {{- define "k8-highlander.storeSecret" -}}
 {{- $type := include "k8-highlander.storageType" . }}
 {{- $redis := and (eq $type "redis") (or .Values.redis.uri .Values.redis.sentinelPassword (and .Values.redis.password (not .Values.redis.existingSecret))) }}
@@ -108,7 +108,7 @@ renders with the old chart's defaults, so the value is missing.
 {{- if or $redis $database }}{{ include "k8-highlander.fullname" . }}-store{{ end }}
 {{- end }}
 
-{{/* Whether the console is to be reached from beyond its pod; then it wants tokens. Empty if not. */}}
+{{/* Not empty if the console is reachable from outside its pod, and so needs tokens. */}}
 {{- define "k8-highlander.consoleReachable" -}}
 {{- if not (or (hasPrefix "127." .Values.console.bind) (eq .Values.console.bind "::1")) }}yes{{ end }}
 {{- end }}
@@ -122,7 +122,7 @@ renders with the old chart's defaults, so the value is missing.
 {{- default (printf "%s-raft-tls" (include "k8-highlander.fullname" .)) .Values.raft.tls.existingSecret }}
 {{- end }}
 
-{{/* Under which names the pods of all groups know each other. */}}
+{{/* The DNS names of the Raft members of all tenants. */}}
 {{- define "k8-highlander.raftNames" -}}
 {{- $names := list }}
 {{- range include "k8-highlander.groups" . | fromYamlArray }}
@@ -132,7 +132,7 @@ renders with the old chart's defaults, so the value is missing.
 {{- toYaml $names }}
 {{- end }}
 
-{{/* config.yaml but for the workloads: what counts from the next start. */}}
+{{/* config.yaml without the workloads: the settings that need a restart. */}}
 {{- define "k8-highlander.settings" -}}
 {{- $values := .root.Values }}
 {{- $type := include "k8-highlander.storageType" .root -}}
@@ -205,7 +205,7 @@ guard:
 {{- end }}
 {{- end }}
 
-{{/* Values that contradict each other, said before anything is made. The schema has seen to each by itself. */}}
+{{/* Rejects conflicting values before anything is rendered. The schema validates single values. */}}
 {{- define "k8-highlander.check" -}}
 {{- $type := include "k8-highlander.storageType" . }}
 {{- $own := false }}
@@ -217,13 +217,13 @@ guard:
 {{- fail "redis.tlsClientCertificate needs redis.tlsSecret, a Secret with ca.crt, tls.crt and tls.key" }}
 {{- end }}
 {{- if and $own (eq $type "redis") (not .Values.redis.addr) (not .Values.redis.uri) }}
-{{- fail "storageType is redis, but nothing says where it is: --set redis.addr=HOST:PORT (or redis.uri)" }}
+{{- fail "storageType is redis, but its address is not set: --set redis.addr=HOST:PORT (or redis.uri)" }}
 {{- end }}
 {{- if and $own (eq $type "db") (not .Values.databaseURL) (not .Values.database.existingSecret) }}
-{{- fail "storageType is db, but nothing says where it is: --set databaseURL=postgres://USER:PASSWORD@HOST:5432/NAME, or database.existingSecret" }}
+{{- fail "storageType is db, but its address is not set: --set databaseURL=postgres://USER:PASSWORD@HOST:5432/NAME, or database.existingSecret" }}
 {{- end }}
 {{- if and (eq $type "raft") (eq (mod (include "k8-highlander.replicas" . | int) 2) 0) }}
-{{- fail (printf "replicaCount is %s, but controllers that agree by Raft are an odd number: of four, two may not be lost either" (include "k8-highlander.replicas" .)) }}
+{{- fail (printf "replicaCount is %s, but Raft needs an odd number: four members tolerate no more failures than three" (include "k8-highlander.replicas" .)) }}
 {{- end }}
 {{- if and .Values.allNamespaces (gt (len .Values.tenants) 1) }}
 {{- fail "allNamespaces is true with several tenants, which would all claim the same custom resources: turn it off, and label each resource with its tenant" }}
@@ -236,7 +236,7 @@ guard:
 {{- end }}
 {{- $seen := dict }}
 {{- range .Values.tenants }}
-{{- if hasKey $seen .name }}{{ fail (printf "tenants: %s stands there twice" .name) }}{{ end }}
+{{- if hasKey $seen .name }}{{ fail (printf "tenants: %s is listed twice" .name) }}{{ end }}
 {{- $_ := set $seen .name true }}
 {{- end }}
 {{- end }}

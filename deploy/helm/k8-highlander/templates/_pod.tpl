@@ -13,7 +13,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
   annotations:
-    # Workloads are followed while running; for other settings the pods are replaced.
+    # Workloads are reloaded at run time; a change of other settings replaces the pods.
     checksum/settings: {{ printf "%s%s%s%s%v" (include "k8-highlander.settings" .) $values.redis.password $values.redis.uri $values.databaseURL (default "" $values.redis.sentinelPassword) | sha256sum }}
     # Otherwise that emptyDir would keep cluster-autoscaler from removing the node.
     cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
@@ -26,7 +26,7 @@ spec:
   imagePullSecrets:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  # Of other Services' variables none is read.
+  # The controller reads no Service variables.
   enableServiceLinks: false
   # On SIGTERM leadership is handed over first.
   terminationGracePeriodSeconds: {{ $values.terminationGracePeriodSeconds }}
@@ -76,7 +76,7 @@ spec:
       imagePullPolicy: {{ $values.image.pullPolicy }}
       args: ["controller"]
       env:
-        # Each its own; with Raft the others know it by this name.
+        # The controller's unique id, which is also its Raft member id.
         - name: HIGHLANDER_ID
           valueFrom:
             fieldRef:
@@ -98,7 +98,7 @@ spec:
           value: {{ . | quote }}
         {{- end }}
         {{- if $reachable }}
-        # The console: beyond the pod for probes and for who has a token.
+        # The console's listen address, for probes and authenticated clients.
         - name: HIGHLANDER_CONSOLE_BIND
           value: {{ $values.console.bind | quote }}
         - name: HIGHLANDER_CONSOLE_READ_TOKEN_FILE
@@ -158,7 +158,7 @@ spec:
         periodSeconds: 10
         timeoutSeconds: 5
         failureThreshold: 6
-      # The cluster is seen, the store answers, a leader is known. Whoever waits is as ready as whoever leads.
+      # Ready once the API server and the lease store respond and a leader is known. Standbys are ready too.
       readinessProbe:
         {{- include "k8-highlander.probe" (dict "root" $root "path" "/readyz") | nindent 8 }}
         periodSeconds: 5
@@ -212,7 +212,7 @@ spec:
           mountPath: /etc/highlander/webhook
           readOnly: true
         {{- end }}
-        # Libraries unpack what is native.
+        # Native libraries are extracted here.
         - name: tmp
           mountPath: /tmp
         {{- if eq $type "raft" }}
@@ -223,7 +223,7 @@ spec:
         - name: raft-log
           mountPath: /var/lib/highlander
         {{- else }}
-        # Raft's log. Of 64 MiB, which is the container runtime's own, others in the pod would have a part.
+        # The Raft log. The runtime's default /dev/shm has only 64 MiB, shared by the pod's containers.
         - name: raft-log
           mountPath: /dev/shm
         {{- end }}
@@ -308,7 +308,7 @@ spec:
 {{- toYaml $affinity }}
 {{- end }}
 
-{{/* What of the store's address is secret. */}}
+{{/* The lease store's credentials. */}}
 {{- define "k8-highlander.storeEnv" -}}
 {{- $own := include "k8-highlander.storeSecret" . }}
 {{- $type := include "k8-highlander.storageType" . -}}
@@ -351,7 +351,7 @@ httpGet:
   scheme: HTTPS
   {{- end }}
 {{- else -}}
-# The console listens on the pod's loopback, where a kubelet does not get: so it is asked from inside.
+# The kubelet cannot reach a console on the pod's loopback, so the probe runs inside the container.
 exec:
   command:
     - bash

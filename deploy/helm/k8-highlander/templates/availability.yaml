@@ -2,7 +2,7 @@
 {{- $of := dict "root" $ "group" $group }}
 {{- if and $.Values.podDisruptionBudget.enabled (not (include "k8-highlander.foreign" (dict "root" $ "apiVersion" "policy/v1" "kind" "PodDisruptionBudget" "name" $group.name))) }}
 ---
-# Who empties nodes takes one pod at a time.
+# A drain evicts one controller at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -14,7 +14,7 @@ metadata:
 spec:
   selfSigned: {}
 ---
-# An authority of its own, which signs nothing but these nodes: who has a certificate of it has a vote.
+# A dedicated CA for the Raft members, because any certificate that it signs allows voting.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -73,7 +73,7 @@ spec:
 {{- else if not (include "k8-highlander.onByDefault" .Values.generateSecrets) }}
 {{- fail "generateSecrets is false, but Raft needs certificates: set raft.tls.existingSecret to a Secret with ca.crt, tls.crt and tls.key, or raft.tls.certManager to true" }}
 {{- else }}
-{{- /* Made once: an upgrade finds it. Ten years, as nobody renews it. */}}
+{{- /* Generated at the install, and looked up by upgrades. Valid for ten years, because nothing renews it. */}}
 {{- $there := lookup "v1" "Secret" .Release.Namespace $secret }}
 {{- $data := dict }}
 {{- if $there }}

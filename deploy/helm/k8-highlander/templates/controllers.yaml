@@ -18,9 +18,9 @@ spec:
       {{- include "k8-highlander.selector" $of | nindent 6 }}
   {{- if $raft }}
   serviceName: {{ $group.name }}-raft
-  # All at once: none of them could become ready alone.
+  # Pods start in parallel, because none becomes ready without a quorum.
   podManagementPolicy: Parallel
-  # Before the next one is replaced, this one has had time to catch up.
+  # Gives a replaced member time to catch up before the next is replaced.
   minReadySeconds: 10
   {{- if $.Values.raft.persistence.enabled }}
   volumeClaimTemplates:
@@ -40,7 +40,7 @@ spec:
   {{- else }}
   strategy:
     type: RollingUpdate
-    # The next one stands by before one goes.
+    # A new controller is ready before an old one stops.
     rollingUpdate:
       maxSurge: 1
       maxUnavailable: 0

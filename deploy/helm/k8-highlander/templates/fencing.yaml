@@ -1,5 +1,5 @@
 {{- if and .Values.fencing.enabled (.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy") }}
-{{- /* The policies are the cluster's, under fixed names: the first release has them, later ones leave them to it. */}}
+{{- /* The policies are cluster-wide and have fixed names: the first release owns them, and later releases skip them. */}}
 {{- $there := lookup "admissionregistration.k8s.io/v1" "ValidatingAdmissionPolicy" "" "epoch.highlander.plexobject.io" }}
 {{- $owner := printf "%s/%s" (dig "metadata" "annotations" "meta.helm.sh/release-namespace" "" $there) (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $there) }}
 {{- $fence := regexSplit "\r?\n---\r?\n" (include "k8-highlander.file" (list . "fencing/fence-policy.yaml")) 2 }}
@@ -8,7 +8,7 @@
 ---
 {{ index $fence 0 }}
 {{- end }}
-{{- /* The fences are where the groups are. */}}
+{{- /* Each tenant's fence is in its namespace. */}}
 {{- $bound := dict }}
 {{- range $group := include "k8-highlander.groups" . | fromYamlArray }}
 {{- if not (hasKey $bound $group.namespace) }}

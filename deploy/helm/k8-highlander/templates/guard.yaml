@@ -1,4 +1,4 @@
-{{- /* These objects are the cluster's, under fixed names: the first release has them, later ones leave them to it. */}}
+{{- /* These objects are cluster-wide and have fixed names: the first release owns them, and later releases skip them. */}}
 {{- $release := printf "%s/%s" .Release.Namespace .Release.Name }}
 {{- range $part := list
   (dict "value" (.Values.guard).admissionPolicy "file" "guard/agent-policy.yaml" "needs" "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy")

@@ -30,10 +30,10 @@ spec:
       {{- if $.Values.console.tls.existingSecret }}
       scheme: https
       tlsConfig:
-        # Pods are asked by their addresses, which stand in no certificate.
+        # Prometheus scrapes pod IPs, which the certificate does not name.
         insecureSkipVerify: true
       {{- end }}
-      # A workload's `namespace` is its own, as dashboards of the Go controller expect it.
+      # Keeps a workload's own `namespace` label, which the Go controller's dashboards expect.
       honorLabels: true
       relabelings:
         - sourceLabels: [__meta_kubernetes_service_label_highlander_plexobject_io_controls]

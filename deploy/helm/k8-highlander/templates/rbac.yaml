@@ -18,7 +18,7 @@ metadata:
 {{- end }}
 {{- if .Values.rbac.create }}
 ---
-# What the controllers look at, in every namespace: a workload may have moved from any.
+# Read access in all namespaces, because a workload may have left objects in any of them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -69,7 +69,7 @@ rules:
     resources: ["persistentvolumeclaims"]
     verbs: ["get"]
   {{- end }}
-  # The definitions of their custom resources, which they bring with them.
+  # To install and update Highlander's CRDs.
   - apiGroups: ["apiextensions.k8s.io"]
     resources: ["customresourcedefinitions"]
     resourceNames:
@@ -82,13 +82,13 @@ rules:
       - shardinstances.shard.io
     verbs: ["get", "list", "watch"{{ if .Values.crds.keepCurrent }}, "update"{{ end }}]
   {{- if .Values.crds.keepCurrent }}
-  # A name can't be demanded of a creation.
+  # RBAC cannot restrict `create` by resourceNames.
   - apiGroups: ["apiextensions.k8s.io"]
     resources: ["customresourcedefinitions"]
     verbs: ["create"]
   {{- end }}
 ---
-# What they write. Not pods/status: that is the nodes'.
+# Write access. It excludes pods/status, which belongs to the kubelet.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -187,7 +187,7 @@ rules:
   - apiGroups: ["highlander.plexobject.io"]
     resources: ["workloadrecords"]
     verbs: ["get", "create", "update", "delete"]
-  # Their epoch and a finalizer, and how the workload stands.
+  # To write the epoch annotation, the finalizer and the status.
   - apiGroups: ["highlander.plexobject.io"]
     resources:
       - workloadprocesses
@@ -322,7 +322,7 @@ subjects:
 {{- end }}
 {{- range $group := include "k8-highlander.groups" . | fromYamlArray }}
 ---
-# The group's fence, which is the cluster's memory of its epochs; what operators have told (`highlander suspend`)
+# The tenant's fence, which stores its highest epoch; the ConfigMap of operator commands (`highlander suspend`)
 {{- if eq (include "k8-highlander.storageType" $) "lease" }}; its Lease{{ end }}.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -340,7 +340,7 @@ rules:
     resources: ["configmaps"]
     resourceNames: ["highlander-interventions-{{ include "k8-highlander.namePart" $group.tenant }}"]
     verbs: ["get", "list", "watch", "update"]
-  # A name can't be demanded of a creation.
+  # RBAC cannot restrict `create` by resourceNames.
   - apiGroups: [""]
     resources: ["configmaps"]
     verbs: ["create"]

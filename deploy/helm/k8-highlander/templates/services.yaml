@@ -28,7 +28,7 @@ spec:
 {{- end }}
 {{- if eq (include "k8-highlander.storageType" $) "raft" }}
 ---
-# Gives each pod its name, and tells them of each other.
+# The headless Service for the Raft members' DNS names and discovery.
 apiVersion: v1
 kind: Service
 metadata:
@@ -38,7 +38,7 @@ metadata:
     {{- include "k8-highlander.labels" $ | nindent 4 }}
 spec:
   clusterIP: None
-  # A pod is ready once it knows a leader, and can't know one before it has found the others.
+  # Members must discover each other before they can elect a leader and become ready.
   publishNotReadyAddresses: true
   selector:
     {{- include "k8-highlander.selector" $of | nindent 4 }}

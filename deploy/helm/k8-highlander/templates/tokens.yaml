@@ -2,7 +2,7 @@
 {{- if not (include "k8-highlander.onByDefault" .Values.generateSecrets) }}
 {{- fail "generateSecrets is false, but the console needs tokens: set console.existingSecret to a Secret with the keys read and operate, or console.bind to 127.0.0.1" }}
 {{- end }}
-{{- /* Made once: an upgrade finds them. */}}
+{{- /* Generated at the install, and looked up by upgrades. */}}
 {{- $secret := include "k8-highlander.consoleSecret" . }}
 {{- $there := lookup "v1" "Secret" .Release.Namespace $secret }}
 {{- $tokens := dict "read" (randAlphaNum 40 | b64enc) "operate" (randAlphaNum 40 | b64enc) }}

@@ -17,19 +17,19 @@ tests:
       - {eval_time: 5m, alertname: HighlanderNoLeader, exp_alerts: []}
       - eval_time: 12m30s
         alertname: HighlanderNoLeader
-        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: default}, exp_annotations: {summary: "Nobody looks after the singletons of tenant default", description: 'For a minute no controller has led. What runs goes on running, but nothing is started, replaced or moved. See "nobody leads" in docs/operations.md.'}}]
+        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: default}, exp_annotations: {summary: "No controller leads tenant default", description: 'For a minute no controller has led. Running pods continue, but nothing is started, replaced or moved. See "nobody leads" in docs/operations.md.'}}]
       - {eval_time: 20m, alertname: HighlanderNoLeader, exp_alerts: []}
       - eval_time: 10m
         alertname: HighlanderWorkloadUnhealthy
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: p, namespace: n}, exp_annotations: {summary: "process n/p does not run as wanted", description: "The reason is FailedMount. `kubectl describe` of its custom resource, or the console, says why."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: p, namespace: n}, exp_annotations: {summary: "process n/p is unhealthy", description: "The reason is FailedMount. `kubectl describe` of its custom resource, or the console, says why."}}]
       - {eval_time: 25m, alertname: HighlanderWorkloadUnhealthy, exp_alerts: []}
       - eval_time: 6m
         alertname: HighlanderWorkloadGivenUp
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: p, error_type: restart-limit}, exp_annotations: {summary: "process p is not tried any more (restart-limit)", description: "It has failed too often, or cannot be run as it is written. Change it, or delete its pod to have it tried again."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: p, error_type: restart-limit}, exp_annotations: {summary: "process p is no longer restarted (restart-limit)", description: "It has failed too often, or cannot be run as it is written. Change it, or delete its pod to have it tried again."}}]
       - {eval_time: 20m, alertname: HighlanderWorkloadGivenUp, exp_alerts: []}
       - eval_time: 6m
         alertname: HighlanderWorkloadCrashing
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: q, error_type: process-failed}, exp_annotations: {summary: "process q fails again and again", description: "`highlander logs q --previous` shows its exit code and last lines."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: q, error_type: process-failed}, exp_annotations: {summary: "process q keeps failing", description: "`highlander logs q --previous` shows its exit code and last lines."}}]
       - {eval_time: 25m, alertname: HighlanderWorkloadCrashing, exp_alerts: []}
       - eval_time: 6m
         alertname: HighlanderCronRunLost

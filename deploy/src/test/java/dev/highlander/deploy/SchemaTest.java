@@ -49,7 +49,7 @@ class SchemaTest {
             {storageType: raft, replicaCount: 2}                             | an odd number
             {replicaCount: 0}                                                | replicaCount
             {databaseURL: 'https://h/x'}                                     | databaseURL
-            {tenants: [{name: a}, {name: a}]}                                | stands there twice
+            {tenants: [{name: a}, {name: a}]}                                | is listed twice
             {allNamespaces: true, tenants: [{name: a}, {name: b}]}           | label each resource with its tenant
             {allNamespaces: true, rbac: {namespaces: [a]}}                   | unset one of the two
             {workloads: {processes: [{name: p, imaeg: busybox}]}}            | imaeg
