@@ -1,13 +1,12 @@
-# What `./highlander up` runs when it is given no other file: one controller, one node on this machine, two processes of which there is
-# never more than one each. The node runs commands of this machine, so an image is only a name here; on other clusters it is pulled.
+# The default configuration of `./highlander up`: two processes and a cron job. They run this machine's commands, so no image is pulled.
 
-storageType: memory        # ownership is kept in this process: fine for one controller, see docs/controller/configuration.md for more
+storageType: memory        # enough for one controller; docs/controller/controller.md lists the other lease stores
 cluster:
   name: quickstart
 
 workloads:
   processes:
-    # Beats for ever. Kill it, or change a line here and start again: it is replaced, and never runs twice.
+    # Runs for ever. Kill it, or edit it here: it is replaced, and never runs twice.
     - name: heartbeat
       image: busybox:1.36
       script:
@@ -31,3 +30,13 @@ workloads:
           - exit 3
       maxRestarts: -1      # never give up; the default gives up after 5 failures in a row
       terminationGracePeriod: 5s
+
+  cronJobs:
+    # `highlander runs disk-report` lists its runs, and `highlander run disk-report --wait` starts one now.
+    - name: disk-report
+      image: busybox:1.36
+      schedule: "* * * * *"
+      script:
+        strict: true
+        commands:
+          - df -h /

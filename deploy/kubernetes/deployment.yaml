@@ -1,7 +1,7 @@
 # Three controllers that keep singletons running, for `kubectl apply -f`. In namespace k8-highlander, which must be there, with their
 # configuration in ConfigMap k8-highlander-config: docs/install.md.
 #
-# Made of the chart in ../helm; to write it anew:
+# Generated from the chart in ../helm by:
 #   mvn -pl deploy -am test -Dtest=PlainManifestTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.deploy=write
 ---
 apiVersion: networking.k8s.io/v1
@@ -26,7 +26,7 @@ spec:
         - {port: 24816, protocol: UDP}
         - {port: 24816, protocol: TCP}
 ---
-# Who empties nodes takes one pod at a time.
+# A drain evicts one controller at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -52,7 +52,7 @@ metadata:
     app.kubernetes.io/name: k8-highlander
     app.kubernetes.io/instance: k8-highlander
 ---
-# What the controllers look at, in every namespace: a workload may have moved from any.
+# Read access in all namespaces, because a workload may have left objects in any of them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -102,7 +102,7 @@ rules:
   - apiGroups: [""]
     resources: ["persistentvolumeclaims"]
     verbs: ["get"]
-  # The definitions of their custom resources, which they bring with them.
+  # To install and update Highlander's CRDs.
   - apiGroups: ["apiextensions.k8s.io"]
     resources: ["customresourcedefinitions"]
     resourceNames:
@@ -114,12 +114,12 @@ rules:
       - shardconfigs.shard.io
       - shardinstances.shard.io
     verbs: ["get", "list", "watch", "update"]
-  # A name can't be demanded of a creation.
+  # RBAC cannot restrict `create` by resourceNames.
   - apiGroups: ["apiextensions.k8s.io"]
     resources: ["customresourcedefinitions"]
     verbs: ["create"]
 ---
-# What they write. Not pods/status: that is the nodes'.
+# Write access. It excludes pods/status, which belongs to the kubelet.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -205,7 +205,7 @@ rules:
   - apiGroups: ["highlander.plexobject.io"]
     resources: ["workloadrecords"]
     verbs: ["get", "create", "update", "delete"]
-  # Their epoch and a finalizer, and how the workload stands.
+  # To write the epoch annotation, the finalizer and the status.
   - apiGroups: ["highlander.plexobject.io"]
     resources:
       - workloadprocesses
@@ -272,7 +272,7 @@ rules:
     resources: ["pods/eviction"]
     verbs: ["create"]
 ---
-# The group's fence, which is the cluster's memory of its epochs; what operators have told (`highlander suspend`); its Lease.
+# The tenant's fence, which stores its highest epoch; the ConfigMap of operator commands (`highlander suspend`); its Lease.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -290,7 +290,7 @@ rules:
     resources: ["configmaps"]
     resourceNames: ["highlander-interventions-default"]
     verbs: ["get", "list", "watch", "update"]
-  # A name can't be demanded of a creation.
+  # RBAC cannot restrict `create` by resourceNames.
   - apiGroups: [""]
     resources: ["configmaps"]
     verbs: ["create"]
@@ -354,7 +354,7 @@ spec:
       highlander.plexobject.io/controls: "default"
   strategy:
     type: RollingUpdate
-    # The next one stands by before one goes.
+    # A new controller is ready before an old one stops.
     rollingUpdate:
       maxSurge: 1
       maxUnavailable: 0
@@ -368,7 +368,7 @@ spec:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
     spec:
       serviceAccountName: k8-highlander
-      # Of other Services' variables none is read.
+      # The controller reads no Service variables.
       enableServiceLinks: false
       # On SIGTERM leadership is handed over first.
       terminationGracePeriodSeconds: 30
@@ -404,7 +404,7 @@ spec:
           imagePullPolicy: IfNotPresent
           args: ["controller"]
           env:
-            # Each its own; with Raft the others know it by this name.
+            # The controller's unique id, which is also its Raft member id.
             - name: HIGHLANDER_ID
               valueFrom:
                 fieldRef:
@@ -420,7 +420,7 @@ spec:
               containerPort: 24816
               protocol: UDP
           startupProbe:
-            # The console listens on the pod's loopback, where a kubelet does not get: so it is asked from inside.
+            # The kubelet cannot reach a console on the pod's loopback, so the probe runs inside the container.
             exec:
               command:
                 - bash
@@ -434,7 +434,7 @@ spec:
             timeoutSeconds: 2
             failureThreshold: 60
           livenessProbe:
-            # The console listens on the pod's loopback, where a kubelet does not get: so it is asked from inside.
+            # The kubelet cannot reach a console on the pod's loopback, so the probe runs inside the container.
             exec:
               command:
                 - bash
@@ -447,9 +447,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # The cluster is seen, the store answers, a leader is known. Whoever waits is as ready as whoever leads.
+          # Ready once the API server and the lease store respond and a leader is known. Standbys are ready too.
           readinessProbe:
-            # The console listens on the pod's loopback, where a kubelet does not get: so it is asked from inside.
+            # The kubelet cannot reach a console on the pod's loopback, so the probe runs inside the container.
             exec:
               command:
                 - bash
@@ -477,7 +477,7 @@ spec:
             - name: config
               mountPath: /etc/k8-highlander
               readOnly: true
-            # Libraries unpack what is native.
+            # Native libraries are extracted here.
             - name: tmp
               mountPath: /tmp
       volumes:

@@ -1,4 +1,4 @@
-# What an object has seen: its epoch may only grow, and nobody takes it, or the labels by which it is found, away.
+# Per-object fencing: an object's epoch may only grow, and neither the epoch nor the labels that select it may be removed.
 #
 # Strict: the API server compares with the object as stored, in the same transaction. Requests that leave annotation and labels as they
 # are (a node's, a scheduler's, a person's edit) pass. Only functions of standard CEL are used.
@@ -10,7 +10,7 @@ spec:
   failurePolicy: Fail
   matchConstraints:
     matchPolicy: Equivalent
-    # A selector is asked of the old object and of the new one: taking the label off does not lead past it.
+    # The selector matches the old or the new object, so removing the label does not bypass the policy.
     objectSelector:
       matchLabels:
         managed-by: k8-highlander
@@ -49,7 +49,7 @@ spec:
       expression: >-
         has(object.metadata.labels) && 'highlander.plexobject.io/tenant' in object.metadata.labels
         ? object.metadata.labels['highlander.plexobject.io/tenant'] : ''
-    # The fence itself: what stands in its data may only grow, too.
+    # The epoch in the fence's own data may only grow, too.
     - name: isFence
       expression: >-
         request.resource.group == '' && request.resource.resource == 'configmaps'

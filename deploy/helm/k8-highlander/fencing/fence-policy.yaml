@@ -1,4 +1,4 @@
-# What the cluster has seen: nobody shows a lower epoch than its tenant's fence, the ConfigMap that a new owner raises before it acts.
+# Per-tenant fencing: rejects an epoch below the tenant's fence, the ConfigMap that a new leader raises before it acts.
 #
 # A policy of its own, because one whose parameter is missing is skipped as a whole. The API server reads parameters from a cache, so a
 # raised fence takes effect a moment later.
@@ -26,7 +26,7 @@ spec:
         resources: ["*"]
         scope: "*"
   matchConditions:
-    # The policy is evaluated once for each fence in reach of the binding; an object has to do with its own tenant's.
+    # The policy is evaluated once for each fence that the binding selects; only that of the object's tenant applies.
     - name: own-tenant
       expression: >-
         params.metadata.labels['highlander.plexobject.io/tenant']
@@ -35,8 +35,8 @@ spec:
         ? oldObject.metadata.labels['highlander.plexobject.io/tenant']
         : (has(object.metadata.labels) && 'highlander.plexobject.io/tenant' in object.metadata.labels
         ? object.metadata.labels['highlander.plexobject.io/tenant'] : ''))
-    # Who leaves the epoch as it is (a node, a scheduler, a person) is not an owner who shows it, unless the field manager says so:
-    # an owner's second write to an object shows the epoch that is there already.
+    # A write that leaves the epoch unchanged (by a kubelet, a scheduler or a user) is checked only if its field manager is a controller's:
+    # a leader's second write to an object carries the epoch that is already there.
     - name: shows-an-epoch
       expression: >-
         oldObject == null
@@ -46,8 +46,8 @@ spec:
         ? object.metadata.annotations['highlander.plexobject.io/epoch'] : '')
         != (has(oldObject.metadata.annotations) && 'highlander.plexobject.io/epoch' in oldObject.metadata.annotations
         ? oldObject.metadata.annotations['highlander.plexobject.io/epoch'] : '')
-    # What Kubernetes' own controllers derive (ReplicaSets and pods of a Deployment, EndpointSlices of a Service) has labels, and perhaps
-    # the annotation, of what it is derived from, as it was then. It is fenced there.
+    # Objects that Kubernetes derives (a Deployment's ReplicaSets and pods, a Service's EndpointSlices) inherit labels, and perhaps
+    # an old epoch, from their owner. They are exempt, because the owner is fenced.
     - name: not-derived
       expression: >-
         !(has((oldObject == null ? object : oldObject).metadata.ownerReferences)
@@ -126,5 +126,5 @@ spec:
       matchExpressions:
         - key: highlander.plexobject.io/tenant
           operator: Exists
-    # Nothing has been raised yet. The epoch policy stands all the same.
+    # Without a fence, no leader has acted yet. The epoch policy still applies.
     parameterNotFoundAction: Allow

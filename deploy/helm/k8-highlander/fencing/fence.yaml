@@ -1,4 +1,4 @@
-# The fence of tenant `default`: the parameter of the fence policy. A controller makes it, too, if it is not there.
+# The fence of tenant `default`: the parameter of the fence policy. A controller creates it if it is missing.
 #
 # Without data on purpose: the controller writes `epoch` and `holder`, and applying this file again must not lower them.
 apiVersion: v1

@@ -1,4 +1,4 @@
-# What fencing needs of a controller's permissions, beside those for the workloads themselves. Bind it to the controller's account.
+# The permissions that a controller needs for fencing, besides those for workloads. Bind them to its ServiceAccount.
 #
 # The API server reads the parameters of policies itself; a controller needs no right on policies or bindings and should have none.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -7,7 +7,7 @@ metadata:
   name: highlander-fence
   namespace: default
 rules:
-  # To raise the fence: read, and replace what was read. A name can't be demanded of a creation.
+  # To raise the fence by compare-and-swap. RBAC cannot restrict `create` by resourceNames.
   - apiGroups: [""]
     resources: ["configmaps"]
     resourceNames: ["highlander-fence-default"]

@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 956e826b86c67c643bf2eef802192fdc7d1a098c07b4ec873bfe3a394b16878c
+# 82964782a3ed3363acdf9a1b6e37f004b8d7002b88c9a13279844c94cc6e6de9
 apiVersion: v1
 kind: Namespace
 metadata:

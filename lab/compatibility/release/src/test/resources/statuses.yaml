@@ -74,7 +74,7 @@ reasons:
     ReplacementRejected: ["the running pod is kept, because its guarded replacement would be rejected", "fix what the message quotes, or set [`guard.resources`](../guard/guard-operations.md#resources)"]
     Restarting: ["a failed process's pod is being replaced"]
     RestartLimitReached: ["a process has failed more than `maxRestarts` times in a row", "fix the cause, then `highlander restart NAME`"]
-    Restoring: ["it waits for the rest of a [restore](../guard/gitops.md#backup-and-restore)", "let the restore finish"]
+    Restoring: ["it waits for the rest of a [restore](../backup.md#workloads)", "let the restore finish"]
     RunFailing: ["the pod of an active cron run fails or cannot start", "the message has the error; read `highlander logs NAME`"]
     SameNode: ["`NodeRedundant` is false: every standby is on the holder's node. The workload stays healthy", "if another node can run the pod, delete a standby"]
     SpecChanged: ["a process is replaced because its spec has changed"]

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * The documented install loses a node in each of its roles. Every node has a guarded StatefulSet and an unguarded twin, each with a client. The API server
- * runs on no node here, so its loss is played by dropping all packets that nodes and pods send to it. Prints the table of {@code docs/guard/machines.md}.
+ * runs on no node here, so its loss is played by dropping all packets that nodes and pods send to it. Prints figures for {@code docs/measurements/failover-benchmark.md}.
  */
 @ExtendWith(EndToEnd.class)
 @Tag(EndToEnd.THREE_NODES)

@@ -27,7 +27,7 @@ class ExamplesTest {
         assertThat(loaded.warnings()).isEmpty();
         assertThat(loaded.config().storageType()).isEqualTo(StorageType.MEMORY);
         assertThat(loaded.config().workloads()).extracting(w -> w.key().name()).containsExactly("heartbeat",
-                "now-and-then");
+                "now-and-then", "disk-report");
     }
 
     @Test
