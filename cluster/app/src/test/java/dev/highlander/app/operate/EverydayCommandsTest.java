@@ -113,7 +113,7 @@ class EverydayCommandsTest {
         Said table = run("workloads");
         assertThat(table.code).isZero();
         assertThat(table.out.lines().findFirst().orElse(""))
-                .matches("NAMESPACE +NAME +KIND +PHASE +HEALTHY +RESTARTS +CHANGED +NODE LOSS");
+                .matches("NAMESPACE +NAME +KIND +PHASE +HEALTHY +RESTARTS +CHANGED +NODE LOSS +CAUSE");
         assertThat(table.out).containsPattern("default +beat +process +Running +yes +0 +\\d+s");
         assertThat(run("workloads", "-o", "name").out.lines()).containsExactly("default/beat", "default/mute",
                 "default/report");
@@ -196,8 +196,8 @@ class EverydayCommandsTest {
         await().atMost(Duration.ofSeconds(60)).until(() -> run("logs", "report").out.equals("reported\n"));
         assertThat(run("run", "beat").err).contains("is not a cron job");
         await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(run("describe", "report").out)
-                .containsPattern("report-\\w+ +Succeeded +manual").containsPattern("Next run: +\\d{4}-01-01 00:00:00")
-                .contains("Completed: exited with code 0", "(gap)"));
+                .containsPattern("report-\\w+ +Succeeded +1 +manual").containsPattern("Next run: +\\d{4}-01-01 00:00:00")
+                .containsPattern("test +- +Completed").contains("(gap)"));
 
         assertThat(run("run", "report", "--from", "2020-06-01T00:00:00Z", "--to", "2021-06-01T00:00:00+02:00").out)
                 .isEqualTo("cronjob default/report: queued 1 of 1 scheduled times\n");
