@@ -113,7 +113,7 @@ class EverydayCommandsTest {
         CommandResult table = run("workloads");
         assertThat(table.code).isZero();
         assertThat(table.out.lines().findFirst().orElse(""))
-                .matches("NAMESPACE +NAME +KIND +PHASE +HEALTHY +RESTARTS +CHANGED +NODE LOSS");
+                .matches("NAMESPACE +NAME +KIND +PHASE +HEALTHY +RESTARTS +CHANGED +NODE LOSS +CAUSE");
         assertThat(table.out).containsPattern("default +beat +process +Running +yes +0 +\\d+s");
         assertThat(run("workloads", "-o", "name").out.lines()).containsExactly("default/beat", "default/mute",
                 "default/report");
@@ -194,10 +194,10 @@ class EverydayCommandsTest {
         CommandResult said = run("run", "report");
         assertThat(said.out).matches("cronjob default/report runs now, as job report-\\w+\n");
         await().atMost(Duration.ofSeconds(60)).until(() -> run("logs", "report").out.equals("reported\n"));
-        assertThat(run("run", "beat").err).contains("is no cron job");
+        assertThat(run("run", "beat").err).contains("is not a cron job");
         await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(run("describe", "report").out)
-                .containsPattern("report-\\w+ +Succeeded +manual").containsPattern("Next run: +\\d{4}-01-01 00:00:00")
-                .contains("Completed: exited with code 0", "(gap)"));
+                .containsPattern("report-\\w+ +Succeeded +1 +manual").containsPattern("Next run: +\\d{4}-01-01 00:00:00")
+                .containsPattern("test +- +Completed").contains("(gap)"));
 
         assertThat(run("run", "report", "--from", "2020-06-01T00:00:00Z", "--to", "2021-06-01T00:00:00+02:00").out)
                 .isEqualTo("cronjob default/report: queued 1 of 1 scheduled times\n");
@@ -283,7 +283,7 @@ class EverydayCommandsTest {
     void whoComesInMayDoWhatTheirTokenOrCertificateIsGoodFor() throws Exception {
         CommandResult stranger = as(List.of(), "workloads");
         assertThat(stranger.code).isEqualTo(2);
-        assertThat(stranger.err).contains("this console wants a token", "--token-file FILE, or in HIGHLANDER_TOKEN");
+        assertThat(stranger.err).contains("this console requires a token", "--token-file FILE, or in HIGHLANDER_TOKEN");
         pki.client("jane", "jane", List.of("highlander:read"));
         pki.client("joe", "joe", List.of("highlander:operate"));
         pki.client("jim", "jim", List.of("others"));
@@ -294,7 +294,7 @@ class EverydayCommandsTest {
                     new CommandResult(2, "", "highlander: this needs the role operate; yours is read\n"));
         }
         assertThat(as(certificate("joe"), "resume", "beat").out).contains("was not suspended");
-        assertThat(as(certificate("jim"), "leader").err).contains("wants a token");
+        assertThat(as(certificate("jim"), "leader").err).contains("requires a token");
     }
 
     @Test

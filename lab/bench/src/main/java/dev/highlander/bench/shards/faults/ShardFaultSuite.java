@@ -86,6 +86,9 @@ public final class ShardFaultSuite {
         Duration settled = processes.awaitSettled(workers);
         printOwners(processes);
         List<String> violations = new ArrayList<>(awaitDone(receiver));
+        if (fault == ShardFault.PAUSE) {
+            violations.addAll(receiver.lateRequest.replay(processes.workers().getFirst(), progress));
+        }
         Receiver.Tally tally = receiver.take();
         violations.addAll(tally.doubles());
         return new ShardFaultReport.Row(fault, settled, tally.effects(), tally.again(), tally.refused(),
@@ -167,6 +170,7 @@ public final class ShardFaultSuite {
         processes.killManager();
         processes.nextManager();
         processes.awaitSettled(processes.workers().size());
+        printOwners(processes);
         processes.leave(joined);
         processes.awaitGone(joined);
         return processes.workers().size();
