@@ -1002,6 +1002,8 @@
             <version>3.12.0</version>
             <configuration>
               <doclint>none</doclint>
+              <!-- Implementation packages. Raft's state and membership stay, because its entry points expose their types. -->
+              <excludePackageNames>*.internal:*.internal.*:*.internal.*.*:*.raft.election:*.raft.metrics</excludePackageNames>
               <quiet>true</quiet>
               <legacyMode>true</legacyMode>
               <detectOfflineLinks>false</detectOfflineLinks>
