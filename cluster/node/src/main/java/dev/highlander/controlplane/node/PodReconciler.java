@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -234,9 +235,10 @@ final class PodReconciler implements Reconciler<PodUid> {
                 UnsupportedFeatures.of(pod, runtime.lacks()), interrupted(containers), clock.instant());
     }
 
-    /** The exited containers that a shutdown has stopped, through this agent or directly. */
+    /** The current and previous attempts that a shutdown has stopped, through this agent or directly. */
     Set<Attempt> interrupted(Map<String, ContainerHistory> containers) {
-        return containers.values().stream().map(ContainerHistory::current)
+        return containers.values().stream()
+                .flatMap(history -> Stream.concat(Stream.of(history.current()), history.previous().stream()))
                 .filter(ContainerState.Exited.class::isInstance)
                 .map(ContainerState::attempt)
                 .filter(attempt -> excused.contains(attempt) || runtime.wasInterrupted(attempt))

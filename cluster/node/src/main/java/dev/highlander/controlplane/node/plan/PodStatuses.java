@@ -206,7 +206,8 @@ final class PodStatuses {
     private io.fabric8.kubernetes.api.model.ContainerState terminated(ContainerState.Exited exited) {
         return new ContainerStateBuilder()
                 .withTerminated(new ContainerStateTerminatedBuilder().withExitCode(exited.exitCode())
-                        .withReason(exited.reason()).withMessage(exited.message().isEmpty() ? null : exited.message())
+                        .withReason(view.excused().contains(exited.attempt()) ? "NodeShutdown" : exited.reason())
+                        .withMessage(exited.message().isEmpty() ? null : exited.message())
                         .withStartedAt(time(exited.startedAt())).withFinishedAt(time(exited.finishedAt()))
                         .withContainerID(id(exited.id())).build())
                 .build();

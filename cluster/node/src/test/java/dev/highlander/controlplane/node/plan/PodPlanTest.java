@@ -110,6 +110,13 @@ class PodPlanTest {
     }
 
     @Test
+    void anExitThatAShutdownCausedHasThatReason() {
+        PodPlan plan = world.exited("main", 0, 0, 143, NOW).excuse(new Attempt(World.POD, "main", 0)).decide();
+
+        assertThat(plan.status().getContainerStatuses().getFirst().toString()).contains("reason=NodeShutdown");
+    }
+
+    @Test
     void anInterruptedInitContainerHasNotDoneItsWork() {
         PodPlan plan = world.init("migrate").exited("migrate", 0, 0, 0, NOW)
                 .excuse(new Attempt(World.POD, "migrate", 0)).decide();

@@ -149,6 +149,10 @@ public final class Attempts {
             return attempt.with(RunResult.Interrupted, Cause.NodeLost,
                     "its node no longer has the container, as after a reboot");
         }
+        // The embedded node restarts a container in place after a shutdown, where a kubelet fails the pod.
+        if (reason.equals("NodeShutdown")) {
+            return attempt.with(RunResult.Interrupted, Cause.Evicted, "its node shut down");
+        }
         // The embedded node names the probe itself.
         if (reason.equals(PodEvents.PROBE_FAILED)
                 || text(end.getMessage()).matches("(?s)(Liveness|Startup) probe failed.*")) {
