@@ -8,6 +8,7 @@ import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.metrics.StateMetrics;
 import dev.highlander.console.model.StatusSource;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.ProcessResult;
 import dev.highlander.testsupport.Tools;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -16,7 +17,6 @@ import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.reflect.Proxy;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,10 +53,8 @@ class MonitoringTest {
     @Test
     @Tag("integration")
     void alertsAreRaisedWhenTheyShould() throws Exception {
-        Process process = new ProcessBuilder(Tools.require("promtool").toString(), "test", "rules",
-                "src/test/prometheus/alerts.yaml").redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
+        ProcessResult.of(Tools.require("promtool").toString(), "test", "rules",
+                "src/test/prometheus/alerts.yaml").successfulOutput();
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.highlander.deploy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.testsupport.ProcessResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,10 +117,9 @@ class ScriptsTest {
                 .redirectErrorStream(true);
         builder.environment().put("HIGHLANDER_JAVA_HOME", jdk.toString());
         builder.environment().put("PATH", home.resolve("bin") + ":" + System.getenv("PATH"));
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor()).as("%s", output).isEqualTo(exitCode);
-        return output;
+        ProcessResult process = ProcessResult.of(builder);
+        assertThat(process.exitCode()).as("%s", process.output()).isEqualTo(exitCode);
+        return process.output();
     }
 
     private static void program(Path file, String script) throws IOException {

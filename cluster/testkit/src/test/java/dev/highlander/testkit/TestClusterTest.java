@@ -3,13 +3,12 @@ package dev.highlander.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.testsupport.ProcessResult;
 import dev.highlander.testsupport.Tools;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -53,13 +52,9 @@ class TestClusterTest {
     void kubectlReachesItByItsKubeconfig(TestCluster cluster) throws Exception {
         String program = Tools.require("kubectl").toString();
         cluster.client().resource(ClientContract.map("seen-by-kubectl", "1")).create();
-        Process kubectl = new ProcessBuilder(program, "--kubeconfig", cluster.kubeconfig().toString(),
-                "get", "--raw", "/api/v1/namespaces/default/configmaps/seen-by-kubectl").redirectErrorStream(true)
-                .start();
-        String output = new String(kubectl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(kubectl.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        String output = ProcessResult.of(program, "--kubeconfig", cluster.kubeconfig().toString(),
+                "get", "--raw", "/api/v1/namespaces/default/configmaps/seen-by-kubectl").successfulOutput();
         assertThat(output).contains("\"name\":\"seen-by-kubectl\"");
-        assertThat(kubectl.exitValue()).isZero();
     }
 
     @Test

@@ -2,13 +2,12 @@ package dev.highlander.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.testsupport.ProcessResult;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ServiceLoader;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,9 +151,7 @@ class CommandsTest {
         String ask = "source %s && complete -p highlander && ".formatted(script)
                 + "for line in 'val' 'up --da' 'bench sim'; do COMP_WORDS=(highlander $line); "
                 + "COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); COMPREPLY=(); _complete_highlander; echo \"[${COMPREPLY[@]}]\"; done";
-        Process bash = new ProcessBuilder("/bin/bash", "-c", ask).redirectErrorStream(true).start();
-        String answer = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(bash.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        String answer = ProcessResult.of("/bin/bash", "-c", ask).output();
         assertThat(answer).contains("[validate]").contains("--data-dir").contains("[simulate]")
                 .contains("_complete_highlander");
     }

@@ -3,10 +3,10 @@ package dev.highlander.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testsupport.ProcessResult;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,11 +20,9 @@ class DnsCacheTest {
     @Test
     void aNameThatMovesIsFollowedLongBeforeTheJvmWouldForgetIt(@TempDir Path folder) throws Exception {
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.2 member\n");
-        Process jvm = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        assertThat(ProcessResult.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Djdk.net.hosts.file=" + hosts, "-cp", System.getProperty("java.class.path"), Lookups.class.getName(),
-                hosts.toString()).redirectErrorStream(true).start();
-
-        assertThat(new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                hosts.toString()).output())
                 .contains("moved to 127.0.0.3");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.highlander.testsupport.ProcessResult;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
@@ -238,10 +239,8 @@ class KubectlStreamsTest {
         Process proxy = kubectl.start("proxy", "--port=0");
         try (BufferedReader words = new BufferedReader(new InputStreamReader(proxy.getInputStream(), UTF_8))) {
             String address = words.readLine().replaceAll(".*127", "127");
-            Process curl = new ProcessBuilder("curl", "-sS",
-                    "http://" + address + "/api/v1/namespaces/default/pods/web")
-                    .start();
-            assertThat(new String(curl.getInputStream().readAllBytes(), UTF_8)).contains("\"name\":\"web\"");
+            assertThat(ProcessResult.of("curl", "-sS",
+                    "http://" + address + "/api/v1/namespaces/default/pods/web").output()).contains("\"name\":\"web\"");
         } finally {
             proxy.destroy();
         }

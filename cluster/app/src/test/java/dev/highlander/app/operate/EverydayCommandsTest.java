@@ -9,12 +9,12 @@ import dev.highlander.app.Main;
 import dev.highlander.app.up.RunningWorld;
 import dev.highlander.controlplane.apiserver.http.pki.ClientContext;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.testsupport.ProcessResult;
 import dev.highlander.testsupport.Tools;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -366,9 +366,7 @@ class EverydayCommandsTest {
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.environment().put("KUBECONFIG", world.kubeconfig().toString());
         builder.environment().put("KUBECTL", Tools.require("kubectl").toString());
-        Process process = builder.start();
-        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        return new CommandResult(process.exitValue(), out, "");
+        ProcessResult process = ProcessResult.of(builder);
+        return new CommandResult(process.exitCode(), process.output(), "");
     }
 }

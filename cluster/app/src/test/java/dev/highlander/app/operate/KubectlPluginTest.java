@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.Main;
 import dev.highlander.app.up.RunningWorld;
+import dev.highlander.testsupport.ProcessResult;
 import dev.highlander.testsupport.Tools;
 import io.fabric8.kubernetes.api.model.Context;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.File;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -121,9 +121,6 @@ class KubectlPluginTest {
         builder.environment().keySet().removeIf(name -> name.startsWith("HIGHLANDER_"));
         builder.environment().put("PATH", folder.resolve("bin") + File.pathSeparator + System.getenv("PATH"));
         builder.environment().put("KUBECONFIG", folder.resolve("contexts") + File.pathSeparator + world.kubeconfig());
-        Process process = builder.redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        process.waitFor();
-        return output;
+        return ProcessResult.of(builder).output();
     }
 }

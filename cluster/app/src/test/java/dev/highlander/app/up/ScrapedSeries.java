@@ -1,11 +1,9 @@
 package dev.highlander.app.up;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.highlander.testsupport.ProcessResult;
 import dev.highlander.testsupport.Tools;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -65,10 +63,7 @@ final class ScrapedSeries implements AutoCloseable {
                         List.of(ChildUp.home().resolve("deploy/helm/k8-highlander/monitoring/alerts.yaml").toString()),
                         "tests", List.of(Map.of("interval", INTERVAL_SECONDS + "s", "input_series", series,
                                 "promql_expr_test", List.of(query)))));
-        Process promtool = new ProcessBuilder(Tools.require("promtool").toString(), "test", "rules", test.toString())
-                .redirectErrorStream(true).start();
-        String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(promtool.waitFor()).as("%s", output).isZero();
+        ProcessResult.of(Tools.require("promtool").toString(), "test", "rules", test.toString()).successfulOutput();
     }
 
     @Override

@@ -253,7 +253,7 @@ class ControllersClusterTest {
     }
 
     private static void eventually(Runnable round, ThrowingRunnable check) {
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(50)).untilAsserted(() -> {
+        Waits.eventually(() -> {
             round.run();
             check.run();
         });

@@ -127,7 +127,7 @@ class ReplicatedPodsTest {
 
     /** Conflicts are retried after a few milliseconds, so the clock has to advance. */
     private void eventually(ThrowingRunnable check) {
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
+        Waits.eventually(() -> {
             time.pass(Duration.ofMillis(10));
             check.run();
         });

@@ -1,7 +1,6 @@
 package dev.highlander.controlplane.controllers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.Test;
 
 /** All pods of a set become ready after its controller has decided to replace them as unready, and before the first deletion arrives. */
 class StaleCacheUpdateTest {
-    private static final Duration BOUND = Duration.ofSeconds(20);
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final PatchContext MERGE = PatchContext.of(PatchType.STRATEGIC_MERGE);
 
@@ -128,7 +126,7 @@ class StaleCacheUpdateTest {
 
     /** Retries and rate limits wait on the manual clock, so it has to advance. */
     private void eventually(ThrowingRunnable check) {
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
+        Waits.eventually(() -> {
             time.pass(Duration.ofMillis(10));
             check.run();
         });

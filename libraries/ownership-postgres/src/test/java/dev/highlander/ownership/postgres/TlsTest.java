@@ -9,8 +9,8 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.postgres.Connections;
+import dev.highlander.testsupport.ProcessResult;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -69,11 +69,8 @@ class TlsTest {
     }
 
     private static void openssl(String arguments) throws Exception {
-        Process process = new ProcessBuilder(("/usr/bin/openssl " + arguments).split(" ", -1))
-                .directory(folder.toFile())
-                .redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
+        ProcessResult.of(new ProcessBuilder(("/usr/bin/openssl " + arguments).split(" ", -1))
+                .directory(folder.toFile())).successfulOutput();
     }
 
     @AfterAll

@@ -8,6 +8,7 @@ import dev.highlander.app.controller.CrowdedApiServer.Crowd;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.testsupport.Ports;
+import dev.highlander.testsupport.ProcessResult;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import java.io.IOException;
 import java.io.InputStream;
@@ -147,8 +148,7 @@ class CrowdedClusterTest {
 
     /** The histogram follows a full collection, and ends with the total. */
     private static long liveBytes(Process process) throws IOException {
-        Process jcmd = new ProcessBuilder(jdk("jcmd"), Long.toString(process.pid()), "GC.class_histogram").start();
-        String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String histogram = ProcessResult.of(jdk("jcmd"), Long.toString(process.pid()), "GC.class_histogram").output().strip();
         return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
 

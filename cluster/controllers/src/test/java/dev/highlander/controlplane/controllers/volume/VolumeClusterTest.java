@@ -57,7 +57,7 @@ class VolumeClusterTest {
     }
 
     private static void eventually(ThrowingRunnable check) {
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(50)).untilAsserted(() -> {
+        Waits.eventually(() -> {
             TIME.pass(Duration.ofMillis(50));
             check.run();
         });

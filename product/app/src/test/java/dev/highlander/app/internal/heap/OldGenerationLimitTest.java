@@ -2,8 +2,8 @@ package dev.highlander.app.internal.heap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.testsupport.ProcessResult;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -23,12 +23,9 @@ class OldGenerationLimitTest {
     }
 
     private static String churn(String collector) throws IOException, InterruptedException {
-        Process jvm = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), collector,
+        return ProcessResult.of(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), collector,
                 "-Xms16m", "-Xmn6m", "-Xmx512m", "-cp", System.getProperty("java.class.path"), Churn.class.getName())
-                .redirectError(ProcessBuilder.Redirect.DISCARD).start();
-        String output = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(jvm.waitFor()).as(output).isZero();
-        return output;
+                .redirectError(ProcessBuilder.Redirect.DISCARD)).successfulOutput();
     }
 
     /** Allocates 400 MB, of which the last 4 MB are live: long enough to be promoted. Prints the largest heap. */

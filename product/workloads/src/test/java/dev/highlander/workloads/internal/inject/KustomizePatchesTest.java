@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.internal.pod.StandbyObject;
+import dev.highlander.testsupport.ProcessResult;
 import dev.highlander.testsupport.Tools;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -194,10 +194,8 @@ class KustomizePatchesTest {
     private Built build(String chart, KustomizePatches patches) throws Exception {
         Files.writeString(folder.resolve("chart.yaml"), chart);
         Files.writeString(folder.resolve("kustomization.yaml"), "resources: [chart.yaml]\n" + patches.patches());
-        Process kubectl = new ProcessBuilder(Tools.require("kubectl").toString(), "kustomize", folder.toString())
-                .redirectErrorStream(true).start();
-        String output = new String(kubectl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Built(kubectl.waitFor(), output);
+        ProcessResult kubectl = ProcessResult.of(Tools.require("kubectl").toString(), "kustomize", folder.toString());
+        return new Built(kubectl.exitCode(), kubectl.output());
     }
 
     /** Without digests, and without the annotations that depend on them. */
