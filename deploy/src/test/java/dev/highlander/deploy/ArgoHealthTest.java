@@ -10,7 +10,7 @@ import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.resources.shard.ShardConfigStatus;
-import dev.highlander.workloads.internal.status.UnknownStatus;
+import dev.highlander.workloads.internal.pipeline.status.UnknownStatus;
 import dev.highlander.workloads.report.Figures;
 import dev.highlander.workloads.report.Finding;
 import io.fabric8.kubernetes.api.model.ConfigMap;

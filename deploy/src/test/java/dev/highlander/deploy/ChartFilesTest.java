@@ -31,7 +31,7 @@ class ChartFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"crds", "fencing", "guard",
-        "../product/workloads/src/main/resources/dev/highlander/workloads/internal/storage",
+        "../product/workloads/src/main/resources/dev/highlander/workloads/internal/guard/storage",
         "../product/app/src/main/resources/dev/highlander/app/internal/admission"})
     void theChartHasCurrentCopies(Path originals) throws IOException {
         Path copies = HelmRelease.CHART.resolve(String.valueOf(originals.getFileName()));

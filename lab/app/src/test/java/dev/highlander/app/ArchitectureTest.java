@@ -15,6 +15,7 @@ import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.workloads.guard.Switchover;
 import java.lang.management.MemoryMXBean;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.InstantSource;
@@ -174,8 +175,23 @@ class ArchitectureTest {
     }
 
     @Test
+    void theControllerHasThreeWings() {
+        String internal = ROOT + "workloads.internal";
+        noClasses().that().resideInAPackage(internal + ".*..").should()
+                .resideOutsideOfPackages(internal + ".pipeline..", internal + ".kinds..", internal + ".guard..")
+                .check(classes);
+    }
+
+    /** The command uses the failover's classes, so any use of it by the controller would close a cycle. */
+    @Test
+    void theControllerDoesNotUseTheSwitchoverCommand() {
+        noClasses().that().resideInAPackage(ROOT + "workloads..").and().doNotBelongToAnyOf(Switchover.class).should()
+                .dependOnClassesThat().belongToAnyOf(Switchover.class).check(classes);
+    }
+
+    @Test
     void theGuardDecidesWithoutIoAndWritesInOnePlace() {
-        String failover = ROOT + "workloads.internal.failover";
+        String failover = ROOT + "workloads.internal.guard.failover";
         String nested = "(\\$.*)?";
         String planners = failover + ".(GuardPlanner|GuardPlan|GuardAction|LostPods|VolumeMoves|HolderEvidence)"
                 + nested;
@@ -185,7 +201,7 @@ class ArchitectureTest {
                 + nested;
         noClasses().that().resideInAPackage(failover + "..").and().haveNameNotMatching(readers + "|" + writers).should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.fabric8.kubernetes.client..", "java.net..", ROOT + "workloads.internal.apply")
+                .resideInAnyPackage("io.fabric8.kubernetes.client..", "java.net..", ROOT + "workloads.internal.pipeline.apply")
                 .orShould().dependOnClassesThat().haveNameMatching(readers).check(classes);
         noClasses().that().haveNameMatching(planners).should().dependOnClassesThat()
                 .belongToAnyOf(TimeSource.class, InstantSource.class).check(classes);

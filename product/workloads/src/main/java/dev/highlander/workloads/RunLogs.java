@@ -3,7 +3,7 @@ package dev.highlander.workloads;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
-import dev.highlander.workloads.internal.runs.RunStore;
+import dev.highlander.workloads.internal.kinds.cron.runs.RunStore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;

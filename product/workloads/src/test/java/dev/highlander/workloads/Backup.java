@@ -8,7 +8,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
-import dev.highlander.workloads.internal.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;

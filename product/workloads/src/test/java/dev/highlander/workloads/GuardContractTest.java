@@ -16,7 +16,7 @@ import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.failover.placement.NodeView;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;

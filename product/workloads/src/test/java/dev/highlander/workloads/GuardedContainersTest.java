@@ -17,7 +17,7 @@ import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.ImageConfig;
-import dev.highlander.workloads.internal.pod.PodContainers;
+import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;

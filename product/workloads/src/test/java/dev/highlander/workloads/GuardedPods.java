@@ -3,7 +3,7 @@ package dev.highlander.workloads;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.GuardShape;
-import dev.highlander.workloads.internal.pod.GuardTemplate;
+import dev.highlander.workloads.internal.guard.pod.GuardTemplate;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
 import io.fabric8.kubernetes.api.model.Container;

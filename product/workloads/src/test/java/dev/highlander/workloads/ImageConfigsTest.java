@@ -6,7 +6,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.ImageConfig;
-import dev.highlander.workloads.internal.pod.PodContainers;
+import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.pod.InjectedMarks;
+import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;

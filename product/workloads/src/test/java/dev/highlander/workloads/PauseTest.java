@@ -6,7 +6,7 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
-import dev.highlander.workloads.internal.plan.SchedulingGate;
+import dev.highlander.workloads.internal.pipeline.plan.SchedulingGate;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;

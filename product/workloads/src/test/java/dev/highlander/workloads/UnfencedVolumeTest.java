@@ -13,7 +13,7 @@ import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
-import dev.highlander.workloads.internal.storage.LateWrites;
+import dev.highlander.workloads.internal.guard.storage.LateWrites;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;

@@ -1,17 +1,17 @@
 package dev.highlander.app.up;
 
-import dev.highlander.resources.custom.Attempt;
-import dev.highlander.workloads.internal.attempt.Attempts;
-import dev.highlander.resources.custom.RunResult;
-import java.util.Optional;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.console.model.EventView;
 import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.InstantSource;
+import java.util.Optional;
 
 /** Prints the outcomes of attempts that have no event: successes and interruptions. */
 final class ExitLines implements ResourceEventHandler<Pod> {

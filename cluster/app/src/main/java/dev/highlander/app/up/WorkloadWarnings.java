@@ -6,7 +6,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import dev.highlander.console.model.EventView;
-import dev.highlander.workloads.internal.apply.EventRecorder;
+import dev.highlander.workloads.internal.pipeline.apply.EventRecorder;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package dev.highlander.release;
 
-import dev.highlander.workloads.internal.storage.StorageDriver;
-import dev.highlander.workloads.internal.storage.VolumeClassifier;
+import dev.highlander.workloads.internal.guard.storage.StorageDriver;
+import dev.highlander.workloads.internal.guard.storage.VolumeClassifier;
 import java.util.List;
 
 /** The table of the catalogue of storage drivers. */

@@ -7,7 +7,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.OrderRefusedException;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadLogs;
-import dev.highlander.workloads.internal.apply.ApiErrors;
+import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
 import java.util.Arrays;

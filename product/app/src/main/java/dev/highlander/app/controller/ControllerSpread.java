@@ -1,12 +1,12 @@
 package dev.highlander.app.controller;
 
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.workloads.internal.apply.ApiReader;
-import dev.highlander.workloads.internal.cache.ObjectName;
-import dev.highlander.workloads.internal.failover.ClusterReads;
-import dev.highlander.workloads.internal.failover.placement.NodeFit;
-import dev.highlander.workloads.internal.snapshot.UnchangedTimer;
-import dev.highlander.workloads.internal.storage.PodStorage;
+import dev.highlander.workloads.internal.guard.failover.ClusterReads;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
+import dev.highlander.workloads.internal.guard.storage.PodStorage;
+import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.snapshot.UnchangedTimer;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Affinity;

@@ -1,7 +1,7 @@
 package dev.highlander.app.doctor;
 
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.workloads.internal.pod.GateVersion;
+import dev.highlander.workloads.internal.guard.pod.GateVersion;
 import dev.highlander.workloads.render.MarkedObject;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodList;

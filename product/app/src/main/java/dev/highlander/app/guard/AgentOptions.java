@@ -4,7 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.guard.GuardSettings;
-import dev.highlander.workloads.internal.inject.InjectOptions;
+import dev.highlander.workloads.internal.guard.inject.InjectOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package dev.highlander.app.operate;
 import dev.highlander.app.UserError;
 import dev.highlander.app.controller.Clusters;
 import dev.highlander.app.internal.kubectl.KubectlPlugin;
-import dev.highlander.workloads.internal.injected.InjectedWorkload;
+import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.lifecycle.Printable;
-import dev.highlander.workloads.internal.pod.Durations;
+import dev.highlander.workloads.internal.guard.pod.Durations;
 import dev.highlander.workloads.report.Timestamps;
 import java.io.PrintWriter;
 import java.io.StringWriter;

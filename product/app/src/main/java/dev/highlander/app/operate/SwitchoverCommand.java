@@ -2,7 +2,7 @@ package dev.highlander.app.operate;
 
 import dev.highlander.app.UserError;
 import dev.highlander.workloads.guard.Switchover;
-import dev.highlander.workloads.internal.injected.InjectedWorkload;
+import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

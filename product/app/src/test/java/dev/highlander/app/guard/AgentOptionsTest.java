@@ -3,10 +3,10 @@ package dev.highlander.app.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.workloads.guard.GuardSettings;
-import dev.highlander.workloads.internal.inject.InjectOptions;
-import dev.highlander.workloads.internal.inject.Injector;
-import dev.highlander.workloads.internal.inject.Manifest;
-import dev.highlander.workloads.internal.inject.Uninjector;
+import dev.highlander.workloads.internal.guard.inject.InjectOptions;
+import dev.highlander.workloads.internal.guard.inject.Injector;
+import dev.highlander.workloads.internal.guard.inject.Manifest;
+import dev.highlander.workloads.internal.guard.inject.Uninjector;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

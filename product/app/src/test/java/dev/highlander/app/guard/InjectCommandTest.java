@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.app.UserError;
-import dev.highlander.workloads.internal.inject.Manifest;
+import dev.highlander.workloads.internal.guard.inject.Manifest;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

@@ -11,7 +11,7 @@ import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.internal.GuardShape;
-import dev.highlander.workloads.internal.pod.GuardTemplate;
+import dev.highlander.workloads.internal.guard.pod.GuardTemplate;
 import dev.highlander.workloads.render.PodTemplates;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;

@@ -2,8 +2,8 @@ package dev.highlander.workloads.cron;
 
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
-import dev.highlander.workloads.internal.attempt.Interruptions;
-import dev.highlander.workloads.internal.attempt.JobAttempts;
+import dev.highlander.workloads.internal.pipeline.attempt.Interruptions;
+import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;

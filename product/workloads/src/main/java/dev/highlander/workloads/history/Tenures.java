@@ -9,7 +9,7 @@ import dev.highlander.resources.custom.RunHistory.Period;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.history.Tenure.Predecessor;
 import dev.highlander.workloads.history.Tenure.State;
-import dev.highlander.workloads.internal.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.ContainerState;

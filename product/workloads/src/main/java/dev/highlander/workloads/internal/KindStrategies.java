@@ -1,11 +1,11 @@
 package dev.highlander.workloads.internal;
 
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.workloads.internal.cron.CronStrategy;
-import dev.highlander.workloads.internal.persistent.PersistentStrategy;
-import dev.highlander.workloads.internal.plan.KindStrategy;
-import dev.highlander.workloads.internal.process.ProcessStrategy;
-import dev.highlander.workloads.internal.service.ServiceStrategy;
+import dev.highlander.workloads.internal.kinds.cron.CronStrategy;
+import dev.highlander.workloads.internal.kinds.persistent.PersistentStrategy;
+import dev.highlander.workloads.internal.kinds.process.ProcessStrategy;
+import dev.highlander.workloads.internal.kinds.service.ServiceStrategy;
+import dev.highlander.workloads.internal.pipeline.plan.KindStrategy;
 
 /** The strategy of each kind of workload. */
 final class KindStrategies {

@@ -1,9 +1,10 @@
 /**
- * The singleton controller's reconciliation pipeline; {@code docs/internals/reconciliation.md} explains it. No API: anything here may change in any release.
+ * The singleton controller's implementation; {@code docs/internals/reconciliation.md} explains it.
  *
- * <p>The stages are {@code desired} and {@code cache}, {@code observe}, {@code plan}, {@code apply} and {@code status}. {@code process}, {@code cron},
- * {@code service} and {@code persistent} hold one strategy each, and {@code guard} reconciles the Leases of every kind, and of
- * {@code injected} workloads. This package wires them.
+ * <p>{@code pipeline} has the stages that reconcile every workload, {@code kinds} the rules of the four kinds, and
+ * {@code guard} the leader's side of the guard. This package wires them.
+ *
+ * <p>No API: anything here may change in any release.
  */
 @NullMarked
 package dev.highlander.workloads.internal;

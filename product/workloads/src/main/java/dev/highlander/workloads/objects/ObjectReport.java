@@ -2,12 +2,12 @@ package dev.highlander.workloads.objects;
 
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
-import dev.highlander.workloads.internal.cron.CronStrategy;
-import dev.highlander.workloads.internal.plan.Plan;
-import dev.highlander.workloads.internal.reason.Cause;
-import dev.highlander.workloads.internal.reason.Reason;
-import dev.highlander.workloads.internal.status.ObjectStatus;
-import dev.highlander.workloads.internal.status.ReplicaStatus;
+import dev.highlander.workloads.internal.kinds.cron.CronStrategy;
+import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.internal.pipeline.reason.Cause;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.status.ObjectStatus;
+import dev.highlander.workloads.internal.pipeline.status.ReplicaStatus;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.HasMetadata;

@@ -1,14 +1,14 @@
 package dev.highlander.workloads.objects;
 
 import dev.highlander.resources.custom.Phase;
-import dev.highlander.workloads.internal.cache.ObjectName;
-import dev.highlander.workloads.internal.plan.Action;
-import dev.highlander.workloads.internal.plan.ObjectPlanner;
-import dev.highlander.workloads.internal.plan.Plan;
-import dev.highlander.workloads.internal.plan.Planner;
-import dev.highlander.workloads.internal.reason.Cause;
-import dev.highlander.workloads.internal.reason.Reason;
-import dev.highlander.workloads.internal.snapshot.Scope;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.plan.Action;
+import dev.highlander.workloads.internal.pipeline.plan.ObjectPlanner;
+import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.internal.pipeline.plan.Planner;
+import dev.highlander.workloads.internal.pipeline.reason.Cause;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.snapshot.Scope;
 import dev.highlander.workloads.render.MarkedObject;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 package dev.highlander.workloads.objects;
 
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.workloads.internal.snapshot.Tracker;
+import dev.highlander.workloads.internal.pipeline.snapshot.Tracker;
 import dev.highlander.workloads.render.Rendered;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.List;

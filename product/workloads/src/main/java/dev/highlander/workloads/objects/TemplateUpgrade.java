@@ -1,7 +1,7 @@
 package dev.highlander.workloads.objects;
 
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.plan.ObjectComparison;
+import dev.highlander.workloads.internal.pipeline.plan.ObjectComparison;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;

@@ -1,10 +1,10 @@
 package dev.highlander.workloads.process;
 
 import dev.highlander.resources.custom.WorkloadStatus;
-import dev.highlander.workloads.internal.attempt.FailureCount;
-import dev.highlander.workloads.internal.plan.Plan;
-import dev.highlander.workloads.internal.process.ProcessStatus;
-import dev.highlander.workloads.internal.reason.Cause;
+import dev.highlander.workloads.internal.kinds.process.ProcessStatus;
+import dev.highlander.workloads.internal.pipeline.attempt.FailureCount;
+import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.internal.pipeline.reason.Cause;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;

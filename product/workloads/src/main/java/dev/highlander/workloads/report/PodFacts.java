@@ -2,8 +2,8 @@ package dev.highlander.workloads.report;
 
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
-import dev.highlander.workloads.internal.attempt.Attempts;
-import dev.highlander.workloads.internal.attempt.Interruptions;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.Interruptions;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerState;

@@ -2,9 +2,9 @@ package dev.highlander.workloads.simulation;
 
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.internal.GuardShape;
-import dev.highlander.workloads.internal.inject.Manifests;
-import dev.highlander.workloads.internal.pod.GuardTemplate;
-import dev.highlander.workloads.internal.pod.PodContainers;
+import dev.highlander.workloads.internal.guard.inject.Manifests;
+import dev.highlander.workloads.internal.guard.pod.GuardTemplate;
+import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.PodSchedulingGate;
 import io.fabric8.kubernetes.api.model.PodSpec;

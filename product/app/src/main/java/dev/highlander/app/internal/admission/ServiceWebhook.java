@@ -5,7 +5,7 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.workloads.guard.ClientApi;
-import dev.highlander.workloads.internal.label.LabelAdmission;
+import dev.highlander.workloads.internal.guard.label.LabelAdmission;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;

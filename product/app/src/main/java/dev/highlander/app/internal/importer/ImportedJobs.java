@@ -10,7 +10,7 @@ import dev.highlander.resources.document.JsonDocument;
 import dev.highlander.resources.document.Location;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
-import dev.highlander.workloads.internal.inject.KubectlYaml;
+import dev.highlander.workloads.internal.guard.inject.KubectlYaml;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.workloads.WorkloadController;
-import dev.highlander.workloads.internal.notify.Sender;
+import dev.highlander.workloads.internal.pipeline.notify.Sender;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,7 +5,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.console.ConsoleEntrance;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.NotificationConfig.Receiver;
-import dev.highlander.workloads.internal.notify.Sender;
+import dev.highlander.workloads.internal.pipeline.notify.Sender;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.InstantSource;

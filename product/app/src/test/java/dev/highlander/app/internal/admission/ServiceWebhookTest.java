@@ -11,7 +11,7 @@ import dev.highlander.testkit.TestCluster;
 import dev.highlander.tls.PemCertificates;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.guard.ClientApi;
-import dev.highlander.workloads.internal.label.LabelAdmission;
+import dev.highlander.workloads.internal.guard.label.LabelAdmission;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;

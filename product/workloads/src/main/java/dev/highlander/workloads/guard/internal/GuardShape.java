@@ -1,6 +1,6 @@
 package dev.highlander.workloads.guard.internal;
 
-import dev.highlander.workloads.internal.pod.PodContainers;
+import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.PodSpec;

@@ -1,4 +1,4 @@
-/** Two types that belong to {@code workloads.internal.pod}, and are here because the signatures of released methods name them. No API. */
+/** Two types that belong to {@code workloads.internal.guard.pod}, and are here because the signatures of released methods name them. No API. */
 @NullMarked
 package dev.highlander.workloads.guard.internal;
 

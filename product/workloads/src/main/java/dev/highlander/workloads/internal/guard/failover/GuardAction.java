@@ -1,0 +1,48 @@
+package dev.highlander.workloads.internal.guard.failover;
+
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Optional;
+
+/** One write for a guarded workload. If it fails, the next reconciliation plans it again. */
+public sealed interface GuardAction {
+    /** A compare-and-swap on a Lease. With {@code evidence} that its holder is gone, it frees a Lease that no witness clears. */
+    record WriteLease(String name, LeaseRecord record, Purpose purpose,
+            Optional<String> evidence) implements GuardAction {}
+
+    /** Lets a pod be scheduled. It waits for its lease by itself. */
+    record OpenGate(Pod pod) implements GuardAction {}
+
+    /**
+     * Force-deletes a pod that holds no lease, so that it is replaced.
+     *
+     * @param marker to create first, if another node accepts the pod; see {@link NodeMarkers}
+     */
+    record RemovePod(Pod pod, RemovalCause cause, Pod marker) implements GuardAction {}
+
+    /** Deletes a pod gracefully whose init containers ran before another pod held the lease. */
+    record ReplacePod(Pod pod) implements GuardAction {}
+
+    /**
+     * Removes a volume from a node's {@code volumesInUse}, or else deletes its VolumeAttachment. Either way Kubernetes attaches it elsewhere only after the
+     * driver has cut the node off.
+     */
+    record MoveVolume(Volumes.Attachment attachment) implements GuardAction {}
+
+    /** Creates one of the {@link NodeMarkers}, unless it exists. */
+    record MarkStaleMount(Pod marker) implements GuardAction {}
+
+    /** Creates one of the {@link Placeholders}, unless it exists. */
+    record RequestNode(Pod placeholder) implements GuardAction {}
+
+    /** Why a pod is removed. */
+    enum RemovalCause {
+        SILENT_NODE, EXPIRED_LEASE, DRILL
+    }
+
+    /** Why a Lease is written. */
+    enum Purpose {
+        CREATE, EXPIRE, HAND_OVER, PAUSE
+    }
+}

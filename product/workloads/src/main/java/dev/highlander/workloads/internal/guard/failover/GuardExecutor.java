@@ -1,0 +1,144 @@
+package dev.highlander.workloads.internal.guard.failover;
+
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
+import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
+import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
+import dev.highlander.workloads.internal.pipeline.apply.EventRecorder;
+import dev.highlander.workloads.internal.pipeline.apply.PodPlacement;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
+import dev.highlander.workloads.report.Fault;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the actions of a {@link GuardPlan}, each through the {@link ApiWriter}. */
+public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement placement, OutageRecorder outages,
+        ClusterCache cache) {
+    private static final Logger log = LoggerFactory.getLogger(GuardExecutor.class);
+
+    /** Applies the actions in order. One that is rejected for good does not hold up the others; the first such rejection is returned. */
+    Optional<Fault> apply(GuardPlan plan, FailoverController.Handoff handoff) {
+        List<Fault> faults = new ArrayList<>();
+        for (GuardAction action : plan.actions()) {
+            try {
+                apply(action, handoff.subject(), handoff.prepared());
+            } catch (KubernetesClientException e) {
+                if (!ApiErrors.isPermanent(e)) {
+                    throw e;
+                }
+                faults.add(action instanceof GuardAction.MoveVolume
+                        ? Reason.DetachFailed
+                                .fault("its volume cannot be detached from the lost node: " + ApiErrors.message(e))
+                        : Reason.WriteFailed.fault(ApiErrors.message(e)));
+            } finally {
+                cache.invalidate();
+            }
+        }
+        return faults.stream().findFirst();
+    }
+
+    private void apply(GuardAction action, EventSubject subject, Predicate<Pod> prepared) {
+        WorkloadKey key = subject.key();
+        switch (action) {
+            case GuardAction.WriteLease write -> {
+                boolean written = api.writeLease(key.namespace(), write.name(), write.record());
+                if (written && write.evidence().isPresent()) {
+                    events.warning(subject, Reason.HolderGone,
+                            "freed Lease " + write.name() + " without a witness: " + write.evidence().get());
+                } else if (written && write.purpose() == GuardAction.Purpose.HAND_OVER) {
+                    log.info("asked the holder on a silent node to hand over workload=\"{}\"", key);
+                }
+            }
+            case GuardAction.OpenGate(Pod pod) when GuardedPod.labelsHolder(pod.getSpec()) && !prepared.test(pod) ->
+                log.debug("a gate stays closed until the agent may label its pod workload=\"{}\"", key);
+            case GuardAction.ReplacePod(Pod pod) when !prepared.test(pod) ->
+                log.debug("a pod stays until its exit is recorded workload=\"{}\"", key);
+            case GuardAction.OpenGate(Pod cached) -> {
+                Pod pod = new PodBuilder(cached).build();
+                placement.steer(key, pod.getSpec());
+                api.openGate(pod);
+            }
+            case GuardAction.RemovePod(Pod pod, GuardAction.RemovalCause cause, Pod marker) -> {
+                if (cache.nodes().filter(nodes -> NodeFit.othersAccepting(pod, nodes).isEmpty()).isEmpty()) {
+                    markNode(marker);
+                }
+                api.forceDeleteGuarded(pod);
+                reportRemoval(pod, cause, subject);
+            }
+            case GuardAction.ReplacePod(Pod pod) -> {
+                api.delete(pod);
+                events.warning(subject, Reason.PodReplaced, "deleted pod " + pod.getMetadata().getName()
+                        + ": another pod has held the lease since its init containers ran, and only a new pod runs them again");
+            }
+            case GuardAction.MarkStaleMount(Pod marker) -> markNode(marker);
+            case GuardAction.RequestNode(Pod placeholder) -> requestNode(placeholder, subject);
+            case GuardAction.MoveVolume move -> moveVolume(move.attachment(), subject);
+        }
+    }
+
+    private void reportRemoval(Pod pod, GuardAction.RemovalCause cause, EventSubject subject) {
+        String removed = "removed pod " + pod.getMetadata().getName() + " of node " + pod.getSpec().getNodeName();
+        switch (cause) {
+            case SILENT_NODE -> events.warning(subject, Reason.PodLost, removed + ": the node does not answer");
+            case EXPIRED_LEASE -> events.warning(subject, Reason.PodLost, removed + ": a lease has expired there");
+            case DRILL -> events.normal(subject, api.epoch(), Reason.Drill, removed + ": a drill let the lease expire");
+        }
+    }
+
+    private void moveVolume(Volumes.Attachment attachment, EventSubject subject) {
+        String node = attachment.node().name();
+        if (attachment.inUse()) {
+            try {
+                api.removeVolumeInUse(node, attachment.entry().uniqueName());
+                events.warning(subject, Reason.DetachRequested, "removed " + attachment.subject()
+                        + " from the volumesInUse of node " + node
+                        + ": the program has stopped there, and the node does not answer");
+                return;
+            } catch (KubernetesClientException e) {
+                if (!ApiErrors.isPermanent(e) || attachment.deletable().isEmpty()) {
+                    throw e;
+                }
+                log.warn("cannot edit volumesInUse, so the VolumeAttachment is deleted node={} error=\"{}\"", node,
+                        ApiErrors.message(e));
+            }
+        }
+        api.deleteAttachment(attachment.entry().attachmentName(node), attachment.deletable().orElseThrow().uid());
+        events.warning(subject, Reason.DetachRequested,
+                "deleted the VolumeAttachment of " + attachment.subject() + " on node "
+                        + node + ": the program has stopped there, and the node is not ready");
+    }
+
+    /** The holder runs on meanwhile, so a rejection is only a warning. */
+    private void requestNode(Pod placeholder, EventSubject subject) {
+        try {
+            if (cache.direct().json(ObjectName.of(placeholder).path()).isEmpty()) {
+                api.createIfAbsent(placeholder, false);
+                log.info("created a placeholder for an autoscaler pod=\"{}\"", ObjectName.of(placeholder));
+            }
+        } catch (KubernetesClientException e) {
+            events.warning(subject, Reason.WriteFailed,
+                    "cannot create the placeholder pod that asks an autoscaler for a node: " + ApiErrors.message(e));
+        }
+    }
+
+    /** A failover goes on even if the node cannot be marked, as under a full quota. */
+    private void markNode(Pod marker) {
+        try {
+            api.createIfAbsent(marker, false);
+        } catch (KubernetesClientException e) {
+            log.warn("cannot mark a lost node; the next pod may be scheduled there node={} error=\"{}\"",
+                    marker.getSpec().getNodeName(), ApiErrors.message(e));
+        }
+    }
+}

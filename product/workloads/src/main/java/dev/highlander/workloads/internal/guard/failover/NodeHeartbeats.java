@@ -1,0 +1,101 @@
+package dev.highlander.workloads.internal.guard.failover;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.informer.Informer;
+import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.workloads.internal.guard.failover.lease.WatchedLeases;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tells whether a kubelet has missed a heartbeat. A node's clock may be wrong, so this times on the leader's own clock how long the kubelet's Lease has
+ * stayed unchanged. A watch starts that timer early, also on a standby, so that a new leader need not start it again.
+ * Only a direct read ends it, so a watch that lags can delay the verdict but not cause it. Thread-safe.
+ */
+public final class NodeHeartbeats implements AutoCloseable {
+    private final ClusterReads reads;
+    private final Optional<KubernetesClient> client;
+    private final WatchedLeases leases;
+    private final TimeSource time;
+    private final Informers informers = new Informers();
+    private final Map<String, Seen> byNode = new ConcurrentHashMap<>();
+    /** Guarded by this. */
+    private boolean startable = true;
+
+    /** A heartbeat, and when the leader first saw it. */
+    private record Seen(Heartbeat heartbeat, long at) {
+        boolean isOverdueAt(long now) {
+            return now - at > heartbeat.timeout().toNanos();
+        }
+    }
+
+    /** Without a client there is no watch, and a node's timer starts when {@link #isOverdue} is first asked. */
+    public NodeHeartbeats(ClusterReads reads, Optional<KubernetesClient> client, WatchedLeases leases,
+            TimeSource time) {
+        this.leases = leases;
+        this.reads = reads;
+        this.client = client;
+        this.time = time;
+    }
+
+    /** Starts the watch, unless it was started or closed before. */
+    public synchronized void watch() {
+        if (startable && client.isPresent()) {
+            startable = false;
+            Informer<Lease> _ = informers.watch(client.get(), Lease.class).inNamespace("kube-node-lease")
+                    .handler(new Handler()).start();
+        }
+    }
+
+    /** False if the kubelet has no Lease, or the controller may not read it. The time before the end of an outage of the API server does not count. */
+    public boolean isOverdue(String node) {
+        long askedAt = time.nanos();
+        Seen last = byNode.get(node);
+        if (last != null && !last.isOverdueAt(askedAt)) {
+            return false;
+        }
+        Heartbeat current = reads.heartbeat(node).orElse(null);
+        return current != null && observe(node, current).isOverdueAt(askedAt)
+                && leases.connectedSince().map(since -> new Seen(current, since).isOverdueAt(askedAt)).orElse(true);
+    }
+
+    @Override
+    public synchronized void close() {
+        startable = false;
+        informers.close();
+    }
+
+    private Seen observe(String node, Heartbeat heartbeat) {
+        return requireNonNull(byNode.merge(node, new Seen(heartbeat, time.nanos()),
+                (before, now) -> before.heartbeat.equals(heartbeat) ? before : now));
+    }
+
+    private final class Handler implements ResourceEventHandler<Lease> {
+        @Override
+        public void onAdd(Lease lease) {
+            if (lease.getSpec() != null && lease.getSpec().getRenewTime() != null) {
+                Seen _ = observe(lease.getMetadata().getName(),
+                        new Heartbeat(lease.getSpec().getRenewTime().toInstant(),
+                                Duration.ofSeconds(requireNonNullElse(lease.getSpec().getLeaseDurationSeconds(), 0))));
+            }
+        }
+
+        @Override
+        public void onUpdate(Lease before, Lease after) {
+            onAdd(after);
+        }
+
+        @Override
+        public void onDelete(Lease lease, boolean finalStateUnknown) {
+            byNode.remove(lease.getMetadata().getName());
+        }
+    }
+}

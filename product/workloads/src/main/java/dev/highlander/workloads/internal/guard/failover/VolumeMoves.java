@@ -1,0 +1,130 @@
+package dev.highlander.workloads.internal.guard.failover;
+
+import dev.highlander.workloads.internal.guard.failover.lease.GuardSnapshot;
+import dev.highlander.workloads.internal.guard.failover.lease.ObservedLease;
+import dev.highlander.workloads.internal.guard.failover.lease.Timings;
+import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
+import dev.highlander.workloads.internal.guard.storage.LateWrites;
+import dev.highlander.workloads.internal.guard.storage.PodStorage;
+import dev.highlander.workloads.internal.guard.storage.StorageDriver;
+import dev.highlander.workloads.internal.guard.storage.VolumeAttachment;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Decides when volumes are taken from a lost node. The program there has stopped, but the node's kernel may still write. So all of these must hold:
+ *
+ * <ol>
+ * <li>The lease has expired or was released, and a pod on another node waits for the volumes.
+ * <li>The node is not ready, or its kubelet has missed a heartbeat. A kubelet that is alive unmounts by itself.
+ * <li>No volume of the pod is unfenced, and each one on that node is movable. Taking only some would not start the pod, and would cost their cached writes.
+ * <li>No pod on that node uses one of them. A pod with an unguarded writer is never removed, so it still counts.
+ * </ol>
+ *
+ * <p>The node gets a stale-mount marker even if the detach is left to Kubernetes, which leaves the same dead mount behind.
+ */
+final class VolumeMoves {
+    private VolumeMoves() {}
+
+    /** The lease is free meanwhile, so it is polled, and the plan is made again every second or two. */
+    static GuardPlan plan(GuardSnapshot snapshot, ObservedLease lease) {
+        for (Pod waiting : lease.awaitingVolumes()) {
+            List<Volumes.Attachment> attachments = snapshot.volumes().awaitedBy(waiting);
+            if (!attachments.isEmpty()) {
+                return plan(snapshot, waiting, attachments);
+            }
+        }
+        return GuardPlan.NONE;
+    }
+
+    private static GuardPlan plan(GuardSnapshot snapshot, Pod waiting, List<Volumes.Attachment> attachments) {
+        GuardPlan plan = GuardPlan.NONE;
+        for (Volumes.Attachment attachment : attachments) {
+            plan = plan.and(reportSlowDetach(attachment, snapshot.now()));
+            if (!attachment.nodeLost()) {
+                plan = plan.and(awaitUnmount(waiting, attachment));
+            }
+        }
+        List<Volumes.Attachment> lost = attachments.stream().filter(Volumes.Attachment::nodeLost)
+                .filter(attachment -> attachment.inUse() || attachment.deletable().isPresent()).toList();
+        if (lost.isEmpty()) {
+            return plan;
+        }
+        GuardPlan markers = GuardPlan.of(lost.stream()
+                .filter(attachment -> attachment.node().node().isPresent() && attachment.users().isEmpty()
+                        && !attachment.marked())
+                .map(attachment -> new GuardAction.MarkStaleMount(
+                        NodeMarkers.staleMount(snapshot.target(), waiting, attachment)))
+                .toList());
+        return plan.and(markers).and(move(snapshot, waiting, lost));
+    }
+
+    private static GuardPlan move(GuardSnapshot snapshot, Pod waiting, List<Volumes.Attachment> lost) {
+        for (Volumes.Attachment attachment : lost) {
+            String node = attachment.node().name();
+            String stays = attachment.subject() + " stays on the lost node " + node;
+            PodStorage storage = attachment.volume().isUnfenced()
+                    ? new PodStorage(List.of(attachment.volume()))
+                    : snapshot.volumes().of(waiting);
+            if (attachment.node().outOfService().isPresent()
+                    && (storage.isUnfenced() || !attachment.volume().isMovable())) {
+                return GuardPlan.NONE; // Kubernetes detaches at once from such a node.
+            }
+            if (storage.isUnfenced()) {
+                return GuardPlan.blocked(Reason.UnfencedVolume, stays + ": " + LateWrites.waysOn(storage, node));
+            }
+            if (!attachment.volume().isMovable()) {
+                return GuardPlan.blocked(Reason.DetachPending, stays + " for six minutes or more, until Kubernetes"
+                        + " detaches it: its driver is not in guard.fencingDrivers, or guard.moveVolumes is off");
+            }
+            if (!attachment.users().isEmpty()) {
+                return GuardPlan.blocked(Reason.VolumeInUse, stays + ", because pod "
+                        + qualifiedName(attachment.users().getFirst()) + " uses it there. If that pod is not"
+                        + " guarded, make sure that the node is off, then delete the pod with --force");
+            }
+        }
+        return GuardPlan.of(lost.stream().map(GuardAction.MoveVolume::new).toList());
+    }
+
+    /** The node is healthy. Its kubelet unmounts the volume, unless a pod there goes on using it. */
+    private static GuardPlan awaitUnmount(Pod waiting, Volumes.Attachment attachment) {
+        for (Pod user : attachment.users()) {
+            if (!user.isMarkedForDeletion()) {
+                return GuardPlan.blocked(Reason.VolumeInUse, "pod " + waiting.getMetadata().getName() + " waits for "
+                        + attachment.subject() + ", which pod " + qualifiedName(user) + " uses on node "
+                        + attachment.node().name() + "; pods that share a disk need a pod affinity to each other");
+            }
+        }
+        return attachment.inUse() && attachment.volume().isMovable() && attachment.users().isEmpty()
+                ? GuardPlan.after(Timings.UNMOUNT_POLL)
+                : GuardPlan.NONE;
+    }
+
+    private static GuardPlan reportSlowDetach(Volumes.Attachment attachment, Instant now) {
+        VolumeAttachment object = attachment.object().orElse(null);
+        if (object == null || object.detachingSince().isEmpty()) {
+            return GuardPlan.NONE;
+        }
+        String driver = attachment.entry().driver();
+        String pending = "driver " + driver + " has not detached " + attachment.subject() + " from node "
+                + attachment.node().name();
+        if (!object.detachError().isEmpty()) {
+            return GuardPlan.blocked(Reason.DetachPending, pending + ": " + object.detachError()
+                    + ". It retries within five minutes, or at once after `kubectl annotate --overwrite volumeattachment "
+                    + object.name() + " retry=$(date +%s)`");
+        }
+        Duration expected = StorageDriver.named(driver).map(StorageDriver::most).filter(Duration::isPositive)
+                .orElse(Timings.SLOW_DETACH);
+        return now.isAfter(object.detachingSince().get().plus(expected))
+                ? GuardPlan.blocked(Reason.DetachPending,
+                        pending + ", and reports no error; check that its controller runs, and not on that node")
+                : GuardPlan.NONE;
+    }
+
+    private static String qualifiedName(Pod pod) {
+        return pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
+    }
+}

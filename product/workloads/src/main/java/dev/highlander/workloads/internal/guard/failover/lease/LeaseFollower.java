@@ -1,0 +1,186 @@
+package dev.highlander.workloads.internal.guard.failover.lease;
+
+import dev.highlander.guard.agent.PodLayout;
+import dev.highlander.guard.internal.witness.Marker;
+import dev.highlander.guard.internal.witness.Network;
+import dev.highlander.guard.internal.witness.Takeover;
+import dev.highlander.guard.internal.witness.Takeover.Obstacle;
+import dev.highlander.guard.lease.LeaseObject;
+import dev.highlander.guard.lease.LeaseObserver;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.guard.LeaseWatch;
+import dev.highlander.workloads.internal.guard.failover.lease.LeaseView.State;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
+import dev.highlander.workloads.internal.guard.failover.placement.Nodes;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Taint;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/**
+ * Follows one Lease as a taker does, for one term. Not thread-safe.
+ *
+ * <p>A Lease whose renewals arrive by the watch or as heartbeats costs no request. One that has been quiet for half its duration is polled, so nothing depends
+ * on the watch. A leader that does not hear the heartbeats asks the witnesses instead. What the watch has seen before the term counts, so a
+ * new leader does not wait for the whole lease again.
+ * An outage of the API server is no node loss: the holder gets a whole lease to renew after it, and kubelets two minutes to report.
+ */
+public final class LeaseFollower {
+    private final String qualifiedName;
+    private final LeaseObject object;
+    private final Marker marker;
+    private final WatchedLeases watch;
+    private final TimeSource time;
+    private final LeaseObserver observer;
+    private final Takeover takeover;
+    private long recoveredAt;
+    private OptionalLong failingSince = OptionalLong.empty();
+    private Optional<OutOfService> outOfService = Optional.empty();
+
+    /** A view, and when to take the next. */
+    public record Reading(LeaseView view, Duration pollAfter) {}
+
+    /** Kept when the Node is deleted, which is what usually follows. */
+    private record OutOfService(LeaseView.Holder holder, long since) {}
+
+    /** A term may have begun because the API server was away, so {@code termStart} counts as the end of an outage unless the controller knows better. */
+    public LeaseFollower(String namespace, String name, Function<String, LeaseObject> leases, WatchedLeases watch,
+            Network network, long termStart, TimeSource time) {
+        this.qualifiedName = namespace + "/" + name;
+        this.object = leases.apply(name);
+        this.marker = new Marker(leases.apply(PodLayout.markerName(name)));
+        this.watch = watch;
+        this.time = time;
+        this.observer = new LeaseObserver(time);
+        this.takeover = new Takeover(qualifiedName, network, time);
+        this.recoveredAt = watch.connectedSince().orElse(termStart);
+    }
+
+    /** Reads the Lease. If it has been unchanged for its duration, this asks its witnesses for a clearance. */
+    public Reading read(Duration duration, Instant now) {
+        long began = time.nanos();
+        try {
+            return follow(duration, now);
+        } catch (IOException e) {
+            failingSince = OptionalLong.of(failingSince.orElse(began));
+            throw ClientApi.unchecked(qualifiedName, e);
+        }
+    }
+
+    public boolean isRecovering() {
+        return time.since(recoveredAt).compareTo(Timings.RECOVERY) < 0;
+    }
+
+    /** For how long the node of a holder that has not renewed since has been known to be out of service, by a taint that is newer than its claim. */
+    public Duration outOfServiceFor(LeaseView view, List<Pod> pods, Nodes nodes) {
+        outOfService = outOfService.filter(known -> view.holder().equals(Optional.of(known.holder))
+                && nodes.named(known.holder.node())
+                        .filter(node -> node.node().isPresent() && node.outOfService().isEmpty())
+                        .isEmpty())
+                .or(() -> view.holder().filter(holder -> nodes.named(holder.node()).flatMap(NodeView::outOfService)
+                        .filter(taint -> isNewer(taint, holder, pods)).isPresent())
+                        .map(holder -> new OutOfService(holder, time.nanos())));
+        return outOfService.map(known -> time.since(known.since)).orElse(Duration.ZERO);
+    }
+
+    /** {@code kubectl taint} writes no time. But a taint that evicts the pod cannot have been there when it got the lease. */
+    private static boolean isNewer(Taint taint, LeaseView.Holder holder, List<Pod> pods) {
+        return Timestamps.parse(taint.getTimeAdded()).map(added -> added.isAfter(holder.acquired())).orElseGet(
+                () -> "NoExecute".equals(taint.getEffect())
+                        && pods.stream().noneMatch(pod -> NodeFit.tolerates(pod, taint)));
+    }
+
+    private Reading follow(Duration duration, Instant now) throws IOException {
+        // A lower epoch than before means that the watch is behind a direct read.
+        Optional<LeaseWatch.Seen> watched = watch.latest(qualifiedName)
+                .filter(seen -> seen.record().epoch() >= observer.highestEpoch());
+        Optional<Duration> trusted = watched.map(seen -> trustedFor(seen, duration)).filter(Duration::isPositive);
+        if (trusted.isEmpty()) {
+            watched = Optional.empty();
+        }
+        Duration poll = trusted.orElseGet(() -> Timings.leasePoll(duration));
+        Optional<LeaseRecord> found = watched.isPresent() ? watched.map(LeaseWatch.Seen::record) : object.read();
+        // The holder could not renew either. Its run may have completed meanwhile, which only its agent and its kubelet know.
+        if (failingSince.isPresent()
+                && time.since(failingSince.getAsLong()).compareTo(Timings.lastThird(duration)) >= 0) {
+            observer.restart();
+            recoveredAt = time.nanos();
+        }
+        failingSince = OptionalLong.empty();
+        if (found.isEmpty()) {
+            return new Reading(new LeaseView(State.MISSING,
+                    takeover.placeholder(observer.placeholder(duration, now), marker), Obstacle.NONE), poll);
+        }
+        LeaseRecord record = found.get();
+        LeaseRecord shortened = takeover.observe(record);
+        Optional<Long> changedAt = watched.map(LeaseWatch.Seen::at).or(() -> unchangedSince(record));
+        Duration left = changedAt.isPresent()
+                ? observer.observe(shortened, duration, changedAt.get())
+                : observer.observe(shortened, duration);
+        Optional<LeaseRecord> released = watch.released(qualifiedName, record, now)
+                .filter(_ -> takeover.isCurrent(record));
+        if (released.isPresent()) {
+            return new Reading(new LeaseView(State.RELEASED, released.get(), Obstacle.NONE), poll);
+        }
+        return judge(record, left, duration, poll, now);
+    }
+
+    /** If the watch has delivered the very version that was just read: when it did, or the end of a later outage. */
+    private Optional<Long> unchangedSince(LeaseRecord record) {
+        return watch.latest(qualifiedName).filter(seen -> seen.record().version().equals(record.version())
+                && seen.record().time(Field.RENEWED).equals(record.time(Field.RENEWED)))
+                .map(seen -> seen.at() - recoveredAt > 0 ? seen.at() : recoveredAt);
+    }
+
+    /** For how much longer the watch's version can stand for a read. */
+    private Duration trustedFor(LeaseWatch.Seen seen, Duration duration) {
+        Duration sinceWrite = time.since(seen.at());
+        if (WatchedLeases.hasMissedWrite(seen.record(), sinceWrite)) {
+            return Timings.trust(duration).minus(sinceWrite);
+        }
+        Optional<Duration> silence = watch.silence(qualifiedName, seen.record(), sinceWrite);
+        boolean asksWitnesses = takeover.obstacle() == Obstacle.VOUCHED
+                || (silence.isEmpty() && sinceWrite.compareTo(duration) < 0);
+        return silence.map(Timings.trust(duration)::minus).filter(Duration::isPositive)
+                .orElse(asksWitnesses ? Timings.witnessPoll(duration) : Duration.ZERO);
+    }
+
+    /** {@code unwritten} is how much longer the record must stay unchanged before its witnesses may be asked. */
+    private Reading judge(LeaseRecord record, Duration unwritten, Duration duration, Duration poll, Instant now)
+            throws IOException {
+        Duration sinceWrite = watch.latest(qualifiedName)
+                .filter(seen -> seen.record().time(Field.RENEWED).equals(record.time(Field.RENEWED)))
+                .map(seen -> time.since(seen.at())).orElseGet(takeover::unchangedFor);
+        boolean missedWrite = WatchedLeases.hasMissedWrite(record, sinceWrite);
+        Optional<Duration> silence = watch.silence(qualifiedName, record, sinceWrite);
+        Duration left = silence.map(LeaseView.durationOf(record)::minus).filter(heard -> heard.compareTo(unwritten) > 0)
+                .orElse(unwritten);
+        boolean asked = left.isZero() && !record.isFree();
+        if (asked && takeover.remaining(record, marker, duration).isZero()) {
+            return new Reading(new LeaseView(State.EXPIRED,
+                    silence.map(now::minus).map(record::lastHeardAt).orElse(record), Obstacle.NONE), poll);
+        }
+        Obstacle obstacle = asked || silence.isEmpty() ? takeover.obstacle() : Obstacle.NONE;
+        Duration next = left.isPositive() && left.compareTo(poll) < 0 ? left : poll;
+        boolean vouched = obstacle == Obstacle.VOUCHED || watch.isVouching(qualifiedName);
+        if (!vouched && obstacle != Obstacle.NONE && !record.isFree()) {
+            return new Reading(new LeaseView(State.AWAITING_WITNESSES, record, obstacle), next);
+        }
+        // Between two writes, only heartbeats that were heard and have stopped show silence.
+        boolean presumedAlive = !missedWrite && (silence.isEmpty() || obstacle == Obstacle.VOUCHED);
+        return new Reading(
+                LeaseView.of(record, presumedAlive ? LeaseView.durationOf(record) : left, vouched && missedWrite),
+                next);
+    }
+
+}

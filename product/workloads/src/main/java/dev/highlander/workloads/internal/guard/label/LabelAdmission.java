@@ -1,0 +1,155 @@
+package dev.highlander.workloads.internal.guard.label;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.guard.lease.KubernetesApi;
+import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.internal.guard.inject.LabelInjector;
+import dev.highlander.workloads.internal.guard.inject.ManifestException;
+import dev.highlander.workloads.internal.guard.inject.ManifestObject;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Responds to the AdmissionReviews of the webhooks for pods, for their owners, and for the owners' images. Callers are
+ * not authenticated, so all that they can cause has a limit. Thread-safe.
+ */
+public final class LabelAdmission {
+    /** The path of the webhook for images. The other two are told apart by the kind of the object. */
+    public static final String IMAGES_PATH = "/images";
+
+    private static final Logger log = LoggerFactory.getLogger(LabelAdmission.class);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final String SAMPLE = """
+            {"kind": "Deployment", "metadata": {"name": "sample"}, "spec": {"selector": {"matchLabels": {"app": "sample"}}, "template": {
+              "spec": {"containers": [{"name": "main", "command": ["true"], "readinessProbe": {"httpGet": {"port": 80}}}]}}}}""";
+
+    private final PodAdmission pods;
+    private final OwnerAdmission owners;
+    private final DowngradeCheck downgrades;
+    private final ReviewQueue podQueue = new ReviewQueue(Duration.ofSeconds(2));
+    private final ReviewQueue ownerQueue = new ReviewQueue(Duration.ofSeconds(20));
+    private final RegistryBudget budget;
+
+    /** For an agent's image that needs no pull secret. */
+    public LabelAdmission(KubernetesClient client, WorkloadSettings settings, ImageConfig.Source registries) {
+        this(client, settings, registries, List.of(), InstantSource.system());
+    }
+
+    /** {@code pullSecrets} are the names of the Secrets with which the controllers pull the agent's image. */
+    public LabelAdmission(KubernetesClient client, WorkloadSettings settings, ImageConfig.Source registries,
+            List<String> pullSecrets, InstantSource clock) {
+        KubernetesApi api = new ClientApi(client, REQUEST_TIMEOUT);
+        this.pods = new PodAdmission(api, settings);
+        this.owners = new OwnerAdmission(api, settings, new Resolver(settings, registries), pullSecrets);
+        this.downgrades = new DowngradeCheck(api);
+        this.budget = new RegistryBudget(clock);
+    }
+
+    /** Loads what a pod's review needs. The first one may come in a failover, and has two seconds. */
+    public static void warmUp() throws IOException {
+        ManifestObject owner = new ManifestObject(ManifestObject.JSON.readValue(SAMPLE, ObjectNode.class));
+        Pod pod = PodTrial.podOf(owner);
+        new LabelInjector(owner).guard(pod, "sample", List.of(), Map.of(), List.of());
+        Resolutions _ = ManifestObject.JSON.readValue(ManifestObject.JSON.writeValueAsBytes(
+                new Resolutions(List.of(), Resolutions.Version.of(owner), List.of(), true)), Resolutions.class);
+        Pod _ = ManifestObject.JSON.treeToValue(ManifestObject.JSON.valueToTree(pod), Pod.class);
+    }
+
+    /** The response to a review whose caller is not known. */
+    public byte[] respond(byte[] body) throws IOException {
+        return respond(body, "", "/");
+    }
+
+    /**
+     * The response to a review.
+     *
+     * @param caller its network address
+     * @param path the path of the HTTP request
+     * @throws IOException if the body is none
+     */
+    public byte[] respond(byte[] body, String caller, String path) throws IOException {
+        Review review = Review.scan(body);
+        ObjectNode response = path.equals(IMAGES_PATH) ? reviewImages(review, caller) : reviewLabel(review, caller);
+        return ManifestObject.JSON
+                .writeValueAsBytes(ManifestObject.JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1")
+                        .put("kind", "AdmissionReview").set("response", response.put("uid", review.uid())));
+    }
+
+    private ObjectNode reviewLabel(Review review, String caller) {
+        ReviewQueue queue = review.isPod() ? podQueue : ownerQueue;
+        return review.excess().map(why -> rejection(413, why))
+                .or(() -> queue.run(caller, review.namespace(), () -> decide(review, caller)))
+                .orElseGet(() -> rejection(429, "too many labelled objects are being reviewed; try again"));
+    }
+
+    /** Fails open, because removing the guard must always be possible. */
+    private ObjectNode reviewImages(Review review, String caller) {
+        return review.excess().map(_ -> unchecked("the object is too large"))
+                .or(() -> ownerQueue.run(caller, review.namespace(), () -> checkImages(review)))
+                .orElseGet(() -> unchecked("too many objects are being reviewed"));
+    }
+
+    private ObjectNode checkImages(Review review) {
+        try {
+            downgrades.check(review.object());
+            return ManifestObject.JSON.createObjectNode().put("allowed", true);
+        } catch (ManifestException e) {
+            return rejection(403, e.getMessage());
+        } catch (IOException e) {
+            return unchecked(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private ObjectNode decide(Review review, String caller) {
+        try {
+            return admit(review, caller);
+        } catch (ManifestException e) {
+            return rejection(403, e.getMessage());
+        } catch (IOException e) {
+            log.warn("cannot review a labelled object namespace={} caller={} error=\"{}\"", review.namespace(), caller,
+                    e.getMessage());
+            return rejection(500, "it cannot be guarded now: " + e.getMessage());
+        }
+    }
+
+    private ObjectNode admit(Review review, String caller) throws IOException {
+        ManifestObject object = review.object();
+        OwnerRules.checkSize(object);
+        ObjectNode response = ManifestObject.JSON.createObjectNode().put("allowed", true);
+        if (review.isPod()) {
+            ArrayNode patch = pods.patch(object, review.dryRun());
+            return patch.isEmpty()
+                    ? response
+                    : response.put("patchType", "JSONPatch").put("patch", ManifestObject.JSON.writeValueAsBytes(patch));
+        }
+        for (String warning : owners.admit(object, review.dryRun(),
+                reads -> budget.take(caller, review.namespace(), reads))) {
+            // The API server drops a warning that has a line break.
+            response.withArrayProperty("warnings").add(object + ": " + warning.replaceAll("\\s+", " "));
+        }
+        return response;
+    }
+
+    private static ObjectNode unchecked(String why) {
+        ObjectNode response = ManifestObject.JSON.createObjectNode().put("allowed", true);
+        response.putArray("warnings")
+                .add("cannot check whether this change starts an older image: " + why.replaceAll("\\s+", " "));
+        return response;
+    }
+
+    private static ObjectNode rejection(int code, String message) {
+        ObjectNode response = ManifestObject.JSON.createObjectNode().put("allowed", false);
+        response.putObject("status").put("code", code).put("message", message);
+        return response;
+    }
+}

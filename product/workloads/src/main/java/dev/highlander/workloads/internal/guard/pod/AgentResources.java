@@ -1,0 +1,79 @@
+package dev.highlander.workloads.internal.guard.pod;
+
+import dev.highlander.resources.ResourceAmounts;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The resources of agent and installer. They follow the pod's own containers, so that the pod passes the same quotas and stays Guaranteed. */
+public final class AgentResources {
+    private static final String CPU = "cpu";
+    private static final String MEMORY = "memory";
+
+    private AgentResources() {}
+
+    /**
+     * For a pod that is not guarded yet.
+     *
+     * @param withStore whether the agent loads the client of a shared store, which needs more memory
+     */
+    static ResourceRequirements byDefault(PodSpec pod, boolean withStore) {
+        if (pod.getResources() != null && !pod.getResources().equals(new ResourceRequirements())) {
+            return new ResourceRequirements(); // it shares the pod's, which its own could exceed
+        }
+        List<ResourceRequirements> own = Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
+                .map(Container::getResources).map(given -> new ResourceRequirementsBuilder(given).build()).toList();
+        Quantity memoryLimit = new Quantity(withStore ? "256Mi" : "128Mi");
+        ResourceRequirementsBuilder agent = new ResourceRequirementsBuilder().addToLimits(MEMORY, memoryLimit);
+        if (own.stream().allMatch(given -> isGuaranteed(given, CPU) && isGuaranteed(given, MEMORY))) {
+            return agent.addToLimits(CPU, new Quantity("100m")).addToRequests(CPU, new Quantity("100m"))
+                    .addToRequests(MEMORY, memoryLimit).build();
+        }
+        // A quota on limits demands one of every container. Otherwise there is none, as throttling delays the agent's start.
+        if (own.stream().allMatch(given -> given.getLimits().containsKey(CPU))) {
+            agent.addToLimits(CPU, new Quantity("200m"));
+        }
+        return agent.addToRequests(CPU, new Quantity("50m"))
+                .addToRequests(MEMORY, new Quantity(withStore ? "128Mi" : "64Mi")).build();
+    }
+
+    /** The defaults with the amounts that are given. A default gives way where it would put a request above its limit. */
+    public static ResourceRequirements with(@Nullable ResourceRequirements defaults, ResourceAmounts amounts) {
+        ResourceRequirements result = new ResourceRequirementsBuilder(defaults).build();
+        result.setRequests(new TreeMap<>(result.getRequests()));
+        result.setLimits(new TreeMap<>(result.getLimits()));
+        override(result, CPU, amounts.cpuRequest(), amounts.cpuLimit());
+        override(result, MEMORY, amounts.memoryRequest(), amounts.memoryLimit());
+        return result;
+    }
+
+    private static void override(ResourceRequirements resources, String name, Optional<String> request,
+            Optional<String> limit) {
+        Map<String, Quantity> requests = resources.getRequests();
+        Map<String, Quantity> limits = resources.getLimits();
+        boolean guaranteed = isGuaranteed(resources, name);
+        request.ifPresent(amount -> requests.put(name, new Quantity(amount)));
+        limit.ifPresent(amount -> limits.put(name, new Quantity(amount)));
+        Quantity low = requests.get(name);
+        Quantity high = limits.get(name);
+        if (low != null && high != null && request.isPresent() != limit.isPresent()
+                && (guaranteed || low.compareTo(high) > 0)) {
+            requests.put(name, request.isPresent() ? low : high);
+            limits.put(name, request.isPresent() ? low : high);
+        }
+    }
+
+    /** A missing request defaults to the limit. */
+    private static boolean isGuaranteed(ResourceRequirements resources, String name) {
+        Quantity limit = resources.getLimits().get(name);
+        return limit != null && resources.getRequests().getOrDefault(name, limit).compareTo(limit) == 0;
+    }
+}

@@ -1,0 +1,293 @@
+package dev.highlander.workloads.internal.guard.provision;
+
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.internal.guard.pod.ImagePins;
+import dev.highlander.workloads.internal.guard.pod.SidecarEntrypoints;
+import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
+import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
+import dev.highlander.workloads.internal.pipeline.desired.Rendering;
+import dev.highlander.workloads.internal.pipeline.plan.FailedPulls;
+import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.PodTemplates;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the entry points of a guarded workload's containers that have no command. One for each term; thread-safe for different workloads.
+ *
+ * <ol>
+ * <li>The registry is asked once for each version of the pod template. Until it has answered, the workload's objects stay as they are.
+ * <li>The answer is stored with its digest on the record that owns the guard's rights. Every pod of that version is made from it, whichever controller
+ * leads, so neither a moved tag nor a registry that is down changes anything.
+ * <li>If the registry fails and the image's name is unchanged, the stored answer serves the new version too. Rejected credentials refuse it instead.
+ * <li>Otherwise the main container's image is asked for again. Another container stays unguarded, because a later success would restart the pods.
+ * <li>If a pod cannot pull a digest because the registry has dropped it, the tag is read again: see {@link PrunedImages}.
+ * </ol>
+ */
+public final class ImageConfigs {
+    private static final Logger log = LoggerFactory.getLogger(ImageConfigs.class);
+    private static final String MAIN = "highlander.plexobject.io/image-config";
+    private static final String SIDECARS = "highlander.plexobject.io/sidecar-image-configs";
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+    private static final Duration RETRY = Duration.ofSeconds(30);
+
+    private final LeaderApi leader;
+    private final RecordStore records;
+    private final ImageConfig.Source registries;
+    private final List<String> architectures;
+    private final TimeSource time;
+    private final PrunedImages pruned;
+    private final Map<WorkloadKey, Map<String, Lookup>> lookups;
+
+    /** The content of the annotation {@link #MAIN}. */
+    record Main(String image, String template, ImageConfig config) {}
+
+    /** The content of the annotation {@link #SIDECARS}. */
+    record Sidecars(String template, SidecarEntrypoints entrypoints) {
+        Sidecars {
+            requireNonNull(template, "template");
+            requireNonNull(entrypoints, "entrypoints");
+        }
+    }
+
+    /** A request for one image, which runs on a thread of its own, and the failure of the request before. */
+    private record Lookup(String template, Future<ImageConfig> response, long startedAt,
+            Optional<Throwable> lastError) {
+        Optional<Throwable> error() {
+            return switch (response.state()) {
+                case FAILED -> Optional.of(response.exceptionNow());
+                case RUNNING -> lastError;
+                case SUCCESS, CANCELLED -> Optional.empty();
+            };
+        }
+
+        Optional<String> failure() {
+            return error().map(e -> e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString());
+        }
+    }
+
+    public ImageConfigs(LeaderApi leader, RecordStore records, ImageConfig.Source registries,
+            List<String> architectures,
+            TimeSource time) {
+        this.records = records;
+        this.registries = registries;
+        this.architectures = architectures;
+        this.time = time;
+        this.leader = leader;
+        this.pruned = new PrunedImages(leader, registries, time);
+        this.lookups = leader.memory().newMap();
+    }
+
+    /** A rendering with the entry points that are stored for it, if it needs any. */
+    public static Rendering complete(RecordStore records, Rendering rendering) {
+        Rendering withMain = storedMain(records, rendering).map(main -> rendering.with(main.config)).orElse(rendering);
+        if (withMain.guarding().images().isEmpty()) {
+            return withMain;
+        }
+        return stored(records, rendering, SIDECARS, Sidecars.class).map(sidecars -> withMain.with(sidecars.entrypoints))
+                .orElse(withMain);
+    }
+
+    /** The plan, or one without actions while an entry point is not known. */
+    public Plan await(Snapshot snapshot, Plan plan) {
+        Rendering rendering = snapshot.rendering().orElse(null);
+        if (rendering == null || plan.is(Phase.Refused)
+                || (rendering.spec().template().suspend() && snapshot.main().isPresent())) {
+            return plan;
+        }
+        Optional<Plan> waiting = rendering.commandless().flatMap(image -> awaitMain(snapshot, rendering, image));
+        if (waiting.isPresent()) {
+            return waiting.get().requeue(plan.requeueAfter());
+        }
+        if (rendering.guarding().images().isEmpty() || hasSidecars(rendering)) {
+            lookups.remove(snapshot.key());
+            return plan.changesObjects() || dropUnused(rendering) ? plan : replacePruned(snapshot, rendering, plan);
+        }
+        return (plan.changesObjects()
+                ? Plan.of(Phase.Pending, Reason.ReadingImage, "the entry points of its other containers are being read")
+                        .requeue(plan.requeueAfter())
+                : plan).requeue(Plan.SOON);
+    }
+
+    /** Pods may run a newer version while an image is not pinned, so its old digest must not serve a later template. Returns whether it has written. */
+    private boolean dropUnused(Rendering rendering) {
+        WorkloadRecord record = records.cachedGuardOwner(rendering.workload().key()).orElse(null);
+        if (record == null || rendering.guard().isEmpty()) {
+            return false;
+        }
+        Optional<String> unused = Stream.of(MAIN, SIDECARS).filter(record.getMetadata().getAnnotations()::containsKey)
+                .filter(name -> name.equals(MAIN)
+                        ? rendering.commandless().isEmpty()
+                        : rendering.guarding().commandless().isEmpty())
+                .findFirst();
+        unused.ifPresent(name -> leader.api().annotateOwner(record, name, ""));
+        return unused.isPresent();
+    }
+
+    private Plan replacePruned(Snapshot snapshot, Rendering rendering, Plan plan) {
+        FailedPulls pulls = FailedPulls.of(snapshot);
+        pruned.replacePods(snapshot, pulls);
+        if (pulls.pods().isEmpty()) {
+            return plan;
+        }
+        SidecarEntrypoints sidecars = rendering.guarding().entrypoints();
+        Map<String, ImageConfig> pins = new HashMap<>(sidecars.configs());
+        rendering.image().ifPresent(config -> pins.put(rendering.commandless().orElseThrow(), config));
+        List<String> failing = pulls.containers().flatMap(container -> ImagePins.digestOf(container).stream()).toList();
+        pins.entrySet().removeIf(pin -> pin.getKey().contains("@") || !failing.contains(pin.getValue().digest()));
+        for (Map.Entry<String, ImageConfig> pin : pins.entrySet()) {
+            String image = pin.getKey();
+            ImageConfig now = pruned.replacementOf(snapshot.key(), image, pin.getValue(), architectureOf(rendering))
+                    .orElse(null);
+            if (now != null && (rendering.commandless().equals(Optional.of(image))
+                    ? store(rendering, MAIN, new Main(image, templateOf(rendering), now))
+                    : store(rendering, SIDECARS, new Sidecars(templateOf(rendering), sidecars.with(image, now))))) {
+                leader.events().warning(snapshot, Reason.ImagePruned, ImagePins.replaced(image, pin.getValue(), now));
+                return plan.requeue(Plan.SOON);
+            }
+        }
+        return plan.requeue(Plan.RESYNC);
+    }
+
+    private Optional<String> architectureOf(Rendering rendering) {
+        return ImageConfig.architecture(PodTemplates.of(rendering.plain().getFirst().object()).orElseThrow().getSpec())
+                .or(() -> Optional.of(architectures).filter(all -> all.size() == 1).map(List::getFirst));
+    }
+
+    /** Empty if the rendering has the main container's entry point. Otherwise takes the next step to get it. */
+    private Optional<Plan> awaitMain(Snapshot snapshot, Rendering rendering, String image) {
+        Optional<Main> stored = storedMain(records, rendering);
+        Optional<Plan> waiting = Optional.of(Plan
+                .of(Phase.Pending, Reason.ReadingImage, "the entry point of " + image + " is being read")
+                .requeue(Plan.SOON));
+        if (stored.isPresent() && templateOf(rendering).equals(stored.get().template)) {
+            // The record may have arrived after the snapshot was taken.
+            return rendering.image().equals(stored.map(Main::config)) ? Optional.empty() : waiting;
+        }
+        Lookup lookup = lookUp(rendering, image, true);
+        boolean done = lookup.response.isDone();
+        Optional<String> failure = lookup.failure();
+        if (!done && failure.isEmpty()) {
+            return waiting;
+        }
+        if (failure.isPresent()
+                && (stored.isEmpty() || lookup.error().orElseThrow() instanceof ImageConfig.UnauthorizedException)) {
+            return Optional.of(Plan.of(Phase.Refused, Reason.ImageUnreadable, "the entry point of " + image
+                    + " cannot be read: " + failure.get() + "; or set `command`")
+                    .requeue(done ? Plan.RESYNC : Plan.SOON));
+        }
+        ImageConfig config = failure.isEmpty() ? lookup.response.resultNow() : stored.orElseThrow().config;
+        if (store(rendering, MAIN, new Main(image, templateOf(rendering), config)) && failure.isPresent()) {
+            leader.events().warning(snapshot, Reason.ImageUnreadable,
+                    image + " keeps its digest, because its registry cannot be asked: " + failure.get());
+        }
+        return waiting;
+    }
+
+    /** Whether the rendering has the entry points of the other containers. If not, takes the next step to get them. */
+    private boolean hasSidecars(Rendering rendering) {
+        Optional<Sidecars> stored = stored(records, rendering, SIDECARS, Sidecars.class);
+        SidecarEntrypoints earlier = stored.map(Sidecars::entrypoints).orElse(SidecarEntrypoints.NONE);
+        if (stored.isPresent() && stored.get().template.equals(templateOf(rendering))) {
+            return earlier.equals(rendering.guarding().entrypoints());
+        }
+        Map<String, Lookup> byImage = new HashMap<>();
+        rendering.guarding().images().forEach(image -> byImage.put(image, lookUp(rendering, image, false)));
+        if (!byImage.values().stream().allMatch(lookup -> lookup.response.isDone())) {
+            return false;
+        }
+        Map<String, ImageConfig> configs = new HashMap<>();
+        Map<String, String> failures = new HashMap<>();
+        byImage.forEach((image, lookup) -> {
+            Optional<String> failure = lookup.failure();
+            if (failure.isEmpty()) {
+                configs.put(image, lookup.response.resultNow());
+            } else if (earlier.configs().containsKey(image)) {
+                configs.put(image, earlier.configs().get(image));
+                log.warn("an image keeps its digest, because its registry cannot be asked image={} error=\"{}\"", image,
+                        failure.get());
+            } else {
+                failures.put(image, failure.get());
+            }
+        });
+        store(rendering, SIDECARS, new Sidecars(templateOf(rendering), new SidecarEntrypoints(configs, failures)));
+        return false;
+    }
+
+    private Lookup lookUp(Rendering rendering, String image, boolean main) {
+        Map<String, Lookup> byImage = lookups.computeIfAbsent(rendering.workload().key(), _ -> new HashMap<>());
+        byImage.values().removeIf(lookup -> !lookup.template.equals(templateOf(rendering)));
+        Lookup last = byImage.get(image);
+        if (last != null && !(main && last.response.state() == Future.State.FAILED
+                && time.since(last.startedAt).compareTo(RETRY) >= 0)) {
+            return last;
+        }
+        PodTemplateSpec pod = PodTemplates.of(rendering.plain().getFirst().object()).orElseThrow();
+        Optional<String> architecture = architectureOf(rendering);
+        FutureTask<ImageConfig> response = new FutureTask<>(() -> {
+            ImageConfig config = registries.read(image, architecture);
+            if (main && !config.hasProgram(PodTemplates.main(pod))) {
+                throw new IOException("the image has none");
+            }
+            return config;
+        });
+        Thread.ofVirtual().name("registry").start(response);
+        Lookup lookup = new Lookup(templateOf(rendering), response, time.nanos(),
+                last == null ? Optional.empty() : last.error());
+        byImage.put(image, lookup);
+        return lookup;
+    }
+
+    /** False if the record is not in the cache yet. */
+    private boolean store(Rendering rendering, String annotation, Object content) {
+        Optional<WorkloadRecord> record = records.cachedGuardOwner(rendering.workload().key());
+        record.ifPresent(owner -> leader.api().annotateOwner(owner, annotation, JSON.valueToTree(content).toString()));
+        return record.isPresent();
+    }
+
+    private static String templateOf(Rendering rendering) {
+        return rendering.safeguards().template().isEmpty()
+                ? rendering.fingerprint()
+                : rendering.safeguards().template();
+    }
+
+    private static Optional<Main> storedMain(RecordStore records, Rendering rendering) {
+        return rendering.commandless()
+                .flatMap(
+                        image -> stored(records, rendering, MAIN, Main.class).filter(main -> image.equals(main.image)));
+    }
+
+    private static <T> Optional<T> stored(RecordStore records, Rendering rendering, String annotation, Class<T> type) {
+        String text = records.cachedGuardOwner(rendering.workload().key())
+                .map(record -> new MarkedObject(record).annotation(annotation)).orElse("");
+        try {
+            return text.isEmpty() ? Optional.empty() : Optional.ofNullable(JSON.readValue(text, type));
+        } catch (JsonProcessingException e) {
+            log.debug("stored entry points are invalid, and are read again error=\"{}\"", e.getOriginalMessage());
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package dev.highlander.workloads.internal.guard.rollout;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.guard.agent.PodLayout;
+import dev.highlander.guard.internal.StandbyScaler;
+import dev.highlander.guard.internal.pod.StandbyObject;
+import dev.highlander.guard.internal.rollout.BlockedRollout;
+import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
+import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
+import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
+import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
+import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
+import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.cache.PagedList;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves on a rollout in which an object gains or loses its guard. The scheduler keeps guarded and unguarded pods apart meanwhile.
+ *
+ * <ol>
+ * <li>An unguarded object loses its standbys: its standby object is scaled to 0, and replicas that an agent of version 0.3.0 has added, each of which
+ * would run the program, are taken back. Its Services no longer select the holder.
+ * <li>The old pod of a {@link BlockedRollout} is stopped.
+ * <li>When the guarded pods are gone, the unguarded one that they have kept from being scheduled is replaced. The scheduler would take up to five minutes
+ * to try it again.
+ * </ol>
+ *
+ * <p>A pause holds back whatever would stop a guarded pod, and so does a lost pod with an unfenced volume. The added replicas are taken back all the same.
+ */
+record GuardChange(LeaderApi leader) {
+    private static final Logger log = LoggerFactory.getLogger(GuardChange.class);
+
+    /** Takes the steps that are due. Returns false after an error, which must not keep the object's barrier from being reconciled. */
+    boolean proceed(ObjectName name, GuardTarget target, GuardReport guard) {
+        boolean mayStopPods = target.podsByLease().isEmpty()
+                || (guard.under(target.pause()).pause().isEmpty() && !guard.waitsForUnfencedVolume());
+        try {
+            Subject subject = leader.reader().get(name).map(Subject::new).orElse(null);
+            if (subject != null && subject.template() == Subject.Template.UNGUARDED) {
+                removeStandbys(name, subject, mayStopPods);
+                if (target.hasVanished()) {
+                    leader.reader().client().pods().inNamespace(name.namespace()).withLabelSelector(subject.selector())
+                            .list().getItems().stream().filter(pod -> NodeFit.isUnschedulable(pod) && subject.owns(pod))
+                            .forEach(leader.api()::delete);
+                }
+            }
+            if (mayStopPods && name.type() == Deployment.class && !target.hasVanished()) {
+                stopBlockers(name);
+            }
+            return true;
+        } catch (KubernetesClientException | IOException e) {
+            if (e instanceof KubernetesClientException conflict && ApiErrors.isConflict(conflict)) {
+                throw conflict;
+            }
+            leader.events().warning(
+                    new EventSubject(target.key(), Optional.empty(), target.injected().orElseThrow().object()),
+                    Reason.WriteFailed, "its rollout cannot be finished: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private void removeStandbys(ObjectName name, Subject subject, boolean mayStopPods) {
+        if (subject.replicas() > 1) {
+            if (subject.object().getMetadata().getManagedFields().stream()
+                    .noneMatch(entry -> StandbyScaler.MANAGER.equals(entry.getManager()))) {
+                return; // The user has asked for several replicas.
+            }
+            scale(subject.object(), 1);
+        }
+        if (!mayStopPods) {
+            return;
+        }
+        leader.reader().get(Deployment.class, name.namespace(), name.name() + StandbyObject.SUFFIX)
+                .filter(standbys -> InjectedWorkload.isStandby(standbys) && standbys.getSpec().getReplicas() > 0)
+                .ifPresent(standbys -> scale(standbys, 0));
+        for (Service service : PagedList.filter(leader.reader().client().services().inNamespace(name.namespace()),
+                (Service each) -> selectsHolderOf(each, subject))) {
+            ObjectNode patch = JsonNodeFactory.instance.objectNode();
+            patch.withObject("/spec/selector").putNull(PodLayout.ROLE_LABEL);
+            leader.api().patch(service, patch);
+        }
+    }
+
+    private void stopBlockers(ObjectName name) throws IOException {
+        Optional<BlockedRollout> rollout = BlockedRollout
+                .read(new ClientApi(leader.reader().client(), ApiReader.LEASE_TIMEOUT), name.namespace(), name.name());
+        if (rollout.isPresent()) {
+            for (BlockedRollout.Blocker set : rollout.get().blockers()) {
+                leader.api().stopReplicaSet(name.namespace(), set.name(), set.version());
+                log.info("stopping the old pod, which blocks the rollout object=\"{}\" replicaSet={}", name,
+                        set.name());
+            }
+        }
+    }
+
+    private void scale(HasMetadata object, int replicas) {
+        leader.api().scale(object, replicas, StandbyScaler.MANAGER);
+        log.info("scaled down, because the guard was removed object=\"{}\" replicas={}", ObjectName.of(object),
+                replicas);
+    }
+
+    /** No unguarded pod gets the holder's label, and {@code kubectl rollout undo} restores no Service. */
+    private static boolean selectsHolderOf(Service service, Subject subject) {
+        Map<String, String> selector = new HashMap<>(service.getSpec().getSelector());
+        return selector.remove(PodLayout.ROLE_LABEL) != null && !selector.isEmpty()
+                && subject.pod().getMetadata().getLabels().entrySet().containsAll(selector.entrySet());
+    }
+}

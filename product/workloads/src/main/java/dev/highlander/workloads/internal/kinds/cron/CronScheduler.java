@@ -1,0 +1,243 @@
+package dev.highlander.workloads.internal.kinds.cron;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.resources.custom.Backlog;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.cron.CronAction;
+import dev.highlander.workloads.cron.CronRules;
+import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.internal.kinds.cron.backlog.Backlogs;
+import dev.highlander.workloads.internal.kinds.cron.runs.RunRecorder;
+import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
+import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
+import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
+import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
+import dev.highlander.workloads.internal.pipeline.apply.Supervision;
+import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
+import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.Fault;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+
+/** Applies what {@link CronRules} decide. The cache only tells that there is work; every write rests on Jobs and pods read from the API server. */
+record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, RecordStore records,
+        RunRecorder recorder, QuotaRefusals refusals, WorkloadListener listener, InstantSource clock) {
+    /** Timers follow the monotonic clock, so a step of the wall clock delays a run by at most this. */
+    private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
+    /** No event tells that a run has become overdue or stuck. */
+    private static final Duration WHILE_ACTIVE = Duration.ofSeconds(5);
+    /** The events of a group's other members do not requeue this workload. */
+    private static final Duration GROUP_POLL = Duration.ofSeconds(1);
+    private static final int MAX_ACTIONS = 16;
+    private static final JsonMapper JSON = new JsonMapper();
+
+    /** Does what is due. */
+    Supervision run(CronState cached) {
+        recorder.observe(snapshot.scope(), snapshot.observed().jobs(), cached.pods());
+        Instant cursor = Timestamps.orEpoch(cached.history().schedule().cursor());
+        return cursor.isAfter(cached.now().plus(CronRules.MAX_CLOCK_SKEW))
+                ? rewind(cached, cursor)
+                : applyDueActions(cached);
+    }
+
+    /**
+     * The cursor is in the future: either an earlier leader's clock was ahead, or ours is behind, and then moving it back would repeat runs. The API
+     * server's clock decides, which a dry run shows.
+     */
+    private Supervision rewind(CronState state, Instant cursor) {
+        Instant serverTime = Timestamps
+                .parse(leader.api().dryRun(Run.manual(state.cron())).getMetadata().getCreationTimestamp())
+                .orElse(cursor);
+        if (!cursor.isAfter(serverTime.plus(CronRules.MAX_CLOCK_SKEW))) {
+            return new Supervision(
+                    Optional.of(Reason.ClockSkew.fault("the clock of controller " + snapshot.scope().controllerId()
+                            + " is behind the API server's, so no run starts before it shows " + cursor
+                            + "; set it, or run `highlander step-down`")),
+                    Optional.empty());
+        }
+        Instant now = Collections.max(List.of(state.now(), serverTime)).truncatedTo(ChronoUnit.SECONDS);
+        RunHistory.Schedule schedule = state.history().schedule();
+        save(state, snapshot.record(), state.history().with(Backlogs.upTo(state.history().backlog(), now))
+                .with(new RunHistory.Schedule(schedule.expression(), schedule.timeZone(), now.toString(), "")));
+        records.discardImport(snapshot.key());
+        leader.events().warning(snapshot, Reason.ClockSkew,
+                "a clock that was ahead had moved the schedule to " + cursor + "; it continues from " + now);
+        return again(Plan.SOON);
+    }
+
+    private Supervision applyDueActions(CronState cached) {
+        Decision expected = decide(cached, ConcurrencyGroup::cachedObstacle);
+        if (expected.action.isEmpty()) {
+            return idle(cached, expected);
+        }
+        // Jobs first: a pod of a Job that is listed as finished or gone is then listed too.
+        List<Job> jobs = new ArrayList<>(leader.reader().list(Job.class, snapshot.scope()));
+        List<Pod> pods = leader.reader().list(Pod.class, snapshot.scope());
+        CronJob cron = cached.cron();
+        for (int i = 0; i < MAX_ACTIONS; i++) {
+            Optional<WorkloadRecord> record = records.record(snapshot.key());
+            CronState state = new CronState(cron,
+                    jobs.stream().map(job -> new Run(cache.withAttempts(job, pods))).toList(), pods,
+                    records.cronHistory(snapshot.key(), record, cron),
+                    Set.of(), clock.instant(), cached.defaultZone());
+            Decision decision = decide(state, ConcurrencyGroup::take);
+            CronAction action = decision.action.orElse(null);
+            if (action == null) {
+                return idle(state, decision);
+            }
+            if (action instanceof CronAction.Save(RunHistory history) && !canStore(state, history)) {
+                return new Supervision(Optional.of(Reason.WriteFailed.fault(RecordStore.OUTDATED_CRD)),
+                        Optional.of(WHILE_ACTIVE));
+            }
+            HasMetadata result;
+            try {
+                result = apply(state, record, action);
+            } catch (KubernetesClientException e) {
+                if (!QuotaRefusals.isRefusal(e)) {
+                    throw e;
+                }
+                return makeRoom(state, record, e);
+            }
+            refusals.reset(snapshot.key());
+            if (removesPods(action)) {
+                break; // the pods have to be listed again
+            } else if (result instanceof Job job) {
+                jobs.removeIf(old -> old.getMetadata().getUid().equals(job.getMetadata().getUid()));
+                jobs.add(job);
+            } else {
+                cron = (CronJob) result;
+            }
+        }
+        return again(Plan.SOON);
+    }
+
+    /** The next action, and why a Job that could start has to wait for its group. */
+    private record Decision(Optional<CronAction> action, Optional<Fault> waiting) {}
+
+    private Decision decide(CronState state, BiFunction<ConcurrencyGroup, Job, Optional<String>> obstacle) {
+        Optional<CronAction> action = CronRules.decide(state);
+        if (state.group().isEmpty() || !(action.orElse(null) instanceof CronAction.Admit(Job job))) {
+            return new Decision(action, Optional.empty());
+        }
+        String group = state.group().orElseThrow();
+        Optional<Fault> waiting = obstacle.apply(new ConcurrencyGroup(group, snapshot.scope(), leader, cache), job)
+                .map(other -> Reason.WaitingForGroup.fault("Job " + job.getMetadata().getName()
+                        + " waits in concurrencyGroup " + group + " for " + other));
+        return new Decision(waiting.isEmpty() ? action : CronRules.decide(state, false), waiting);
+    }
+
+    private Supervision idle(CronState state, Decision decision) {
+        return new Supervision(decision.waiting, Optional.of(decision.waiting.isPresent() ? GROUP_POLL : sleep(state)));
+    }
+
+    private static boolean removesPods(CronAction action) {
+        return action instanceof CronAction.Delete || action instanceof CronAction.Complete
+                || action instanceof CronAction.Stop;
+    }
+
+    private boolean canStore(CronState state, RunHistory history) {
+        return !state.history().backlog().equals(Backlog.EMPTY) || history.backlog().equals(Backlog.EMPTY)
+                || records.keepsBacklog(leader.api(), snapshot.key(), history);
+    }
+
+    /** A run matters more than the Job of a finished one, so those go first when the quota is full. */
+    private Supervision makeRoom(CronState state, Optional<WorkloadRecord> record, KubernetesClientException refusal) {
+        if (!refusals.lasts(snapshot.key(), state.now())) {
+            return again(QuotaRefusals.LAG);
+        }
+        Optional<CronAction> delete = CronRules.makeRoom(state);
+        if (delete.isEmpty()) {
+            return new Supervision(Optional.of(Reason.WriteFailed.fault(ApiErrors.message(refusal))),
+                    Optional.of(WHILE_ACTIVE));
+        }
+        HasMetadata _ = apply(state, record, delete.get());
+        refusals.reset(snapshot.key());
+        return again(Plan.SOON);
+    }
+
+    private static Supervision again(Duration delay) {
+        return new Supervision(Optional.empty(), Optional.of(delay));
+    }
+
+    /** Returns the object that the action concerned. */
+    private HasMetadata apply(CronState state, Optional<WorkloadRecord> record, CronAction action) {
+        if (removesPods(action)) {
+            recorder.observe(snapshot.scope(), state.runs().stream().map(Run::job).toList(), state.pods());
+            recorder.awaitOutput(snapshot.key());
+        }
+        ApiWriter api = leader.api();
+        return switch (action) {
+            case CronAction.Save(RunHistory history) -> save(state, record, history);
+            case CronAction.Miss(RunHistory history, String message) -> {
+                save(state, record, history);
+                listener.broke(snapshot.key(), "missed-schedule");
+                leader.events().warning(snapshot, Reason.MissedSchedule, message);
+                yield state.cron();
+            }
+            case CronAction.Create(Job job, String cause) -> event(state, api.create(job), Reason.Created, cause);
+            case CronAction.Admit(Job job) -> suspend(job, false, Marks.ADMITTED, state.now());
+            case CronAction.Complete(Job job) -> event(state, suspend(job, true, Run.COMPLETED, state.now()),
+                    Reason.Completed, "its main container has succeeded, so it is suspended to stop its sidecars");
+            case CronAction.Stop(Job job) -> event(state, suspend(job, true, Marks.STOP_REQUESTED, state.now()),
+                    Reason.Stopping, "stopped on request");
+            case CronAction.Delete(HasMetadata object, String cause) ->
+                event(state, api.deleteWithPods(object).orElse(object), Reason.Deleted, cause);
+            case CronAction.Publish(CronJobStatus status) ->
+                api.patchStatus(state.cron(),
+                        JSON.createObjectNode().putNull("active").setAll(JSON.<ObjectNode>valueToTree(status)));
+        };
+    }
+
+    private CronJob save(CronState state, Optional<WorkloadRecord> record, RunHistory history) {
+        records.save(leader.api(), snapshot.key(), record, history);
+        RunHistory.LastRun before = state.history().lastRun();
+        boolean counted = !before.error().isEmpty() && before.job().equals(history.lastRun().job())
+                && before.time().equals(history.lastRun().time());
+        if (!history.lastRun().error().isEmpty() && !counted) {
+            listener.broke(snapshot.key(), "run-failed");
+        }
+        return state.cron();
+    }
+
+    private Job suspend(Job job, boolean suspended, String timeAnnotation, Instant now) {
+        ObjectNode patch = JSON.createObjectNode();
+        patch.putObject("spec").put("suspend", suspended);
+        patch.withObject("/metadata/annotations").put(timeAnnotation, now.toString());
+        return leader.api().patch(job, patch);
+    }
+
+    private HasMetadata event(CronState state, HasMetadata object, Reason reason, String cause) {
+        leader.events().normal(snapshot, state.cron(), reason,
+                object.getKind() + " " + object.getMetadata().getName() + ": " + cause);
+        return object;
+    }
+
+    private Duration sleep(CronState state) {
+        Duration longest = state.unfinished().isEmpty() ? LONGEST_SLEEP : WHILE_ACTIVE;
+        return state.nextTime().map(next -> Duration.between(clock.instant(), next))
+                .filter(left -> left.compareTo(longest) < 0)
+                .orElse(longest);
+    }
+}

@@ -1,0 +1,129 @@
+package dev.highlander.workloads.internal.kinds.cron;
+
+import static java.util.Objects.requireNonNullElse;
+import static java.util.Objects.requireNonNullElseGet;
+
+import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.cron.CronHealth;
+import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.internal.pipeline.plan.KindStrategy;
+import dev.highlander.workloads.internal.pipeline.plan.ObjectPlanner;
+import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import dev.highlander.workloads.internal.pipeline.status.ObjectStatus;
+import dev.highlander.workloads.report.Fault;
+import dev.highlander.workloads.report.Figures;
+import dev.highlander.workloads.report.Finding;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The CronJob is planned like any object; its runs are the work of a {@link CronSupervisor}. */
+public final class CronStrategy implements KindStrategy {
+    private static final int MAX_JOB_RESULTS = 12;
+
+    /** The state of the runs as the cache shows it; empty unless the workload has a CronJob that the leader schedules. */
+    public static Optional<CronState> state(Snapshot snapshot) {
+        Snapshot.Observed observed = snapshot.observed();
+        return snapshot.main().filter(CronJob.class::isInstance).map(CronJob.class::cast)
+                .filter(CronState::isScheduledByLeader)
+                .map(cron -> new CronState(cron, observed.jobs().stream().map(Run::new).toList(), observed.pods(),
+                        snapshot.history(),
+                        Set.of(), snapshot.now(), ZoneId.systemDefault()));
+    }
+
+    @Override
+    public Plan plan(Snapshot snapshot) {
+        return ObjectPlanner.plan(snapshot, Optional.empty());
+    }
+
+    @Override
+    public WorkloadStatus status(Snapshot snapshot, Plan plan, Optional<Fault> fault) {
+        return snapshot.main().map(cron -> status((CronJob) cron, snapshot.observed().pods()))
+                .orElse(ObjectStatus.MISSING).status(snapshot, plan,
+                        fault.or(() -> state(snapshot)
+                                .flatMap(state -> CronHealth.fault(state, snapshot.observed().warning()))));
+    }
+
+    @Override
+    public Map<String, Object> details(Snapshot snapshot, Plan plan) {
+        Map<String, Object> details = snapshot.main().map(cron -> details((CronJob) cron))
+                .orElseGet(LinkedHashMap::new);
+        state(snapshot).ifPresent(state -> {
+            addTimes(state, details);
+            addResults(state, details);
+        });
+        return details;
+    }
+
+    /** What a CronJob shows by itself. {@link CronHealth} judges the runs of one that the leader schedules. */
+    public static ObjectStatus status(CronJob cron, List<Pod> pods) {
+        CronJobStatus status = requireNonNullElseGet(cron.getStatus(), CronJobStatus::new);
+        boolean running = !status.getActive().isEmpty();
+        String last = requireNonNullElse(status.getLastScheduleTime(), "");
+        Finding finding = new Finding(running ? Phase.Running : Phase.Scheduled, "Scheduled", "", true, true, true, "",
+                Optional.empty());
+        if (CronState.isSuspended(cron)) {
+            finding = new Finding(Phase.Suspended, "Suspended", "", running, running, true, "", Optional.empty());
+        } else if (showsFailedRun(cron, status)) {
+            String error = ObjectStatus.podError(pods, pod -> new PodFacts(pod).lastError());
+            finding = finding.with(Reason.LastRunFailed
+                    .fault("the run of " + last + " did not succeed" + (error.isEmpty() ? "" : ": " + error)));
+        }
+        return new ObjectStatus(finding, Figures.ofRuns(status.getActive().size(), last));
+    }
+
+    /** A CronJob's fields under the console's names. */
+    public static Map<String, Object> details(CronJob cron) {
+        CronJobStatus status = requireNonNullElseGet(cron.getStatus(), CronJobStatus::new);
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("lastScheduleTime", requireNonNullElse(status.getLastScheduleTime(), ""));
+        details.put("activeJobs", status.getActive().size());
+        details.put("schedule", cron.getSpec().getSchedule());
+        details.put("suspend", CronState.isSuspended(cron));
+        details.put("lastRunFailed", showsFailedRun(cron, status));
+        return details;
+    }
+
+    /** Whether Kubernetes schedules the CronJob, and its last run has ended without success. */
+    private static boolean showsFailedRun(CronJob cron, CronJobStatus status) {
+        return !CronState.isScheduledByLeader(cron) && status.getActive().isEmpty()
+                && Timestamps.orEpoch(status.getLastSuccessfulTime())
+                        .isBefore(Timestamps.orEpoch(status.getLastScheduleTime()));
+    }
+
+    /** {@code jobResults} tells a reader of the history when to read it again. */
+    private static void addResults(CronState state, Map<String, Object> details) {
+        details.put("lastRunFailed", !state.history().lastRun().error().isEmpty());
+        Map<String, String> results = new LinkedHashMap<>();
+        state.runs().reversed().stream().limit(MAX_JOB_RESULTS)
+                .forEach(run -> results.put(run.name(), run.recorded().result().name()));
+        details.put("jobResults", results);
+    }
+
+    private static void addTimes(CronState state, Map<String, Object> details) {
+        state.nextTime().ifPresent(next -> details.put("nextScheduleTime", next.toString()));
+        Optional<Instant> success = state.lastSuccess();
+        success.ifPresent(time -> details.put("lastSuccessTime", time.toString()));
+        state.runs().reversed().stream().filter(run -> run.recorded().result() == RunResult.Succeeded).findFirst()
+                .ifPresent(run -> details.put("lastSuccessSeconds", run.duration().toSeconds()));
+        // Also while it is suspended, because a job that was left suspended makes no backups either.
+        success.or(() -> Timestamps.parse(state.cron().getMetadata().getCreationTimestamp()))
+                .flatMap(new WallClockSchedule(state.cron().getSpec().getSchedule(), state.zone())::next)
+                .ifPresent(due -> details.put("successDueTime", due.plus(state.delay()).toString()));
+    }
+}

@@ -1,0 +1,80 @@
+package dev.highlander.workloads.internal.kinds.cron;
+
+import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.internal.kinds.cron.runs.RunRecorder;
+import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
+import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
+import dev.highlander.workloads.internal.pipeline.apply.KindSupervisor;
+import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
+import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
+import dev.highlander.workloads.internal.pipeline.apply.Supervision;
+import dev.highlander.workloads.internal.pipeline.apply.VersionCheck;
+import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.report.Fault;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Has a {@link CronScheduler} start the runs of a cron job, and checks that its pods would be admitted. */
+public final class CronSupervisor implements KindSupervisor {
+    /** Rejections that do not depend on the moment or on who creates the pod, unlike a quota or a policy against bare pods. */
+    private static final Pattern LASTING_REJECTION = Pattern
+            .compile("violates PodSecurity|service ?account|PriorityClass|RuntimeClass");
+
+    private final LeaderApi leader;
+    private final InformerCache cache;
+    private final RecordStore records;
+    private final RunRecorder recorder;
+    private final WorkloadListener listener;
+    private final InstantSource clock;
+    private final VersionCheck admission;
+    private final QuotaRefusals refusals;
+
+    public CronSupervisor(LeaderApi leader, InformerCache cache, RecordStore records, RunRecorder recorder,
+            WorkloadListener listener,
+            InstantSource clock) {
+        this.leader = leader;
+        this.cache = cache;
+        this.records = records;
+        this.recorder = recorder;
+        this.listener = listener;
+        this.clock = clock;
+        this.admission = new VersionCheck(leader.memory());
+        this.refusals = new QuotaRefusals(leader.memory().newMap());
+    }
+
+    @Override
+    public Supervision supervise(Snapshot snapshot, HasMetadata main) {
+        Supervision runs = CronStrategy.state(snapshot)
+                .map(new CronScheduler(snapshot, leader, cache, records, recorder, refusals, listener, clock)::run)
+                .orElse(Supervision.NONE);
+        return new Supervision(
+                runs.fault().or(() -> admission.run(snapshot.key(), main, () -> dryRunPod(main, leader.api()))),
+                runs.requeueAfter());
+    }
+
+    /** Finds out before its first time, which may be months away, that a cron job's pods would be rejected. Other causes show when it runs. */
+    private static Optional<Fault> dryRunPod(HasMetadata cron, ApiWriter api) {
+        PodTemplateSpec template = PodTemplates.of(cron).orElseThrow();
+        try {
+            api.dryRun(new PodBuilder().withMetadata(template.getMetadata()).editOrNewMetadata()
+                    .withName(cron.getMetadata().getName() + "-dry-run")
+                    .withNamespace(cron.getMetadata().getNamespace()).endMetadata().withSpec(template.getSpec())
+                    .build());
+            return Optional.empty();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() < 400 || e.getCode() >= 500) {
+                throw e;
+            }
+            return Optional.of(ApiErrors.message(e)).filter(LASTING_REJECTION.asPredicate())
+                    .map(why -> Reason.FailedCreate.fault("its pods cannot be created: " + why));
+        }
+    }
+}

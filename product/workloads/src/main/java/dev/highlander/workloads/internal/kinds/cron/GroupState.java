@@ -1,0 +1,90 @@
+package dev.highlander.workloads.internal.kinds.cron;
+
+import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.internal.pipeline.plan.Removal;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The cron jobs of one {@code concurrencyGroup}, which decides whose Job is admitted next. Pure.
+ *
+ * @param holder the run that took the group last. Its cron job may have been deleted since, or have left the group
+ * @param jobs those of the members and of the holder's cron job, as are {@code pods}
+ */
+record GroupState(List<CronJob> members, Holder holder, List<Job> jobs, List<Pod> pods) {
+    /** A cron job and one of its runs, by name. */
+    record Holder(String workload, String run) {
+        static final Holder NONE = new Holder("", "");
+
+        static Holder of(Job job) {
+            return new Holder(workloadOf(job), new Run(job).recorded().name());
+        }
+    }
+
+    /** What a Job that waits for admission has to wait for; empty if it is its turn. */
+    Optional<String> obstacle(Job candidate) {
+        return active(candidate).or(() -> nextInLine().filter(job -> !workloadOf(job).equals(workloadOf(candidate)))
+                .map(GroupState::describe));
+    }
+
+    /** A run of another cron job that has the group, or a pod whose program may be alive. */
+    Optional<String> active(Job candidate) {
+        String own = workloadOf(candidate);
+        return jobs.stream().filter(job -> !workloadOf(job).equals(own) && counts(job) && hasGroup(job)).findFirst()
+                .map(GroupState::describe)
+                .or(() -> pods.stream().filter(pod -> counts(pod) && !new PodFacts(pod).ended()).findFirst()
+                        .map(pod -> "pod " + pod.getMetadata().getName() + " of cron job " + workloadOf(pod)));
+    }
+
+    /** A run keeps the group between its attempts. The holder has it before its Job is admitted, because that write may be in flight. */
+    private boolean hasGroup(Job job) {
+        Run run = new Run(job);
+        return !run.recorded().result().hasEnded() && (!run.held() || isHolder(job));
+    }
+
+    private Optional<Job> nextInLine() {
+        return members.stream().filter(cron -> !cron.isMarkedForDeletion() && !Removal.isOrphaned(cron))
+                .flatMap(cron -> CronState.waiting(cron,
+                        jobs.stream().filter(job -> workloadOf(job).equals(workloadOf(cron))).map(Run::new).toList())
+                        .stream())
+                .map(Run::job).min(Comparator.comparing((Job job) -> !isHolder(job))
+                        .thenComparing(job -> Timestamps.orEpoch(job.getMetadata().getCreationTimestamp()))
+                        .thenComparing(job -> job.getMetadata().getName()));
+    }
+
+    private boolean counts(Job job) {
+        return isMember(job) || isHolder(job);
+    }
+
+    /** The holder's pod can outlive its Job. */
+    private boolean counts(Pod pod) {
+        return isMember(pod) || jobs.stream()
+                .noneMatch(job -> !isHolder(job) && pod.hasOwnerReferenceFor(job.getMetadata().getUid()));
+    }
+
+    private boolean isMember(HasMetadata object) {
+        return members.stream().anyMatch(cron -> workloadOf(cron).equals(workloadOf(object)));
+    }
+
+    private boolean isHolder(Job job) {
+        return Holder.of(job).equals(holder);
+    }
+
+    private static String describe(Job job) {
+        return "run " + Holder.of(job).run + " of cron job " + workloadOf(job);
+    }
+
+    static String workloadOf(HasMetadata object) {
+        return new MarkedObject(object).label(Marks.APP);
+    }
+}

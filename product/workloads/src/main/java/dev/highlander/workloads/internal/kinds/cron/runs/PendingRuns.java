@@ -1,0 +1,104 @@
+package dev.highlander.workloads.internal.kinds.cron.runs;
+
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.internal.pipeline.apply.LogTail;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.Interruptions;
+import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
+import dev.highlander.workloads.internal.pipeline.snapshot.Scope;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The Jobs of one cron job that are active or not yet in its history, and the output that is being read for them. Thread-safe. */
+final class PendingRuns {
+    /** Twice the time between two reconciliations of an active run. */
+    private static final Duration BEFORE_DEADLINE = Duration.ofSeconds(10);
+
+    private final Scope scope;
+    /** The last version of each Job that was seen, by uid. */
+    private final Map<String, Job> jobs = new LinkedHashMap<>();
+    private final Map<String, LogTail> tails = new HashMap<>();
+
+    PendingRuns(Scope scope) {
+        this.scope = scope;
+    }
+
+    Scope scope() {
+        return scope;
+    }
+
+    synchronized void observe(List<Job> present) {
+        for (Job job : present) {
+            if (RunRecorder.isUnrecorded(job) || !new Run(job).recorded().result().hasEnded()) {
+                jobs.merge(job.getMetadata().getUid(), job,
+                        (known, seen) -> new Run(known).finished() && !new Run(seen).finished() ? known : seen);
+            }
+        }
+        // Beyond the limit only while the history cannot be written.
+        List<Job> kept = RunStore.lastOfEachRun(jobs.values());
+        jobs.values().retainAll(kept.subList(Math.max(0, kept.size() - RunRetention.MAX_RUNS), kept.size()));
+        closeUnusedTails();
+    }
+
+    /** Starts to read the logs of attempts that have ended, and of those whose pod Kubernetes is about to delete together with its log. */
+    synchronized void readLogs(KubernetesClient client, List<Pod> pods, Instant now) {
+        for (Job job : jobs.values()) {
+            boolean endsSoon = new Run(job).isStopRequested() || job.isMarkedForDeletion()
+                    || Interruptions.deadline(job).filter(now.plus(BEFORE_DEADLINE)::isAfter).isPresent();
+            Set<String> listed = JobAttempts.of(job).stream().map(PendingRuns::logId).collect(Collectors.toSet());
+            for (Pod pod : pods) {
+                Attempts.of(pod, Optional.empty()).stream().filter(attempt -> listed.contains(logId(attempt)))
+                        .filter(attempt -> attempt.result().hasEnded() || endsSoon || pod.isMarkedForDeletion())
+                        .forEach(attempt -> tails.computeIfAbsent(logId(attempt),
+                                _ -> new LogTail(client, pod, attempt)));
+            }
+        }
+    }
+
+    synchronized List<Job> jobs() {
+        return List.copyOf(jobs.values());
+    }
+
+    synchronized List<LogTail> tails() {
+        return List.copyOf(tails.values());
+    }
+
+    /** Waits for the output of an attempt that has ended. */
+    String output(Attempt attempt) {
+        return tail(attempt).map(LogTail::finish).orElseGet(() -> LogTail.note(attempt,
+                "the output is unavailable: its pod was gone before a leader could read the log"));
+    }
+
+    /** Forgets a Job whose run is stored, unless a later version of it has been seen. */
+    synchronized void remove(Job job) {
+        jobs.remove(job.getMetadata().getUid(), job);
+        closeUnusedTails();
+    }
+
+    private synchronized Optional<LogTail> tail(Attempt attempt) {
+        return Optional.ofNullable(tails.get(logId(attempt)));
+    }
+
+    private void closeUnusedTails() {
+        Set<String> used = jobs.values().stream().flatMap(job -> JobAttempts.of(job).stream()).map(PendingRuns::logId)
+                .collect(Collectors.toSet());
+        tails.entrySet().stream().filter(tail -> !used.contains(tail.getKey()))
+                .forEach(tail -> tail.getValue().close());
+        tails.keySet().retainAll(used);
+    }
+
+    private static String logId(Attempt attempt) {
+        return attempt.id() + "/" + attempt.container();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.highlander.workloads.internal.kinds.service;
+
+import dev.highlander.resources.ServiceSpec;
+import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.kinds.process.PodPlanner;
+import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
+import dev.highlander.workloads.internal.pipeline.apply.KindSupervisor;
+import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
+import dev.highlander.workloads.internal.pipeline.apply.Supervision;
+import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.internal.pipeline.plan.SchedulingGate;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** A ReplicaSet creates the next pod as soon as the old one is told to stop. With one replica, the leader keeps it gated until the old one has ended. */
+public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
+    @Override
+    public Supervision supervise(Snapshot snapshot, HasMetadata main) {
+        Deployment deployment = (Deployment) main;
+        if (snapshot.observed().pods().stream().noneMatch(SchedulingGate::isWaiting)
+                || deployment.getSpec().getReplicas() == 0
+                || GuardedPod.isGuarded(deployment.getSpec().getTemplate().getSpec())) {
+            return Supervision.NONE;
+        }
+        // The cache may not show a gate that was just opened, by this leader or the last.
+        List<Pod> pods = leader.reader().list(Pod.class, snapshot.scope());
+        if (deployment.getSpec().getReplicas() > 1 && !isPausedSingleton(snapshot)) {
+            pods.stream().filter(SchedulingGate::isWaiting).forEach(pod -> leader.api().openGate(pod));
+            return Supervision.NONE;
+        }
+        List<Pod> alive = pods.stream().filter(pod -> !SchedulingGate.isClosed(pod) && !new PodFacts(pod).ended())
+                .toList();
+        Optional<Pod> next = pods.stream().filter(
+                pod -> SchedulingGate.isWaiting(pod) && PodTemplates.program(pod).equals(PodTemplates.program(main)))
+                .min(Comparator.comparing(pod -> pod.getMetadata().getName()));
+        if (next.isEmpty() || (snapshot.paused() && !alive.isEmpty())
+                || !alive.stream().allMatch(pod -> isLost(pod, snapshot.now(), leader.reader()))) {
+            return new Supervision(Optional.empty(), Optional.of(Plan.RESYNC));
+        }
+        leader.api().openGate(next.get());
+        alive.forEach(pod -> leader.events().warning(snapshot, Reason.NodeLost,
+                "pod " + pod.getMetadata().getName() + " is replaced, as node "
+                        + pod.getSpec().getNodeName()
+                        + " does not answer; if its process still runs there, there will be two"));
+        return Supervision.NONE;
+    }
+
+    /** In a pause nobody takes back the replicas that somebody has added to the Deployment. */
+    private static boolean isPausedSingleton(Snapshot snapshot) {
+        return snapshot.paused() && snapshot.rendering()
+                .filter(rendering -> rendering.spec() instanceof ServiceSpec service && service.replicas() <= 1)
+                .isPresent();
+    }
+
+    /** A deletion timestamp is the end of the grace period. */
+    private static boolean isLost(Pod pod, Instant now, ApiReader reader) {
+        return Timestamps.parse(pod.getMetadata().getDeletionTimestamp())
+                .filter(end -> now.isAfter(end.plus(PodPlanner.SLOW_NODE))).isPresent()
+                && (pod.getSpec().getNodeName() == null || reader.isNodeLost(pod.getSpec().getNodeName()));
+    }
+}

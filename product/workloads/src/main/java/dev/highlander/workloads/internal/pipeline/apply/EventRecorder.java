@@ -1,0 +1,37 @@
+package dev.highlander.workloads.internal.pipeline.apply;
+
+import dev.highlander.reconcile.Events;
+import dev.highlander.workloads.internal.pipeline.reason.Cause;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
+import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs what happened to a workload, and records it as an event on its custom resource, or else on one of its objects. */
+public record EventRecorder(Events events) {
+    private static final Logger log = LoggerFactory.getLogger(EventRecorder.class);
+
+    public void normal(Snapshot snapshot, HasMetadata object, Reason reason, String message) {
+        normal(new EventSubject(snapshot.key(), snapshot.owner().map(HasMetadata.class::cast), Optional.of(object)),
+                snapshot.scope().epoch().orElse(0), reason, message);
+    }
+
+    public void normal(EventSubject subject, long epoch, Reason reason, String message) {
+        log.info("workload changed workload=\"{}\" reason={} message=\"{}\" epoch={}", subject.key(), reason, message,
+                epoch);
+        subject.owner().or(subject::main).ifPresent(object -> events.normal(object, reason.name(), message));
+    }
+
+    public void warning(Snapshot snapshot, Cause reason, String message) {
+        warning(snapshot.subject(), reason, message);
+    }
+
+    public void warning(EventSubject subject, Cause reason, String message) {
+        log.warn("workload needs attention workload=\"{}\" reason={} message=\"{}\"", subject.key(), reason.name(),
+                message);
+        subject.owner().or(subject::main).ifPresent(object -> events.warning(object, reason.name(), message));
+    }
+}

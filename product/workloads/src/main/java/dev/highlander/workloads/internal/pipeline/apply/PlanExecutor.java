@@ -1,0 +1,204 @@
+package dev.highlander.workloads.internal.pipeline.apply;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.cache.PendingWrites;
+import dev.highlander.workloads.internal.pipeline.plan.Action;
+import dev.highlander.workloads.internal.pipeline.plan.FailedPulls;
+import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.internal.pipeline.plan.Planner;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import dev.highlander.workloads.internal.pipeline.snapshot.Tracker;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.render.Rendered;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the actions of a plan, for every kind. One for each term; thread-safe for different workloads. */
+public final class PlanExecutor {
+    private static final Logger log = LoggerFactory.getLogger(PlanExecutor.class);
+
+    private final LeaderApi leader;
+    private final PendingWrites pending;
+    private final Tracker tracker;
+    private final RecordStore records;
+    private final PodPlacement placement;
+    private final MetricsRecorder metrics;
+    private final WorkloadListener listener;
+    private final ApiWriter api;
+    /** Objects that were deleted to be recreated, kept for the labels and annotations that others had put on them. */
+    private final Map<WorkloadKey, Map<ObjectName, HasMetadata>> recreating;
+
+    public PlanExecutor(LeaderApi leader, PendingWrites pending, Tracker tracker, RecordStore records,
+            PodPlacement placement, MetricsRecorder metrics, WorkloadListener listener) {
+        this.pending = pending;
+        this.tracker = tracker;
+        this.records = records;
+        this.placement = placement;
+        this.metrics = metrics;
+        this.listener = listener;
+        this.leader = leader;
+        this.api = leader.api();
+        this.recreating = leader.memory().newMap();
+    }
+
+    /** Applies the actions in order. Returns another plan if one meets an object that the cache does not show. */
+    public Plan apply(Snapshot snapshot, Plan plan) {
+        for (Action action : plan.actions()) {
+            try {
+                apply(snapshot, action);
+            } catch (KubernetesClientException e) {
+                if (action instanceof Action.Create(Rendered desired) && e.getCode() == 409) {
+                    return leader.reader().get(ObjectName.of(desired.object()))
+                            .flatMap(object -> Planner.obstacle(snapshot.scope(), object))
+                            .orElseThrow(() -> e);
+                }
+                throw e;
+            }
+        }
+        return plan;
+    }
+
+    private void apply(Snapshot snapshot, Action action) {
+        WorkloadKey key = snapshot.key();
+        switch (action) {
+            case Action.Create(Rendered desired) -> create(snapshot, desired);
+            case Action.Update update -> {
+                confirmOwner(snapshot, update.object());
+                written(key, api.apply(update, snapshot.owner()));
+                listener.wrote(key, "update");
+                boolean edited = update.drifted() && !FailedPulls.of(snapshot).areEndedBy(update.configuration());
+                event(snapshot, update.object(), edited ? Reason.Restored : Reason.Updated, "updated",
+                        edited ? ": somebody else had changed it" : "");
+            }
+            case Action.Adopt(HasMetadata object, String fingerprint) -> {
+                confirmOwner(snapshot, object);
+                written(key, api.adopt(object, fingerprint, owner(snapshot)));
+                listener.wrote(key, "adopt");
+                log.info("object adopted workload=\"{}\" object=\"{}\" epoch={}", key, ObjectName.of(object),
+                        api.epoch());
+            }
+            case Action.Fence(HasMetadata object) -> pending.written(key, api.fence(object));
+            case Action.Recreate(HasMetadata object) -> {
+                recreating.computeIfAbsent(key, _ -> new HashMap<>()).put(ObjectName.of(object), object);
+                deleted(key, object, object instanceof StatefulSet ? api.deleteOrphaning(object) : api.delete(object));
+                event(snapshot, object, Reason.Renewing, "recreating", ": an immutable field has changed");
+            }
+            case Action.Stop stop -> stop(snapshot, stop);
+            case Action.Orphan(HasMetadata object) ->
+                pending.written(key, api.annotate(object, Marks.ORPHANED, "true"));
+            case Action.RecordConfig config -> recordConfig(snapshot, config);
+            case Action.RemoveLegacyFinalizer(Pod pod) -> api.removeLegacyFinalizer(pod);
+            case Action.ForceDelete(Pod pod) -> forceDelete(snapshot, pod);
+        }
+    }
+
+    private void create(Snapshot snapshot, Rendered desired) {
+        HasMetadata object = desired.object();
+        if (object instanceof Pod pod) {
+            placement.steer(snapshot.key(), pod.getSpec());
+        } else {
+            PodTemplates.annotate(object.getMetadata(), Marks.OWN_NAMES,
+                    String.join(",", new MarkedObject(object).ownNames()));
+        }
+        HasMetadata created = api.create(desired, owner(snapshot));
+        written(snapshot.key(), created);
+        Optional.ofNullable(recreating.get(snapshot.key())).map(deleted -> deleted.remove(ObjectName.of(created)))
+                .map(PlanExecutor::foreignMetadata)
+                .filter(patch -> !patch.isEmpty())
+                .ifPresent(patch -> written(snapshot.key(), api.patchPreserved(created, patch)));
+        metrics.created(snapshot.key());
+        event(snapshot, created, Reason.Created, "created", "");
+    }
+
+    private void stop(Snapshot snapshot, Action.Stop stop) {
+        if (stop.object() instanceof Pod pod) {
+            tracker.stopping(snapshot.key(), pod, stop.next());
+        }
+        deleted(snapshot.key(), stop.object(), api.deleteWithPods(api.markStopping(stop.object())));
+        metrics.stopping(snapshot.key());
+        event(snapshot, stop.object(), Reason.Stopping, "stopping", ": " + stop.reason().message());
+    }
+
+    /** Under another field manager, so that our next apply keeps the annotations. The write before it has the fence check our epoch. */
+    private void recordConfig(Snapshot snapshot, Action.RecordConfig config) {
+        HasMetadata fenced = api.fence(config.object());
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        patch.withObject("/metadata").put("resourceVersion", fenced.getMetadata().getResourceVersion())
+                .putObject("annotations")
+                .put(Marks.CONFIG_DIGEST, config.digest());
+        if (config.restart()) {
+            patch.withObject("/spec/template/metadata/annotations").put(Marks.CONFIG_DIGEST, config.digest());
+        }
+        written(snapshot.key(), api.patchPreserved(fenced, patch));
+        if (config.restart()) {
+            event(snapshot, fenced, Reason.Restarting, "restarting", ": " + Action.StopReason.CONFIG_CHANGED.message());
+        }
+    }
+
+    /**
+     * An object may lack its owner because that is being deleted with {@code --cascade=orphan}, and the cache does not show it yet. Then this
+     * write, which changes nothing, conflicts.
+     */
+    private void confirmOwner(Snapshot snapshot, HasMetadata object) {
+        snapshot.owner().filter(_ -> !new MarkedObject(object).ownedBy(snapshot.ownerUid()))
+                .ifPresent(owner -> api.patch(owner, JsonNodeFactory.instance.objectNode()));
+    }
+
+    private void forceDelete(Snapshot snapshot, Pod pod) {
+        String node = pod.getSpec().getNodeName();
+        if (node == null || leader.reader().isNodeLost(node)) {
+            api.forceDelete(pod);
+            leader.events().warning(snapshot, Reason.NodeLost,
+                    "pod " + pod.getMetadata().getName() + " is force-deleted, as node " + node
+                            + " does not answer; if its process still runs there, there will be two");
+        }
+    }
+
+    private Optional<HasMetadata> owner(Snapshot snapshot) {
+        return snapshot.owner().map(HasMetadata.class::cast)
+                .or(() -> Optional.of(snapshot.key()).filter(key -> key.kind() == WorkloadKind.PROCESS)
+                        .map(key -> records.fileOwner(api, leader.reader(), key.namespace())));
+    }
+
+    /** A merge patch with the labels and annotations that are neither the controller's nor the workload's. */
+    private static ObjectNode foreignMetadata(HasMetadata old) {
+        List<String> own = List.of(new MarkedObject(old).annotation(Marks.OWN_NAMES).split(",", -1));
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        Map.of("/metadata/labels", old.getMetadata().getLabels(), "/metadata/annotations",
+                old.getMetadata().getAnnotations())
+                .forEach((path, entries) -> entries.entrySet().stream()
+                        .filter(entry -> !Marks.isMark(entry.getKey()) && !own.contains(entry.getKey()))
+                        .forEach(entry -> patch.withObject(path).put(entry.getKey(), entry.getValue())));
+        return patch;
+    }
+
+    private void written(WorkloadKey key, HasMetadata response) {
+        tracker.written(key, response);
+        pending.written(key, response);
+    }
+
+    private void deleted(WorkloadKey key, HasMetadata object, Optional<HasMetadata> terminating) {
+        terminating.ifPresentOrElse(response -> pending.written(key, response),
+                () -> pending.deleted(key, object));
+    }
+
+    private void event(Snapshot snapshot, HasMetadata object, Reason reason, String verb, String cause) {
+        leader.events().normal(snapshot, object, reason, verb + " " + ObjectName.of(object) + cause);
+    }
+}

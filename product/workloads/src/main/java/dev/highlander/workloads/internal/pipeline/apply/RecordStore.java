@@ -1,0 +1,321 @@
+package dev.highlander.workloads.internal.pipeline.apply;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.cron.internal.CrontabSyntax;
+import dev.highlander.resources.CronJobSpec;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.RunHistory.Completion;
+import dev.highlander.resources.custom.RunHistory.Schedule;
+import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
+import dev.highlander.workloads.internal.kinds.cron.backlog.Backlogs;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.FailureCount;
+import dev.highlander.workloads.internal.pipeline.attempt.PodEvents;
+import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.cache.PendingWrites;
+import dev.highlander.workloads.internal.pipeline.cache.WorkloadMemory;
+import dev.highlander.workloads.internal.pipeline.desired.ProcessWork;
+import dev.highlander.workloads.internal.pipeline.desired.Rendering;
+import dev.highlander.workloads.internal.pipeline.snapshot.Scope;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps each workload's {@link RunHistory} in a {@link WorkloadRecord} beside it, written by compare-and-swap under the leader's epoch. A workload with
+ * nothing to remember has no record. Thread-safe.
+ */
+public final class RecordStore {
+    private static final String LAST_MISSED = "highlander.plexobject.io/last-missed";
+    /** Why a backlog cannot be stored. */
+    public static final String OUTDATED_CRD = "the CRD of WorkloadRecords is of an earlier version, which cannot hold past times to run;"
+            + " run `kubectl apply --server-side --force-conflicts -f deploy/crds`";
+
+    private static final Logger log = LoggerFactory.getLogger(RecordStore.class);
+    private static final String COMPLETED = "completed ";
+    private static final String OPEN = "open ";
+
+    private final InformerCache cache;
+    private final String tenant;
+    private final String tenantSuffix;
+    /** Not the controller's memory, because a record outlives an evacuation. */
+    private final WorkloadMemory pendingMemory = new WorkloadMemory();
+    private final PendingWrites pending;
+    private final Runnable changed;
+    /** What another cluster has recorded, in the form of {@link #export}. */
+    private final Map<String, String> imported = new ConcurrentHashMap<>();
+
+    public RecordStore(InformerCache cache, String tenant, Runnable changed) {
+        this.changed = changed;
+        this.cache = cache;
+        this.tenant = tenant;
+        this.tenantSuffix = "." + KubernetesFence.suffix(tenant);
+        this.pending = new PendingWrites(cache, pendingMemory);
+    }
+
+    /** Installs the CRD of records in a cluster that was set up with the CRDs of the four workload kinds only. */
+    public static void installDefinition(KubernetesClient client) {
+        String name = HasMetadata.getFullResourceName(WorkloadRecord.class);
+        try {
+            if (client.raw(
+                    "/apis/" + HasMetadata.getApiVersion(WorkloadRecord.class) + "/workloadrecords?limit=1") == null) {
+                CustomResources.definitions(CustomResources.GROUP).stream()
+                        .filter(definition -> definition.getMetadata().getName().equals(name))
+                        .forEach(definition -> client.resource(definition).create());
+            }
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != 409 && !Thread.currentThread().isInterrupted()) {
+                log.warn("CRD {} cannot be read or installed; apply the CRDs and roles of this version error=\"{}\"",
+                        name, ApiErrors.message(e));
+            }
+        }
+    }
+
+    public RunHistory history(WorkloadKey key) {
+        return historyOf(record(key));
+    }
+
+    private static RunHistory historyOf(Optional<WorkloadRecord> record) {
+        return record.map(WorkloadRecord::getSpec).orElse(RunHistory.EMPTY);
+    }
+
+    /** A record's history, updated by what the workload's objects, its guard's Lease and other clusters show. */
+    public RunHistory observe(Scope scope, Optional<WorkloadRecord> record, Optional<Rendering> rendering,
+            Optional<ProcessWork> work,
+            List<HasMetadata> objects, GuardReport guard,
+            Optional<Instant> declaredAt, Instant now) {
+        WorkloadKey key = scope.key();
+        RunHistory stored = historyOf(record);
+        if (key.kind() == WorkloadKind.PROCESS) {
+            List<Pod> pods = objects.stream().filter(scope::owns).map(Pod.class::cast).toList();
+            RunHistory.Failures failures = rendering
+                    .map(it -> FailureCount.update(stored.failures(), pods, it.fingerprint(), now))
+                    .orElse(stored.failures());
+            return stored.with(failures)
+                    .with(completion(scope, stored.completion(), rendering.map(Rendering::fingerprint), work, objects,
+                            guard,
+                            now));
+        }
+        return objects.stream().filter(object -> object instanceof CronJob && scope.owns(object)).findFirst()
+                .map(cron -> cronHistory(key, record, (CronJob) cron))
+                .or(() -> declaredAt
+                        .filter(_ -> stored.schedule().cursor().isEmpty() && !imported.containsKey(key.toString()))
+                        .flatMap(since -> rendering
+                                .map(it -> stored.with(firstSchedule((CronJobSpec) it.spec(), since)))))
+                .orElse(stored);
+    }
+
+    /** Recorded before the CronJob exists, so that the times between the workload's creation and the CronJob's are due. */
+    private static Schedule firstSchedule(CronJobSpec spec, Instant since) {
+        return new Schedule(spec.template().suspend() ? "" : CrontabSyntax.forKubernetes(spec.schedule()),
+                spec.timeZone().orElse(""),
+                since.truncatedTo(ChronoUnit.SECONDS).toString(), "");
+    }
+
+    private Completion completion(Scope scope, Completion stored, Optional<String> desired, Optional<ProcessWork> work,
+            List<HasMetadata> pods,
+            GuardReport guard, Instant now) {
+        // Specs differ between clusters, so a completion elsewhere counts for the spec that is desired here on arrival.
+        Optional<String> elsewhere = newerImport(scope.key(), stored.time())
+                .filter(_ -> pods.isEmpty() && desired.isPresent());
+        if (elsewhere.isPresent()) {
+            cache.exits().forget(scope.key());
+            String time = timeOf(elsewhere.get()).toString();
+            return elsewhere.get().startsWith(COMPLETED)
+                    ? new Completion(desired.orElseThrow(), time, work.orElseThrow().digest())
+                    : new Completion("", time);
+        }
+        Optional<String> seen = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
+                .filter(PodFacts::completed).findFirst()
+                .map(pod -> pod.annotation(Marks.FINGERPRINT)).or(() -> cache.completedFingerprint(scope.key()))
+                .or(() -> guard.completion().map(GuardReport.Completion::fingerprint));
+        // The event of an eviction or a failed probe may arrive after the pod's exit has been recorded as a completion.
+        boolean retracted = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
+                .anyMatch(pod -> pod.exitedWithZero() && pod.annotation(Marks.GUARD).isEmpty()
+                        && Attempts.current(pod.pod()).filter(PodEvents::explains).isPresent());
+        String completed = Stream.concat(seen.stream(), Stream.of(retracted ? "" : stored.fingerprint()))
+                .filter(known -> !known.isEmpty())
+                .filter(known -> desired.map(known::equals).orElse(true)
+                        || (known.equals(stored.fingerprint()) && work.orElseThrow().digest().equals(stored.work()))
+                        || work.orElseThrow().hadFingerprint(known, pods))
+                .findFirst().orElse("");
+        boolean same = completed.equals(stored.fingerprint());
+        return new Completion(completed, same ? stored.time() : now.toString(),
+                completed.isEmpty() ? "" : work.map(ProcessWork::digest).orElse(same ? stored.work() : ""));
+    }
+
+    /** The history of a cron job, with the cursor of another cluster if that is ahead. */
+    public RunHistory cronHistory(WorkloadKey key, Optional<WorkloadRecord> record, CronJob cron) {
+        RunHistory history = historyOf(record);
+        return newerImport(key, Backlogs.sharedCursor(history)).map(text -> text.split(" ", 2))
+                .map(parts -> Backlogs.handedOver(history).with(new Schedule(
+                        // The times since the cursor are due only if the other cluster followed the same schedule.
+                        parts[0].equals(digest(cron.getSpec().getSchedule())) ? cron.getSpec().getSchedule() : "",
+                        requireNonNullElse(cron.getSpec().getTimeZone(), ""), parts[1], "")))
+                .orElse(history);
+    }
+
+    /** Stores a history that was derived from {@code base}, if it differs. The write conflicts if the record has changed or appeared since. */
+    public void save(ApiWriter api, WorkloadKey key, Optional<WorkloadRecord> base, RunHistory history) {
+        if (!history.equals(historyOf(base))) {
+            WorkloadRecord next = blank(key.namespace(), name(key),
+                    Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
+            next.setSpec(history);
+            pending.written(key, base.map(old -> api.replace(keepMissed(old), next)).orElseGet(() -> api.create(next)));
+            changed.run();
+        }
+    }
+
+    /** The last scheduled time that a cron job has missed, even if runs have started on time since; empty if there is none. */
+    public String lastMissed(WorkloadKey key) {
+        return record(key).map(found -> new MarkedObject(keepMissed(found)).annotation(LAST_MISSED)).orElse("");
+    }
+
+    /** Copies the missed time into an annotation, because the next run can clear it before it was reported. */
+    private static WorkloadRecord keepMissed(WorkloadRecord record) {
+        String missed = historyOf(Optional.of(record)).schedule().missed();
+        if (missed.isEmpty()) {
+            return record;
+        }
+        WorkloadRecord copy = new WorkloadRecord();
+        copy.setSpec(record.getSpec());
+        copy.setMetadata(new ObjectMetaBuilder(record.getMetadata()).addToAnnotations(LAST_MISSED, missed).build());
+        return copy;
+    }
+
+    /** Whether the installed CRD has the field for a history's backlog. Without it, the API server drops that silently. */
+    public boolean keepsBacklog(ApiWriter api, WorkloadKey key, RunHistory history) {
+        WorkloadRecord probe = blank(key.namespace(), "dry-run." + name(key), Map.of());
+        probe.setSpec(history);
+        return api.dryRun(probe).getSpec().backlog().equals(history.backlog());
+    }
+
+    /** A workload's record as the API server has it. */
+    public Optional<WorkloadRecord> read(ApiReader reader, WorkloadKey key) {
+        return reader.get(WorkloadRecord.class, key.namespace(), name(key));
+    }
+
+    /** Writes our epoch on a record that has an older one, so that a former leader's delete conflicts. */
+    public void fence(ApiWriter api, WorkloadKey key) {
+        record(key).filter(old -> new MarkedObject(old).epoch() < api.epoch()).ifPresent(old -> {
+            WorkloadRecord next = new WorkloadRecord();
+            next.setSpec(old.getSpec());
+            pending.written(key, api.replace(old, next));
+        });
+    }
+
+    /** Forgets a workload that was removed, so that one of the same name starts afresh. */
+    public void delete(ApiWriter api, WorkloadKey key) {
+        discardImport(key);
+        Optional<WorkloadRecord> record = record(key);
+        if (record.isPresent()) {
+            api.delete(record.get());
+            pending.deleted(key, record.get());
+            changed.run();
+        } else if (cache.record(key.namespace(), name(key)).isEmpty()) {
+            pendingMemory.forget(key);
+        }
+        cache.exits().forget(key);
+    }
+
+    /** The owner of the pods of the config file's processes in a namespace: {@code kubectl drain} refuses a pod without a controller. */
+    public HasMetadata fileOwner(ApiWriter api, ApiReader reader, String namespace) {
+        WorkloadRecord owner = blank(namespace, Marks.FILE_OWNER + tenantSuffix, Map.of());
+        return cache.record(namespace, owner.getMetadata().getName()).map(HasMetadata.class::cast).orElseGet(() -> {
+            synchronized (this) {
+                return reader.get(ObjectName.of(owner)).orElseGet(() -> api.create(owner));
+            }
+        });
+    }
+
+    /** The record that owns the rights of a workload's guard, as it is to be created. */
+    public WorkloadRecord guardOwner(WorkloadKey key) {
+        return blank(key.namespace(), GuardSettings.name(key.kind().type(), key.name()) + tenantSuffix,
+                Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
+    }
+
+    /** That record from the cache. */
+    public Optional<WorkloadRecord> cachedGuardOwner(WorkloadKey key) {
+        return cache.record(key.namespace(), guardOwner(key).getMetadata().getName());
+    }
+
+    /** By workload, a word and a time: whether a process has completed, or a digest of a cron job's schedule and its cursor. */
+    public Map<String, String> export() {
+        Map<String, String> all = new TreeMap<>(imported);
+        Stream.concat(cache.recorded(), pending.keys().stream()).forEach(key -> {
+            RunHistory history = history(key);
+            String text = key.kind() == WorkloadKind.CRON_JOB
+                    ? digest(history.schedule().expression()) + " " + Backlogs.sharedCursor(history)
+                    : (history.completion().fingerprint().isEmpty() ? OPEN : COMPLETED) + history.completion().time();
+            if (timeOf(text).isAfter(timeOf(all.getOrDefault(key.toString(), "")))) {
+                all.put(key.toString(), text);
+            }
+        });
+        return all;
+    }
+
+    /** Drops what another cluster has recorded for a workload. */
+    public void discardImport(WorkloadKey key) {
+        imported.remove(key.toString());
+    }
+
+    public void importFrom(Map<String, String> exported) {
+        imported.clear();
+        imported.putAll(exported);
+    }
+
+    private Optional<String> newerImport(WorkloadKey key, String recordedTime) {
+        return Optional.ofNullable(imported.get(key.toString()))
+                .filter(text -> text.contains(" ") && timeOf(text).isAfter(Timestamps.orEpoch(recordedTime)));
+    }
+
+    private static Instant timeOf(String exported) {
+        return Timestamps.orEpoch(exported.substring(exported.indexOf(' ') + 1));
+    }
+
+    private static String digest(String expression) {
+        return Integer.toHexString(expression.hashCode());
+    }
+
+    public Optional<WorkloadRecord> record(WorkloadKey key) {
+        return pending
+                .overlay(key, WorkloadRecord.class, () -> cache.record(key.namespace(), name(key)).stream().toList())
+                .stream().findFirst();
+    }
+
+    private String name(WorkloadKey key) {
+        return key.kind().type() + "." + key.name() + tenantSuffix;
+    }
+
+    private WorkloadRecord blank(String namespace, String name, Map<String, String> labels) {
+        WorkloadRecord record = new WorkloadRecord();
+        record.setMetadata(new ObjectMetaBuilder().withNamespace(namespace).withName(name).addToLabels(labels)
+                .addToLabels(Marks.MANAGED_BY, Marks.MANAGER).addToLabels(Marks.TENANT, tenant).build());
+        return record;
+    }
+}

@@ -1,0 +1,233 @@
+package dev.highlander.workloads.internal.pipeline.attempt;
+
+import static java.util.Objects.requireNonNullElse;
+import static java.util.Objects.requireNonNullElseGet;
+
+import dev.highlander.guard.gate.Gate;
+import dev.highlander.guard.internal.pod.GuardedContainer;
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.Attempt.Cause;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.internal.guard.pod.PodContainers;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the outcome of each attempt that a pod shows. Every view of a workload takes outcomes from here. Pure.
+ *
+ * <ol>
+ * <li>The main container decides, or the init container beyond which the pod has not come.
+ * <li>A program that was told to stop has not succeeded, whatever its exit code.
+ * <li>A program that had ended before that keeps its own outcome, however late its node reports it.
+ * </ol>
+ *
+ * <p>Some causes show only in events, so pass the pod through {@link PodEvents} first.
+ */
+public final class Attempts {
+    private static final int NO_EXIT_CODE = -1;
+    /** The output of the liveness probe that the gate fails on purpose, so that the kubelet stops a program for a switchover. */
+    private static final String HAND_OVER = "the program hands over to another pod";
+    private static final int SIGNAL_BASE = 128;
+    private static final Map<Integer, String> SIGNALS = Map.of(1, "SIGHUP", 2, "SIGINT", 3, "SIGQUIT", 4, "SIGILL", 6,
+            "SIGABRT", 7, "SIGBUS", 9, "SIGKILL", 11, "SIGSEGV", 13, "SIGPIPE", 15, "SIGTERM");
+
+    private final PodFacts pod;
+    private final PodStatus status;
+    private final Optional<Job> job;
+    private final String container;
+    private final Optional<ContainerStatus> containerStatus;
+    private final int restarts;
+
+    private Attempts(Pod pod, Optional<Job> job) {
+        this.pod = new PodFacts(pod);
+        this.status = requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+        this.job = job;
+        List<ContainerStatus> inits = status.getInitContainerStatuses().stream().filter(init -> !isSidecar(pod, init))
+                .toList();
+        String main = this.pod.mainName();
+        this.containerStatus = inits.stream()
+                .filter(init -> exit(init.getState()).filter(end -> code(end) == 0).isEmpty())
+                .min(Comparator.comparing(init -> exit(init.getState()).isEmpty()))
+                .or(() -> status.getContainerStatuses().stream().filter(each -> main.equals(each.getName()))
+                        .findFirst());
+        this.container = containerStatus.map(ContainerStatus::getName).orElse(main);
+        this.restarts = this.pod.restartsInPlace()
+                + inits.stream().mapToInt(init -> requireNonNullElse(init.getRestartCount(), 0)).sum();
+    }
+
+    /** The current attempt of a pod, after the one before it if the pod has restarted in place. A pod that has yet to start has none. */
+    public static List<Attempt> of(Pod pod, Optional<Job> job) {
+        Attempts attempts = new Attempts(pod, job);
+        Optional<Attempt> current = attempts.current();
+        return Stream.concat(attempts.previous(current).stream(), current.stream()).toList();
+    }
+
+    /** The attempt that runs, or has ended and is not about to be restarted. */
+    public static Optional<Attempt> current(Pod pod) {
+        return new Attempts(pod, Optional.empty()).current();
+    }
+
+    public static Optional<Attempt> lastEnded(Pod pod) {
+        return of(pod, Optional.empty()).reversed().stream().filter(attempt -> attempt.result().hasEnded()).findFirst();
+    }
+
+    /** The outcome of an attempt whose pod is gone. */
+    public static Attempt afterRemoval(Attempt attempt) {
+        return attempt.result().hasEnded()
+                ? attempt
+                : attempt.with(RunResult.Interrupted, Cause.NodeLost,
+                        "its pod was removed before its node reported an exit");
+    }
+
+    /** What is wrong with a container in this state: a failure, or why it cannot start. */
+    public static Optional<String> problem(@Nullable ContainerState state) {
+        return exit(state).filter(end -> code(end) != 0).map(Attempts::describe)
+                .or(() -> Optional.ofNullable(state).map(ContainerState::getWaiting)
+                        .filter(waiting -> !Set.of("", "ContainerCreating", "PodInitializing")
+                                .contains(text(waiting.getReason())))
+                        .map(waiting -> "waits: " + waiting.getReason() + detail(waiting.getMessage())));
+    }
+
+    /** Whether the guard's gate has ended a container, rather than its program. */
+    public static boolean isEndedByGate(Pod pod, ContainerStatus container) {
+        return exit(container.getState()).filter(end -> isByGate(pod, container.getName(), end)).isPresent();
+    }
+
+    private Optional<Attempt> current() {
+        Optional<ContainerState> state = containerStatus.map(ContainerStatus::getState);
+        Optional<Attempt> ended = state.flatMap(Attempts::exit).map(end -> exited(end, restarts)).or(this::withoutExit);
+        return ended.map(attempt -> Interruptions.apply(attempt, pod.pod(), job))
+                .or(() -> state.map(ContainerState::getRunning)
+                        .map(running -> attempt(restarts, running.getStartedAt(), "", NO_EXIT_CODE)));
+    }
+
+    /** While a container waits for its restart, the kubelet has not counted that restart yet. */
+    private Optional<Attempt> previous(Optional<Attempt> current) {
+        return containerStatus.filter(each -> !Objects.equals(each.getState(), each.getLastState()))
+                .flatMap(each -> exit(each.getLastState()))
+                .filter(_ -> current.isEmpty() || restarts > 0)
+                .map(end -> exited(end, current.isEmpty() ? restarts : restarts - 1));
+    }
+
+    /** A pod can end without an exit: its node rejects it, or it is deleted while its image cannot be pulled. */
+    private Optional<Attempt> withoutExit() {
+        if (!pod.ended() && (!pod.ending() || containerStatus.flatMap(each -> exit(each.getLastState())).isPresent())) {
+            return Optional.empty();
+        }
+        if (pod.phase().equals("Succeeded")) {
+            return Optional.of(exited(new ContainerStateTerminated(), restarts));
+        }
+        Attempt attempt = attempt(restarts, "", "", NO_EXIT_CODE);
+        return containerStatus.flatMap(each -> problem(each.getState())).map(problem -> subject() + " " + problem)
+                .or(() -> Optional.of("pod failed" + detail(status.getReason()) + detail(status.getMessage()))
+                        .filter(_ -> pod.ended()))
+                .map(message -> attempt.with(RunResult.Failed, Cause.StartFailed, message));
+    }
+
+    private Attempt exited(ContainerStateTerminated end, int index) {
+        Attempt attempt = attempt(index, end.getStartedAt(), end.getFinishedAt(), code(end));
+        String reason = text(end.getReason());
+        String message = subject() + " " + describe(end);
+        if (isByGate(pod.pod(), container, end) || text(end.getMessage()).contains(HAND_OVER)) {
+            return attempt.with(RunResult.Interrupted, Cause.LeaseLost, "its guard gave up the lease; " + message);
+        }
+        if (reason.equals("ContainerStatusUnknown") || reason.equals("Unknown")) {
+            return attempt.with(RunResult.Interrupted, Cause.NodeLost,
+                    "its node no longer has the container, as after a reboot");
+        }
+        // The embedded node restarts a container in place after a shutdown, where a kubelet fails the pod.
+        if (reason.equals("NodeShutdown")) {
+            return attempt.with(RunResult.Interrupted, Cause.Evicted, "its node shut down");
+        }
+        // The embedded node names the probe itself.
+        if (reason.equals(PodEvents.PROBE_FAILED)
+                || text(end.getMessage()).matches("(?s)(Liveness|Startup) probe failed.*")) {
+            return attempt.with(RunResult.Failed, Cause.Probe, subject() + " was killed" + detail(end.getMessage()));
+        }
+        if (code(end) != 0) {
+            return attempt.with(RunResult.Failed, cause(end), message);
+        }
+        return pod.pod().getSpec() != null && "Always".equals(pod.pod().getSpec().getRestartPolicy())
+                && container.equals(pod.mainName())
+                        ? attempt.with(RunResult.Failed, Cause.ExitCode, message)
+                        : attempt.with(RunResult.Succeeded, Cause.None, "");
+    }
+
+    private Cause cause(ContainerStateTerminated end) {
+        if (!container.equals(pod.mainName())) {
+            return Cause.InitContainer;
+        }
+        return switch (text(end.getReason())) {
+            case "OOMKilled" -> Cause.OOMKilled;
+            case "StartError", "ContainerCannotRun" -> Cause.StartFailed;
+            default -> signal(end) != 0 || SIGNALS.containsKey(code(end) - SIGNAL_BASE) ? Cause.Signal : Cause.ExitCode;
+        };
+    }
+
+    /** A container that could not start has no start time, or that of 1970. */
+    private Attempt attempt(int index, @Nullable String startedAt, @Nullable String finishedAt, int exitCode) {
+        ObjectMeta metadata = pod.pod().getMetadata();
+        String start = Stream.of(text(startedAt), text(finishedAt), text(metadata.getCreationTimestamp()))
+                .filter(time -> !time.isEmpty() && !time.startsWith("1970")).findFirst().orElse("");
+        return new Attempt(metadata.getUid() + "/" + index, metadata.getName(), container, start, text(finishedAt),
+                RunResult.Running, Cause.None, exitCode, "", "");
+    }
+
+    private String subject() {
+        return container.equals(pod.mainName()) ? "main" : "init container " + container;
+    }
+
+    private static String describe(ContainerStateTerminated end) {
+        String label = Set.of("", "Error", "Completed").contains(text(end.getReason()))
+                ? SIGNALS.getOrDefault(code(end) - SIGNAL_BASE, "")
+                : end.getReason();
+        return (signal(end) != 0 ? "was ended by signal " + signal(end) : "exited with code " + code(end))
+                + (label.isEmpty() ? "" : " (" + label + ")") + detail(end.getMessage());
+    }
+
+    private static boolean isByGate(Pod pod, String container, ContainerStateTerminated end) {
+        return (code(end) == Gate.LEASE_LOST || code(end) == GuardedContainer.POD_OUTDATED)
+                && pod.getSpec() != null && PodContainers.all(pod.getSpec())
+                        .anyMatch(each -> each.getName().equals(container) && PodContainers.isGated(each));
+    }
+
+    private static boolean isSidecar(Pod pod, ContainerStatus init) {
+        return pod.getSpec() != null && pod.getSpec().getInitContainers().stream()
+                .anyMatch(container -> container.getName().equals(init.getName())
+                        && "Always".equals(container.getRestartPolicy()));
+    }
+
+    static Optional<ContainerStateTerminated> exit(@Nullable ContainerState state) {
+        return Optional.ofNullable(state).map(ContainerState::getTerminated);
+    }
+
+    static int code(ContainerStateTerminated end) {
+        return requireNonNullElse(end.getExitCode(), 0);
+    }
+
+    private static int signal(ContainerStateTerminated end) {
+        return requireNonNullElse(end.getSignal(), 0);
+    }
+
+    static String detail(@Nullable String text) {
+        return text(text).isEmpty() ? "" : ": " + text(text);
+    }
+
+    private static String text(@Nullable String text) {
+        return text == null ? "" : text.strip();
+    }
+}

@@ -1,0 +1,108 @@
+package dev.highlander.workloads.internal.pipeline.attempt;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.Attempt.Cause;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/** The part of {@link Attempts} that tells whether an attempt was ended from outside, and by what. */
+public final class Interruptions {
+    private static final Set<String> EVICTIONS = Set.of("Evicted", "Preempting", "Terminated", "Shutdown",
+            "NodeShutdown", "NodeLost");
+    /** These conditions only announce a deletion, and are also set on pods that have ended. */
+    private static final Set<String> BEFORE_DELETION = Set.of("EvictionByEvictionAPI", "DeletionByTaintManager",
+            "DeletionByPodGC", "PreemptionByScheduler");
+    /** Kubernetes' times have whole seconds. */
+    private static final Duration ROUNDING = Duration.ofSeconds(1);
+
+    private Interruptions() {}
+
+    /** When Kubernetes ends a Job that has started. */
+    public static Optional<Instant> deadline(Job job) {
+        return Optional.ofNullable(job.getSpec().getActiveDeadlineSeconds())
+                .flatMap(seconds -> Optional.ofNullable(job.getStatus())
+                        .flatMap(status -> Timestamps.parse(status.getStartTime()))
+                        .map(start -> start.plusSeconds(seconds)));
+    }
+
+    public static String deadlineMessage(Job job) {
+        return "DeadlineExceeded: it did not end within activeDeadlineSeconds ("
+                + job.getSpec().getActiveDeadlineSeconds() + ")";
+    }
+
+    /** Whether a pod is being evicted, preempted or shut down with its node. */
+    public static boolean isDisrupted(Pod pod) {
+        return pod.getStatus() != null && (byNode(pod).isPresent() || condition(pod, "DisruptionTarget").isPresent());
+    }
+
+    /** Replaces the outcome that the exit of a pod's current attempt suggests, if something else has caused that exit. */
+    static Attempt apply(Attempt attempt, Pod pod, Optional<Job> job) {
+        if ("DeadlineExceeded".equals(pod.getStatus().getReason())) {
+            return attempt.with(RunResult.TimedOut, Cause.Deadline,
+                    "DeadlineExceeded" + Attempts.detail(pod.getStatus().getMessage()));
+        }
+        return byNode(pod).map(why -> attempt.with(RunResult.Interrupted, Cause.Evicted, "its node ended it" + why))
+                .or(() -> deletedAt(pod).filter(time -> !endedBefore(attempt, pod, time))
+                        .map(time -> deleted(attempt, pod, job, time)))
+                .orElse(attempt);
+    }
+
+    private static Attempt deleted(Attempt attempt, Pod pod, Optional<Job> job, Instant time) {
+        String startProblem = attempt.cause() == Cause.StartFailed ? "; " + attempt.message() : "";
+        if (job.filter(it -> !new MarkedObject(it).annotation(Marks.STOP_REQUESTED).isEmpty()).isPresent()) {
+            return attempt.with(RunResult.Stopped, Cause.StopRequested, "it was stopped on request");
+        }
+        if (job.flatMap(Interruptions::deadline).filter(deadline -> !time.plus(ROUNDING).isBefore(deadline))
+                .isPresent()) {
+            return attempt.with(RunResult.TimedOut, Cause.Deadline, deadlineMessage(job.orElseThrow()) + startProblem);
+        }
+        return attempt.with(RunResult.Interrupted, Cause.PodDeleted,
+                "its pod was deleted"
+                        + condition(pod, "DisruptionTarget").map(why -> Attempts.detail(why.getReason())).orElse("")
+                        + startProblem);
+    }
+
+    private static Optional<String> byNode(Pod pod) {
+        PodStatus status = pod.getStatus();
+        return EVICTIONS.contains(String.valueOf(status.getReason()))
+                ? Optional.of(Attempts.detail(status.getReason()) + Attempts.detail(status.getMessage()))
+                : condition(pod, "DisruptionTarget")
+                        .filter(why -> !BEFORE_DELETION.contains(String.valueOf(why.getReason())))
+                        .map(why -> Attempts.detail(why.getReason()) + Attempts.detail(why.getMessage()));
+    }
+
+    /** The deletion timestamp is the end of the grace period. */
+    private static Optional<Instant> deletedAt(Pod pod) {
+        return Optional.ofNullable(pod.getMetadata().getDeletionTimestamp()).map(Timestamps::orEpoch)
+                .map(time -> time
+                        .minusSeconds(requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L)));
+    }
+
+    /** The exit time is by the node's clock. If the node claims to have started the pod before it was scheduled, its clock is behind by that much. */
+    private static boolean endedBefore(Attempt attempt, Pod pod, Instant deletedAt) {
+        Instant scheduled = Timestamps.orEpoch(condition(pod, "PodScheduled").map(PodCondition::getLastTransitionTime)
+                .orElse(pod.getMetadata().getCreationTimestamp()));
+        Duration behind = Timestamps.parse(pod.getStatus().getStartTime())
+                .map(start -> Duration.between(start, scheduled)).filter(Duration::isPositive).orElse(Duration.ZERO);
+        return Timestamps.parse(attempt.finishedAt()).filter(end -> end.plus(behind).plus(ROUNDING).isBefore(deletedAt))
+                .isPresent();
+    }
+
+    private static Optional<PodCondition> condition(Pod pod, String type) {
+        return pod.getStatus().getConditions().stream()
+                .filter(condition -> type.equals(condition.getType()) && "True".equals(condition.getStatus()))
+                .findFirst();
+    }
+}

@@ -1,0 +1,115 @@
+package dev.highlander.workloads.internal.pipeline.attempt;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Probe;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Adds to a pod's status what only its Warning events tell: that a probe has killed its program, or that it was evicted. Pure. */
+public record PodEvents(Pod pod, List<Event> events) {
+    public static final String UNHEALTHY = "Unhealthy";
+    public static final String EVICTED = "Evicted";
+    /** The reason that a container's exit is given here. */
+    static final String PROBE_FAILED = "ProbeFailed";
+
+    private static final Set<Integer> KILLED = Set.of(137, 143);
+    private static final int LONGEST_MESSAGE = 300;
+
+    /** The pod, or a copy with those reasons. */
+    public Pod explained() {
+        PodFacts facts = new PodFacts(pod);
+        if (events.isEmpty() || !(facts.ended() || facts.lastEnd().isPresent())) {
+            return pod;
+        }
+        Pod copy = new PodBuilder(pod).build();
+        // After an eviction for local storage the kubelet may report no reason, and the phase Succeeded if the program exits with 0 on SIGTERM.
+        latest(EVICTED, _ -> facts.finished()).ifPresent(event -> {
+            copy.getStatus().setReason(EVICTED);
+            copy.getStatus().setMessage(message(event));
+        });
+        new PodFacts(copy).lastEnd().filter(end -> !"OOMKilled".equals(end.getReason()))
+                .ifPresent(end -> latest(UNHEALTHY, event -> hasCaused(event, end)).ifPresent(event -> {
+                    end.setReason(PROBE_FAILED);
+                    end.setMessage(message(event));
+                }));
+        return copy;
+    }
+
+    /** Whether an attempt has a cause that is known from events, which can arrive after its exit. */
+    public static boolean explains(Attempt attempt) {
+        return attempt.cause() == Attempt.Cause.Probe || attempt.cause() == Attempt.Cause.Evicted;
+    }
+
+    /** The last failure of any probe. */
+    public Optional<String> probeFailure() {
+        return latest(UNHEALTHY, _ -> true).map(PodEvents::message);
+    }
+
+    private boolean hasCaused(Event event, ContainerStateTerminated end) {
+        boolean liveness = message(event).startsWith("Liveness");
+        String main = new PodFacts(pod).mainName();
+        String field = event.getInvolvedObject().getFieldPath();
+        if (!(liveness || message(event).startsWith("Startup")) || (field != null && !field.endsWith("{" + main + "}"))
+                || last(event).isBefore(Timestamps.orEpoch(end.getStartedAt()))
+                || first(event).isAfter(Timestamps.orEpoch(end.getFinishedAt()))) {
+            return false;
+        }
+        return KILLED.contains(Attempts.code(end))
+                || pod.getSpec().getContainers().stream().filter(container -> main.equals(container.getName()))
+                        .flatMap(container -> Stream
+                                .ofNullable(liveness ? container.getLivenessProbe() : container.getStartupProbe()))
+                        .anyMatch(probe -> reachedThreshold(event, probe, end));
+    }
+
+    /**
+     * A program that handles SIGTERM exits with a code of its own, even 0. So the events must show that the probe failed often enough, and either without
+     * a gap or up to the exit. Occasional failures must not turn a success into a failure, which would be retried.
+     */
+    private boolean reachedThreshold(Event event, Probe probe, ContainerStateTerminated end) {
+        String kind = message(event).split(" ", 2)[0];
+        List<Event> alike = events.stream()
+                .filter(other -> message(other).startsWith(kind) && Objects
+                        .equals(other.getInvolvedObject().getFieldPath(), event.getInvolvedObject().getFieldPath()))
+                .toList();
+        long failures = alike.stream().mapToLong(each -> requireNonNullElse(each.getCount(), 1)).sum();
+        long period = Math.max(requireNonNullElse(probe.getPeriodSeconds(), 10),
+                requireNonNullElse(probe.getTimeoutSeconds(), 1));
+        Instant since = Collections.min(alike.stream().map(PodEvents::first).toList());
+        boolean withoutGap = alike.stream().allMatch(each -> last(each).isBefore(since.plusSeconds(failures * period)));
+        return failures >= requireNonNullElse(probe.getFailureThreshold(), 3)
+                && (withoutGap || !last(event).plusSeconds(2).isBefore(Timestamps.orEpoch(end.getFinishedAt())));
+    }
+
+    private Optional<Event> latest(String type, Predicate<Event> filter) {
+        return events.stream().filter(event -> type.equals(event.getReason())).filter(filter)
+                .max(Comparator.comparing(PodEvents::last));
+    }
+
+    private static Instant first(Event event) {
+        return Timestamps.orEpoch(event.getFirstTimestamp());
+    }
+
+    private static Instant last(Event event) {
+        return Timestamps.orEpoch(event.getLastTimestamp());
+    }
+
+    private static String message(Event event) {
+        String text = requireNonNullElse(event.getMessage(), "").strip().replaceAll("\\s+", " ");
+        return text.substring(0, Math.min(text.length(), LONGEST_MESSAGE));
+    }
+}

@@ -1,0 +1,318 @@
+package dev.highlander.workloads.internal.pipeline.cache;
+
+import dev.highlander.reconcile.informer.Informer;
+import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.resources.custom.WorkloadResource;
+import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.history.HolderHistory;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.Renderer;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The custom resources, the objects created for workloads, and warning events, with one informer for each type. Thread-safe.
+ */
+public final class InformerCache {
+    private static final String BY_APP = "app";
+    /** Of each type. They only save requests: a name clash with an object that was dropped shows when ours is created. */
+    private static final int MAX_OF_OTHER_TENANTS = 200;
+
+    private final WorkloadSettings settings;
+
+    private final Informer<Pod> pods;
+    private final Map<Class<? extends HasMetadata>, Informer<? extends HasMetadata>> objects = new LinkedHashMap<>();
+    private final Map<WorkloadKind, Informer<? extends WorkloadResource>> resources = new EnumMap<>(
+            WorkloadKind.class);
+    private final PendingWrites resourceWrites;
+    private final Informer<Job> jobs;
+    private final Informer<WorkloadRecord> records;
+    private final WarningEvents warnings;
+    private final PodExits exits;
+    private final CompletableFuture<Void> objectsKnown;
+
+    /**
+     * Starts the informers, which fill in the background.
+     *
+     * @param namedAfterWorkload judges an object that is not cached, once the desired states are wired
+     * @param changed called with the key of every workload that a change concerns
+     */
+    public InformerCache(Informers informers, WorkloadMemory memory, KubernetesClient client, WorkloadSettings settings,
+            HolderHistory history, CompletableFuture<Predicate<ObjectReference>> namedAfterWorkload,
+            Consumer<WorkloadKey> changed) {
+        this.settings = settings;
+        resourceWrites = new PendingWrites(this, memory);
+        CompletableFuture<Void> jobsKnown = new CompletableFuture<>();
+        exits = new PodExits(settings.identity().tenant(), pod -> jobsKnown.isDone() && !hasJob(pod));
+        pods = follow(informers.watch(client, Pod.class).handler(exits).handler(history), changed);
+        jobs = follow(informers.watch(client, Job.class)
+                .handler(new OnDelete<Job>(job -> exits.forgetJob(job.getMetadata().getUid()))), changed);
+        records = follow(informers.watch(client, WorkloadRecord.class)
+                .handler(new OnDelete<WorkloadRecord>(record -> ownWorkload(record).forEach(exits::forget))), changed);
+        CompletableFuture<Void> recordsKnown = informers.whenSynced();
+        var _ = recordsKnown.thenRun(() -> jobsKnown.complete(null));
+        for (Class<? extends HasMetadata> type : List.of(Deployment.class, StatefulSet.class, CronJob.class,
+                Service.class)) {
+            objects.put(type, follow(informers.watch(client, type), changed));
+        }
+        for (WorkloadKind kind : WorkloadKind.values()) {
+            resources.put(kind,
+                    informers.watch(client, CustomResources.type(kind)).limitAfter(recordsKnown)
+                            // Those that nobody serves get a warning, so others must not displace them.
+                            .limit(resource -> isForeign(resource) && resource.getStatus() == null,
+                                    MAX_OF_OTHER_TENANTS)
+                            .limit(this::isForeign, MAX_OF_OTHER_TENANTS)
+                            .feed(WorkloadResource::key, changed).start());
+        }
+
+        objectsKnown = informers.whenSynced();
+        warnings = new WarningEvents(informers.watch(client, Event.class),
+                objectsKnown.thenCombine(namedAfterWorkload, (_, named) -> about -> concerns(about, named)),
+                about -> cached(about).flatMap(object -> ownWorkload(object).stream()).toList(), changed);
+    }
+
+    /** Completes when all but the events have been listed. */
+    public CompletableFuture<Void> whenObjectsKnown() {
+        return objectsKnown.copy();
+    }
+
+    /** One that this tenant has served keeps its record only while it is known to exist. */
+    private boolean isForeign(WorkloadResource resource) {
+        return !isOurs(resource)
+                && ofApp(records, resource.key()).noneMatch(record -> ownWorkload(record).contains(resource.key()));
+    }
+
+    /** Empty for another tenant's object, even of the same name. */
+    private List<WorkloadKey> ownWorkload(HasMetadata object) {
+        MarkedObject marked = new MarkedObject(object);
+        return marked.isOf(settings.identity().tenant()) ? marked.workload().stream().toList() : List.of();
+    }
+
+    private <T extends HasMetadata> Informer<T> follow(Informers.Source<T> source, Consumer<WorkloadKey> changed) {
+        return source.withLabel(Marks.MANAGED_BY, Marks.MANAGER)
+                .limit(object -> !new MarkedObject(object).isOf(settings.identity().tenant()), MAX_OF_OTHER_TENANTS)
+                .index(BY_APP, object -> List.of(new MarkedObject(object).label(Marks.APP)))
+                .feedAll(this::ownWorkload, changed)
+                .start();
+    }
+
+    /** The pod with the first pod name of a process, whichever tenant's it is. */
+    public Optional<Pod> pod(WorkloadKey process) {
+        return Optional.ofNullable(pods.get(process.namespace() + "/" + Renderer.podName(process.name())))
+                .map(warnings::explain);
+    }
+
+    public List<Pod> podsOf(WorkloadKey workload) {
+        return ofApp(pods, workload).filter(pod -> ownWorkload(pod).contains(workload)).map(warnings::explain)
+                .toList();
+    }
+
+    /** The Jobs of a cron job, {@link #withAttempts with their attempts}. */
+    public List<Job> jobsOf(WorkloadKey workload) {
+        return ofApp(jobs, workload).filter(job -> ownWorkload(job).contains(workload))
+                .map(job -> withAttempts(job, podsOf(workload))).toList();
+    }
+
+    public Optional<WorkloadRecord> record(String namespace, String name) {
+        return Optional.ofNullable(records.get(namespace + "/" + name));
+    }
+
+    /** Every record of this tenant, and some of others. */
+    public Stream<WorkloadRecord> records() {
+        return records.list().stream();
+    }
+
+    /** The workloads of this tenant that have a record. */
+    public Stream<WorkloadKey> recorded() {
+        return records.list().stream().flatMap(record -> ownWorkload(record).stream());
+    }
+
+    public PodExits exits() {
+        return exits;
+    }
+
+    public WarningEvents warnings() {
+        return warnings;
+    }
+
+    /** The fingerprint of a process's latest pod, if that completed; the pod may be gone. */
+    public Optional<String> completedFingerprint(WorkloadKey process) {
+        return exits.completed(process).map(warnings::explain).map(PodFacts::new).filter(PodFacts::completed)
+                .map(pod -> pod.annotation(Marks.FINGERPRINT));
+    }
+
+    /** A Job whose {@link JobAttempts} include those that the watch has shown, and those of its pods among {@code present}. */
+    public Job withAttempts(Job job, List<Pod> present) {
+        return JobAttempts.with(job, Stream.concat(exits.attempts(job, warnings::explain),
+                present.stream().filter(pod -> pod.hasOwnerReferenceFor(job.getMetadata().getUid()))
+                        .flatMap(pod -> Attempts.of(warnings.explain(pod), Optional.of(job)).stream())));
+    }
+
+    private boolean hasJob(Pod pod) {
+        return pod.getMetadata().getOwnerReferences().stream()
+                .flatMap(owner -> Stream.ofNullable(jobs.get(pod.getMetadata().getNamespace() + "/" + owner.getName())))
+                .anyMatch(job -> pod.hasOwnerReferenceFor(job.getMetadata().getUid()));
+    }
+
+    /** The highest epoch on the tenant's objects and records. */
+    public long highestEpoch() {
+        return Stream.of(List.of(pods, jobs, records), objects.values()).flatMap(Collection::stream)
+                .flatMap(informer -> informer.list().stream())
+                .filter(this::hasOwnTenantLabel).mapToLong(object -> new MarkedObject(object).epoch()).max().orElse(0);
+    }
+
+    /** Every CronJob of this tenant, and some of others. */
+    public Stream<CronJob> cronJobs() {
+        return Objects.requireNonNull(objects.get(CronJob.class)).list().stream().map(CronJob.class::cast);
+    }
+
+    /** A Deployment, StatefulSet, CronJob or Service, if it has the {@code managed-by} label. */
+    public Optional<HasMetadata> object(ObjectName name) {
+        return Optional
+                .ofNullable(Objects.requireNonNull(objects.get(name.type())).get(name.namespace() + "/" + name.name()));
+    }
+
+    /** The resource version that the cache has reached for objects of this kind; empty if versions are opaque. */
+    OptionalLong revisionFor(HasMetadata object) {
+        Informer<? extends HasMetadata> informer = switch (object) {
+            case Pod _ -> pods;
+            case WorkloadRecord _ -> records;
+            case WorkloadResource resource -> informer(resource.workloadKind());
+            default -> objects.get(object.getClass());
+        };
+        return PendingWrites.number(informer == null ? null : informer.revision());
+    }
+
+    /** A workload's Deployment, StatefulSet, CronJob and Service. */
+    public Stream<HasMetadata> objectsOf(WorkloadKey workload) {
+        return objects.values().stream().flatMap(informer -> ofApp(informer, workload))
+                .filter(object -> isOf(object, workload)).map(HasMetadata.class::cast);
+    }
+
+    /** A workload's Pod, Deployment, StatefulSet or CronJob. */
+    public Stream<HasMetadata> mainObjectsOf(WorkloadKey workload) {
+        return workload.kind() == WorkloadKind.PROCESS
+                ? pod(workload).map(HasMetadata.class::cast).stream()
+                : objectsOf(workload).filter(object -> !(object instanceof Service));
+    }
+
+    public boolean hasOwnTenantLabel(HasMetadata object) {
+        return new MarkedObject(object).label(Marks.TENANT).equals(settings.identity().tenant());
+    }
+
+    /** Whether an object is this tenant's: by its label if it is cached with one, or else by {@code otherwise}. */
+    public boolean concerns(ObjectReference about, Predicate<ObjectReference> otherwise) {
+        return cached(about).map(object -> new MarkedObject(object).label(Marks.TENANT))
+                .filter(tenant -> !tenant.isEmpty()).findFirst().map(settings.identity().tenant()::equals)
+                .orElseGet(() -> otherwise.test(about));
+    }
+
+    private Stream<? extends HasMetadata> cached(ObjectReference about) {
+        String key = about.getNamespace() + "/" + about.getName();
+        return Stream.of(List.of(pods, jobs), objects.values(), resources.values()).flatMap(Collection::stream)
+                .flatMap(informer -> Stream.ofNullable(informer.get(key)))
+                .filter(object -> object.getKind().equals(about.getKind()));
+    }
+
+    /** Whether an object is one in which the tenant's controllers keep their own records. */
+    public boolean isOwnRecord(ObjectReference about) {
+        return settings.namespace().equals(about.getNamespace())
+                && String.valueOf(about.getName()).endsWith("-" + KubernetesFence.suffix(settings.identity().tenant()))
+                && about.getName().startsWith("highlander-");
+    }
+
+    /** Every pod of this tenant. */
+    public Stream<Pod> pods() {
+        return pods.list().stream().filter(pod -> new MarkedObject(pod).isOf(settings.identity().tenant()));
+    }
+
+    /** The workloads that have an object with this tenant's label; with duplicates. */
+    public Stream<WorkloadKey> present() {
+        return Stream.concat(pods.list().stream(),
+                objects.values().stream().flatMap(informer -> informer.list().stream())).map(MarkedObject::new)
+                .filter(marked -> hasOwnTenantLabel(marked.object())).flatMap(object -> object.workload().stream());
+    }
+
+    /** The custom resource of a key, whichever tenant's it is, including our latest write to it. */
+    public Optional<WorkloadResource> resource(WorkloadKey key) {
+        return resourceWrites.overlay(key, WorkloadResource.class,
+                () -> Stream.<WorkloadResource>ofNullable(informer(key.kind()).get(key.namespace() + "/" + key.name()))
+                        .toList())
+                .stream().findFirst();
+    }
+
+    public void written(WorkloadResource response) {
+        resourceWrites.written(response.key(), response);
+    }
+
+    public Stream<WorkloadResource> resources() {
+        return Stream.of(WorkloadKind.values()).flatMap(kind -> informer(kind).list().stream());
+    }
+
+    /** Whether a custom resource is this tenant's: by its label, or without one by its namespace. */
+    public boolean isOurs(WorkloadResource resource) {
+        return settings.serves(resource);
+    }
+
+    public boolean hasOtherTenantLabel(WorkloadResource resource) {
+        String tenant = new MarkedObject(resource).label(Marks.TENANT);
+        return !tenant.isEmpty() && !tenant.equals(settings.identity().tenant());
+    }
+
+    private static <T extends HasMetadata> Stream<T> ofApp(Informer<T> informer, WorkloadKey workload) {
+        return informer.byIndex(BY_APP, workload.name()).stream()
+                .filter(object -> object.getMetadata().getNamespace().equals(workload.namespace()));
+    }
+
+    private static boolean isOf(HasMetadata object, WorkloadKey workload) {
+        return new MarkedObject(object).workload().equals(Optional.of(workload));
+    }
+
+    // Filled in the constructor for every kind.
+    private Informer<? extends WorkloadResource> informer(WorkloadKind kind) {
+        return Objects.requireNonNull(resources.get(kind));
+    }
+
+    private record OnDelete<T>(Consumer<T> action) implements ResourceEventHandler<T> {
+        @Override
+        public void onAdd(T object) {}
+
+        @Override
+        public void onUpdate(T before, T after) {}
+
+        @Override
+        public void onDelete(T object, boolean finalStateUnknown) {
+            action.accept(object);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package dev.highlander.workloads.internal.pipeline.notify;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The content of one request: a notice, or a summary of several. {@code consoleUrl} has no slash at its end. Pure. */
+record Message(String cluster, String tenant, String consoleUrl, List<Notice> notices) {
+    /** Of a longer summary, only the first notices have their cause. */
+    private static final int DETAILED = 5;
+    private static final int ROOM_FOR_COUNT = 20;
+
+    String id() {
+        return Notice
+                .digest(notices.stream().map(Notice::id).collect(Collectors.joining(",", cluster + "/" + tenant, "")));
+    }
+
+    boolean hasProblem() {
+        return notices.stream().anyMatch(notice -> notice.type().isProblem());
+    }
+
+    /** ASCII, as it consists of Kubernetes' names and label values. */
+    String title() {
+        String source = Stream.of("Highlander", cluster, tenant).filter(name -> !name.equals("default"))
+                .collect(Collectors.joining(" ", "[", "] "));
+        if (notices.size() == 1) {
+            return source + notices.getFirst().title();
+        }
+        return source
+                + notices.stream().collect(Collectors.groupingBy(Notice::type, TreeMap::new, Collectors.counting()))
+                        .entrySet().stream().map(count -> count.getValue() + " " + count.getKey().label)
+                        .collect(Collectors.joining(", "));
+    }
+
+    String link() {
+        return notices.stream().map(Notice::workload).distinct().count() == 1
+                ? link(notices.getFirst())
+                : consoleUrl + "/";
+    }
+
+    String link(Notice notice) {
+        return consoleUrl + (notice.workload().isEmpty() ? "/" : "/workloads/" + notice.workload());
+    }
+
+    /** The title and as many notices as fit into {@code limit} bytes after escaping. */
+    String text(int limit, UnaryOperator<String> escape) {
+        StringBuilder text = new StringBuilder(title());
+        int room = limit - text.length() - ROOM_FOR_COUNT;
+        int share = room / Math.min(notices.size(), DETAILED + 1);
+        for (int i = 0; i < notices.size(); i++) {
+            String part = "\n" + (i < DETAILED ? details(notices.get(i), share - 1, escape) : notices.get(i).title());
+            room -= PlainText.size(part);
+            if (room < 0) {
+                return text + "\nand " + (notices.size() - i) + " more";
+            }
+            text.append(part);
+        }
+        return text.toString();
+    }
+
+    private String details(Notice notice, int limit, UnaryOperator<String> escape) {
+        String line = PlainText.head(Instant.ofEpochSecond(notice.time()) + " "
+                + (notices.size() == 1 ? "" : notice.title() + ": ") + escape.apply(notice.cause()), limit);
+        String heading = line + "\nOutput:\n";
+        int room = limit - PlainText.size(heading);
+        return notice.output().isEmpty() || room < ROOM_FOR_COUNT
+                ? line
+                : heading + PlainText.tail(escape.apply(notice.output()), room);
+    }
+}

@@ -1,0 +1,199 @@
+package dev.highlander.workloads.internal.pipeline.notify;
+
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.GuardStatus;
+import dev.highlander.resources.custom.RecordedRun;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.internal.guard.failover.lease.FailoverCause;
+import dev.highlander.workloads.internal.pipeline.notify.Observation.Health;
+import dev.highlander.workloads.report.Timestamps;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Compares a workload with its mark. Each type of problem is reported once, and the recovery when the last problem has ended. No I/O of its own. */
+final class NoticeRules {
+    private static final long DAY = Duration.ofDays(1).toSeconds();
+    private static final long GROUP_WAIT = Duration.ofHours(1).toSeconds();
+    /** How long a recovery or a blocked failover must last to count. */
+    private static final long SETTLE = 30;
+    private static final int LOOP_CRASHES = 3;
+    /** Crashes that are further apart on average are no loop. */
+    private static final long LOOP_INTERVAL = Duration.ofMinutes(5).toSeconds();
+    private static final Set<String> PLANNED_HANDOVERS = Set.of(FailoverCause.RELEASED.text(),
+            FailoverCause.SWITCHOVER.text(), FailoverCause.DRILL.text());
+
+    private final WorkloadMark mark;
+    private final Observation seen;
+    private final long horizon;
+    private final long now;
+    private final List<Notice> open;
+    private final List<Notice> changes = new ArrayList<>();
+    private final List<Notice> pings = new ArrayList<>();
+
+    record Result(WorkloadMark mark, List<Notice> changes, List<Notice> pings) {}
+
+    private NoticeRules(WorkloadMark mark, Observation seen, long enabled, long now) {
+        this.mark = mark;
+        this.seen = seen;
+        this.horizon = Math.max(enabled, now - DAY);
+        this.now = now;
+        this.open = new ArrayList<>(mark.open());
+    }
+
+    /** Problems that had ended before notifications were {@code enabled}, or over a day ago, are not reported. */
+    static Result apply(WorkloadMark mark, Observation seen, Duration unhealthyAfter, long enabled, long now) {
+        return new NoticeRules(mark, seen, enabled, now).evaluate(unhealthyAfter.toSeconds());
+    }
+
+    private Result evaluate(long unhealthyAfter) {
+        long since = seen.health() == mark.health() && mark.healthSince() > 0 ? mark.healthSince() : now;
+        List<Long> crashes = Stream.concat(mark.crashes().stream(), seen.crashes().times().stream()).distinct()
+                .filter(time -> now - time <= (LOOP_CRASHES - 1) * LOOP_INTERVAL).sorted(Comparator.reverseOrder())
+                .limit(LOOP_CRASHES).toList();
+        long failover = seconds(seen.guard().lastFailoverTime());
+        checkSchedule();
+        checkRuns();
+        if (seen.health() != Health.SUSPENDED) {
+            checkCrashes(crashes, since);
+            checkFailover(failover);
+            checkHealth(since, unhealthyAfter);
+            remind();
+        }
+        long reported = changes.isEmpty() ? mark.reported() : now;
+        return new Result(new WorkloadMark(List.copyOf(open), open.isEmpty() ? 0 : reported, seen.health(),
+                open.isEmpty() && seen.health() == Health.HEALTHY ? 0 : since, mark.runs().after(seen.runs()),
+                Math.max(mark.missed(), seen.missed().time()), Math.max(mark.failover(), failover), crashes), changes,
+                pings);
+    }
+
+    private void checkSchedule() {
+        long time = seen.missed().time();
+        if (time > mark.missed() && (time >= horizon || seen.missed().current())) {
+            raise(NoticeType.RunMissed, time, "no run started for the scheduled time " + Instant.ofEpochSecond(time));
+        }
+    }
+
+    private void checkRuns() {
+        List<RecordedRun> ended = seen.runs().stream().filter(mark.runs()::isNew)
+                .filter(run -> run.result() != RunResult.Stopped)
+                .filter(run -> run.result() != RunResult.Interrupted || seen.health() != Health.SUSPENDED)
+                .sorted(Comparator.comparingLong(run -> seconds(run.finishedAt()))).toList();
+        for (RecordedRun run : ended) {
+            Notice notice = noticeOf(run);
+            if (notice.time() >= horizon) {
+                pings.add(notice);
+            }
+            if (run.result() == RunResult.Succeeded) {
+                resolve(notice.time(), notice.cause(), NoticeType.RunFailed, NoticeType.RunTimedOut);
+                if (!seen.missed().current() && seconds(run.startedAt()) > seen.missed().time()) {
+                    resolve(notice.time(), notice.cause(), NoticeType.RunMissed);
+                }
+            } else if (notice.time() >= horizon || run.equals(ended.getLast())) {
+                raise(notice);
+            }
+        }
+    }
+
+    private Notice noticeOf(RecordedRun run) {
+        NoticeType failure = run.result() == RunResult.TimedOut ? NoticeType.RunTimedOut : NoticeType.RunFailed;
+        boolean failed = run.result().isFailure();
+        return Notice.of(failed ? failure : NoticeType.RunSucceeded, seen.workload(), seconds(run.finishedAt()),
+                "run " + run.name() + (failed ? ": " + run.message() : " succeeded"),
+                run.attempts().reversed().stream().map(Attempt::output).filter(output -> !output.isEmpty()).findFirst()
+                        .orElse(""));
+    }
+
+    private void checkCrashes(List<Long> newestFirst, long since) {
+        boolean recent = !newestFirst.isEmpty() && now - newestFirst.getFirst() < LOOP_INTERVAL;
+        if (seen.health() == Health.COMPLETED) {
+            resolve(since, "it has completed", NoticeType.values());
+        } else if (recent && seen.health() != Health.GAVE_UP && !mark.crashes().contains(newestFirst.getFirst())
+                && Math.max(newestFirst.size(), seen.crashes().inRow()) >= LOOP_CRASHES) {
+            raiseWithOutput(NoticeType.CrashLoop, newestFirst.getFirst(),
+                    seen.crashes().cause().isEmpty() ? seen.cause() : seen.crashes().cause());
+        } else if (!recent && seen.health() == Health.HEALTHY && now - since >= LOOP_INTERVAL) {
+            resolve(since, "it has stopped crashing", NoticeType.CrashLoop);
+        }
+    }
+
+    private void checkFailover(long time) {
+        GuardStatus guard = seen.guard();
+        if (time > mark.failover() && time >= horizon && !PLANNED_HANDOVERS.contains(guard.lastFailoverCause())
+                && !isOpen(NoticeType.CrashLoop)) {
+            raise(NoticeType.Failover, time, "its lease changed hands (" + guard.lastFailoverCause() + ")"
+                    + (guard.holder().isEmpty() ? "" : "; the holder is " + guard.holder()));
+        }
+    }
+
+    private void checkHealth(long since, long unhealthyAfter) {
+        long lasted = now - since;
+        switch (seen.health()) {
+            case GAVE_UP -> raiseWithOutput(NoticeType.GaveUp, since, seen.cause());
+            case FAILOVER_BLOCKED -> {
+                if (lasted >= SETTLE) {
+                    raise(NoticeType.FailoverBlocked, since, seen.cause());
+                }
+            }
+            case UNHEALTHY, WAITING_FOR_GROUP -> {
+                long limit = seen.health() == Health.UNHEALTHY ? unhealthyAfter : Math.max(unhealthyAfter, GROUP_WAIT);
+                // Any other open problem has already said that the workload does not work.
+                if (lasted >= limit && open.stream().allMatch(problem -> problem.type() == NoticeType.Failover)) {
+                    raise(NoticeType.Unhealthy, since, seen.cause());
+                }
+            }
+            case HEALTHY -> {
+                if (lasted >= SETTLE) {
+                    resolve(since, "it is healthy again", NoticeType.Unhealthy, NoticeType.GaveUp,
+                            NoticeType.FailoverBlocked,
+                            NoticeType.Failover);
+                }
+            }
+            case COMPLETED, SUSPENDED -> {
+            }
+        }
+    }
+
+    private void remind() {
+        if (!open.isEmpty() && changes.isEmpty() && now - mark.reported() >= DAY) {
+            Notice last = open.getLast();
+            changes.add(Notice.of(NoticeType.Reminder, seen.workload(), now,
+                    last.type().label + " at " + Instant.ofEpochSecond(last.time()) + ": " + last.cause(), ""));
+        }
+    }
+
+    private void raiseWithOutput(NoticeType type, long time, String cause) {
+        if (!isOpen(type)) {
+            raise(Notice.of(type, seen.workload(), time, cause, seen.crashes().output().get()));
+        }
+    }
+
+    private void raise(NoticeType type, long time, String cause) {
+        raise(Notice.of(type, seen.workload(), time, cause, ""));
+    }
+
+    private void raise(Notice problem) {
+        if (!isOpen(problem.type())) {
+            open.add(problem.withoutOutput());
+            changes.add(problem);
+        }
+    }
+
+    private void resolve(long time, String cause, NoticeType... types) {
+        if (open.removeIf(problem -> List.of(types).contains(problem.type())) && open.isEmpty()) {
+            changes.add(Notice.of(NoticeType.Recovered, seen.workload(), time, cause, ""));
+        }
+    }
+
+    private boolean isOpen(NoticeType type) {
+        return open.stream().anyMatch(problem -> problem.type() == type);
+    }
+
+    private static long seconds(String time) {
+        return Timestamps.orEpoch(time).getEpochSecond();
+    }
+}

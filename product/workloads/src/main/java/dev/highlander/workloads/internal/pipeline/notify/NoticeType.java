@@ -1,0 +1,19 @@
+package dev.highlander.workloads.internal.pipeline.notify;
+
+/** What a notice reports. The names are stored, and are the event types of the JSON format. */
+enum NoticeType {
+    RunFailed("failed"), RunTimedOut("timed out"), RunMissed("missed a run"), CrashLoop("crash-looping"),
+    GaveUp("gave up"),
+    Unhealthy("unhealthy"), FailoverBlocked("failover blocked"), Failover("failed over"), Reminder("not recovered"),
+    Recovered("recovered"), RunSucceeded("succeeded"), Test("test");
+
+    final String label;
+
+    NoticeType(String label) {
+        this.label = label;
+    }
+
+    boolean isProblem() {
+        return this != Recovered && this != RunSucceeded && this != Test;
+    }
+}

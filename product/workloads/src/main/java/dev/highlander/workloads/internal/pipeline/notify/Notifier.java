@@ -1,0 +1,189 @@
+package dev.highlander.workloads.internal.pipeline.notify;
+
+import dev.highlander.ownership.OwnershipLostException;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.config.NotificationConfig;
+import dev.highlander.resources.config.NotificationConfig.Receiver;
+import dev.highlander.workloads.Authority;
+import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
+import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a tenant's notifications during one term. It only reads what the reconcilers have stored, so none of them waits for it. One thread at a time.
+ *
+ * <ol>
+ * <li>Compare each workload with its mark, and add what is new to the outboxes of its receivers.
+ * <li>Store marks and outboxes in one write.
+ * <li>Send what is due, each request on a thread of its own. A notice stays in its outbox until the response.
+ * </ol>
+ *
+ * <p>After a crash, the next leader therefore either derives a notice again or finds it in an outbox. For the same reason it is safe to send when the write fails.
+ */
+public final class Notifier {
+    private static final Logger log = LoggerFactory.getLogger(Notifier.class);
+    private static final long SCAN_SECONDS = 5;
+    /** After this much of a scan, notices go without output rather than wait for more nodes. */
+    private static final long LOG_SECONDS = 3;
+    private static final int MAX_MISROUTED = 10;
+
+    private final WorkloadObserver observer;
+    private final StateStore store;
+    private final Authority authority;
+    private final ApiWriter api;
+    private final InstantSource clock;
+    private final Map<String, WorkloadMark> marks = new TreeMap<>();
+    private final Map<String, Outbox> outboxes = new TreeMap<>();
+    private final Map<String, Future<Delivery>> inFlight = new HashMap<>();
+    private final List<String> misrouted = new ArrayList<>();
+    private Optional<NotificationState> stored = Optional.empty();
+    private long enabled;
+    private long scanned;
+    private long saveNotBefore;
+
+    /** The outboxes by receiver, and whether the last write of the state has failed. */
+    public record Status(Map<String, Outbox> outboxes, boolean unsaved) {
+        public static final Status STANDBY = new Status(Map.of(), false);
+    }
+
+    public Notifier(WorkloadObserver observer, StateStore store, Authority authority, ApiWriter api,
+            InstantSource clock) {
+        this.observer = observer;
+        this.store = store;
+        this.authority = authority;
+        this.api = api;
+        this.clock = clock;
+    }
+
+    /** Takes the three steps once. Waits for the API server, but for no receiver. */
+    public Status tick(Sender sender) {
+        List<Receiver> receivers = sender.settings().receivers();
+        long now = clock.instant().getEpochSecond();
+        if (enabled == 0) {
+            load(now);
+        }
+        if (Math.abs(now - scanned) >= SCAN_SECONDS) {
+            scan(sender.settings(), now);
+            scanned = now;
+        }
+        receivers.forEach(receiver -> advance(receiver, now));
+        // During a rollout, the next leader may know a receiver that this one does not.
+        outboxes.entrySet().removeIf(entry -> entry.getValue().isSpent(now)
+                && receivers.stream().map(Receiver::name).noneMatch(entry.getKey()::equals));
+        try {
+            save(now);
+            receivers.forEach(receiver -> send(sender, receiver, now));
+        } catch (OwnershipLostException e) {
+            log.debug("notifications withheld error=\"{}\"", e.getMessage());
+        }
+        return new Status(Map.copyOf(outboxes), saveNotBefore > 0);
+    }
+
+    private void load(long now) {
+        stored = store.load();
+        stored.ifPresent(state -> {
+            marks.putAll(state.marks());
+            outboxes.putAll(state.outboxes());
+        });
+        enabled = stored.map(NotificationState::enabled).orElse(now);
+    }
+
+    private void scan(NotificationConfig settings, long now) {
+        Set<WorkloadKey> keys = observer.keys();
+        marks.keySet().removeIf(observer.deleted(keys));
+        misrouted.clear();
+        for (WorkloadKey key : keys) {
+            try {
+                scan(key, settings, now);
+            } catch (RuntimeException e) {
+                log.warn("cannot check for notifications workload=\"{}\" error=\"{}\"", key, ApiErrors.message(e));
+            }
+        }
+    }
+
+    private void scan(WorkloadKey key, NotificationConfig settings, long now) {
+        String name = WorkloadObserver.name(key);
+        Routing routing = Routing.of(settings.receivers(), observer.annotation(key));
+        if (routing.namesUnknownReceiver() && misrouted.size() < MAX_MISROUTED) {
+            misrouted.add(name);
+        }
+        List<Receiver> receivers = routing.receivers(key);
+        WorkloadMark mark = marks.getOrDefault(name, WorkloadMark.NONE);
+        Observation seen = observer.observe(key, mark, () -> receivers.stream().anyMatch(Receiver::includeOutput)
+                && clock.instant().getEpochSecond() - now < LOG_SECONDS, Instant.ofEpochSecond(now));
+        NoticeRules.Result result = NoticeRules.apply(mark, seen, settings.unhealthyAfter(), enabled, now);
+        marks.put(name, result.mark());
+        marks.remove(name, WorkloadMark.NONE);
+        for (Receiver receiver : receivers) {
+            for (Notice notice : receiver.isPing() ? result.pings() : result.changes()) {
+                outboxes.put(receiver.name(), outbox(receiver).add(receiver, notice, now));
+            }
+        }
+    }
+
+    private void advance(Receiver receiver, long now) {
+        Future<Delivery> request = inFlight.get(receiver.name());
+        if (request != null && !request.isDone()) {
+            return;
+        }
+        inFlight.remove(receiver.name());
+        Outbox before = outbox(receiver);
+        Outbox after = (request == null ? before : before.after(receiver, request.resultNow(), now)).prepare(receiver,
+                now);
+        outboxes.put(receiver.name(), after);
+        if (after.dropped().count() > before.dropped().count()) {
+            log.warn("notifications dropped receiver={} count={} reason=\"{}\"", receiver.name(),
+                    after.dropped().count() - before.dropped().count(), after.dropped().reason());
+        } else if (!after.error().isEmpty() && !after.error().equals(before.error())) {
+            log.warn("notification failed and is retried receiver={} error=\"{}\"", receiver.name(), after.error());
+        }
+    }
+
+    private void save(long now) {
+        NotificationState state = new NotificationState(enabled, new TreeMap<>(marks), new TreeMap<>(outboxes),
+                List.copyOf(misrouted));
+        if (now < saveNotBefore || (saveNotBefore == 0 && stored.equals(Optional.of(state)))) {
+            return;
+        }
+        try {
+            store.save(api, state);
+            stored = Optional.of(state);
+            saveNotBefore = 0;
+        } catch (KubernetesClientException e) {
+            if (saveNotBefore == 0) {
+                log.warn("cannot store the state of notifications, so the next leader may repeat some error=\"{}\"",
+                        ApiErrors.message(e));
+            }
+            saveNotBefore = now + SCAN_SECONDS;
+        }
+    }
+
+    private void send(Sender sender, Receiver receiver, long now) {
+        List<Notice> due = outbox(receiver).due(now);
+        if (!due.isEmpty() && !inFlight.containsKey(receiver.name())) {
+            FutureTask<Delivery> request = new FutureTask<>(() -> sender.send(receiver, due));
+            // Only the start needs the ownership: a handover must not wait for the response.
+            var _ = authority.within(Duration.ofMillis(1),
+                    () -> Thread.ofVirtual().name("notify-" + receiver.name()).start(request));
+            inFlight.put(receiver.name(), request);
+        }
+    }
+
+    private Outbox outbox(Receiver receiver) {
+        return outboxes.getOrDefault(receiver.name(), Outbox.EMPTY);
+    }
+}

@@ -1,0 +1,33 @@
+package dev.highlander.workloads.internal.pipeline.notify;
+
+import dev.highlander.resources.custom.GuardStatus;
+import dev.highlander.resources.custom.RecordedRun;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * What the cluster shows of one workload.
+ *
+ * @param cause why it is not healthy
+ * @param runs oldest first; empty if they have not changed
+ */
+record Observation(String workload, Health health, String cause, List<RecordedRun> runs, Missed missed, Crashes crashes,
+        GuardStatus guard) {
+    enum Health {
+        HEALTHY, COMPLETED, SUSPENDED, UNHEALTHY, WAITING_FOR_GROUP, FAILOVER_BLOCKED, GAVE_UP
+    }
+
+    /** The last scheduled time that was missed. It is {@code current} until a run starts on time. */
+    record Missed(long time, boolean current) {}
+
+    /**
+     * The failed attempts of a workload that is no cron job.
+     *
+     * @param times of those that its pods or its record still show
+     * @param inRow how many pods of a process have failed in a row
+     * @param output of the last one; may wait for its node
+     */
+    record Crashes(List<Long> times, int inRow, String cause, Supplier<String> output) {
+        static final Crashes NONE = new Crashes(List.of(), 0, "", () -> "");
+    }
+}

@@ -1,0 +1,91 @@
+package dev.highlander.workloads.internal.pipeline.notify;
+
+import dev.highlander.resources.config.NotificationConfig.Receiver;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What one receiver has yet to get, and when it is sent. Pure.
+ *
+ * @param batch how many of the first entries form the current message, which keeps its content and id through retries
+ * @param error why the last request failed; empty if it succeeded
+ */
+public record Outbox(List<Entry> entries, int batch, long notBefore, int failures, String error, Dropped dropped) {
+    public static final Outbox EMPTY = new Outbox(List.of(), 0, 0, 0, "", Dropped.NONE);
+    static final int MAX_ENTRIES = 2000;
+    private static final int MAX_OUTPUTS = 5;
+    private static final long DAY = Duration.ofDays(1).toSeconds();
+    /** Failures that come together are gathered for so many seconds. */
+    private static final long GATHER = 10;
+    /** Between two messages. With the delay of a scan, it stays under a minute. */
+    private static final long INTERVAL = 45;
+    private static final long FIRST_RETRY = 5;
+    private static final int MAX_DOUBLINGS = 5;
+    private static final long OVERDUE = Duration.ofMinutes(2).toSeconds();
+    /** A receiver that returns just within a day still gets a retry. */
+    private static final long RETENTION = DAY + 2 * (FIRST_RETRY << MAX_DOUBLINGS);
+
+    record Entry(Notice notice, long queued) {}
+
+    /** The notices that were given up, with the last time and reason. They are forgotten a day after that time. */
+    public record Dropped(int count, long time, String reason) {
+        static final Dropped NONE = new Dropped(0, 0, "");
+    }
+
+    /** How many notices have waited for over two minutes. */
+    public long overdue(Instant now) {
+        return entries.stream().filter(entry -> now.getEpochSecond() - entry.queued > OVERDUE).count();
+    }
+
+    /** Whether it has nothing that could still be delivered. */
+    boolean isSpent(long now) {
+        return entries.stream().allMatch(entry -> now - entry.queued > RETENTION);
+    }
+
+    Outbox add(Receiver receiver, Notice notice, long now) {
+        Entry entry = new Entry(
+                receiver.includeOutput() && entries.size() < MAX_OUTPUTS ? notice : notice.withoutOutput(), now);
+        return new Outbox(Stream.concat(entries.stream(), Stream.of(entry)).toList(), batch,
+                entries.isEmpty() && !receiver.isPing() ? Math.max(notBefore, now + GATHER) : notBefore, failures,
+                error, dropped);
+    }
+
+    /** Drops what is too old or too much, and forms a message if one is due. Not while a request is in flight. */
+    Outbox prepare(Receiver receiver, long now) {
+        int expired = (int) entries.stream().takeWhile(entry -> now - entry.queued > RETENTION).count();
+        if (expired > 0) {
+            return drop(expired, "not delivered within a day: " + error, now);
+        }
+        if (entries.size() > MAX_ENTRIES) {
+            return drop(entries.size() - MAX_ENTRIES, "more than " + MAX_ENTRIES + " were waiting", now)
+                    .prepare(receiver, now);
+        }
+        int size = receiver.isPing() ? Math.min(1, entries.size()) : entries.size();
+        return new Outbox(entries, batch == 0 && now >= notBefore ? size : batch, notBefore, failures, error,
+                now - dropped.time > DAY ? Dropped.NONE : dropped);
+    }
+
+    /** The notices of the message to send now; empty if there is none. */
+    List<Notice> due(long now) {
+        return entries.stream().limit(now >= notBefore ? batch : 0).map(Entry::notice).toList();
+    }
+
+    Outbox after(Receiver receiver, Delivery delivery, long now) {
+        long next = receiver.isPing() ? now : now + INTERVAL;
+        return switch (delivery.status()) {
+            case DELIVERED -> new Outbox(entries.stream().skip(batch).toList(), 0, next, 0, "", dropped);
+            case REJECTED ->
+                new Outbox(entries, batch, next, 0, delivery.error(), dropped).drop(batch, delivery.error(), now);
+            case RETRY -> new Outbox(entries, batch,
+                    now + Math.max(delivery.retryAfter(), FIRST_RETRY << Math.min(failures, MAX_DOUBLINGS)),
+                    failures + 1, delivery.error(), dropped);
+        };
+    }
+
+    private Outbox drop(int count, String reason, long now) {
+        return new Outbox(entries.stream().skip(count).toList(), 0, notBefore, failures, error,
+                new Dropped(dropped.count + count, now, reason));
+    }
+}

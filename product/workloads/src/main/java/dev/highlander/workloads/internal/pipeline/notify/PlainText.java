@@ -1,0 +1,42 @@
+package dev.highlander.workloads.internal.pipeline.notify;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.util.regex.Pattern;
+
+/** Cleans and shortens users' text. Limits are bytes of UTF-8, which also bound a receiver's count of characters. */
+final class PlainText {
+    private static final Pattern CONTROL = Pattern.compile("\\e\\[[0-9;?]*[A-Za-z]|[\\p{Cc}\\p{Cf}&&[^\\n\\t]]");
+    private static final String CUT = "...";
+
+    private PlainText() {}
+
+    /** Without colours and control characters. */
+    static String clean(String text) {
+        return CONTROL.matcher(text).replaceAll("").strip();
+    }
+
+    static int size(String text) {
+        return text.getBytes(UTF_8).length;
+    }
+
+    static String head(String text, int limit) {
+        if (size(text) <= limit) {
+            return text;
+        }
+        CharBuffer characters = CharBuffer.wrap(text);
+        // The encoder stops before the first character that does not fit.
+        var _ = UTF_8.newEncoder().encode(characters, ByteBuffer.allocate(Math.max(0, limit - CUT.length())), true);
+        return text.substring(0, characters.position()) + CUT;
+    }
+
+    static String tail(String text, int limit) {
+        return reverse(head(reverse(text), limit));
+    }
+
+    private static String reverse(String text) {
+        return new StringBuilder(text).reverse().toString();
+    }
+}

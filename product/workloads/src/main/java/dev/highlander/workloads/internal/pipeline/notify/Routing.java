@@ -1,0 +1,32 @@
+package dev.highlander.workloads.internal.pipeline.notify;
+
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.config.NotificationConfig.Receiver;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Chooses a workload's receivers. {@code chosen} has the names in its annotation. Pure. */
+record Routing(List<Receiver> all, List<String> chosen) {
+    static final String ANNOTATION = "highlander.plexobject.io/notify";
+    private static final String NONE = "none";
+
+    static Routing of(List<Receiver> all, String annotation) {
+        return new Routing(all,
+                Stream.of(annotation.split(",", -1)).map(String::strip).filter(name -> !name.isEmpty()).toList());
+    }
+
+    /** Neither a misspelled name nor a ping turns the default receivers off. */
+    List<Receiver> receivers(WorkloadKey key) {
+        boolean defaults = !chosen.contains(NONE)
+                && all.stream().noneMatch(receiver -> !receiver.isPing() && chosen.contains(receiver.name()));
+        List<String> names = List.of(key.name(), key.namespace() + "/" + key.name(), key.namespace() + "/*");
+        return all.stream().filter(receiver -> chosen.contains(receiver.name())
+                || receiver.workloads().map(listed -> !Collections.disjoint(listed, names)).orElse(defaults)).toList();
+    }
+
+    boolean namesUnknownReceiver() {
+        return chosen.stream()
+                .anyMatch(name -> !name.equals(NONE) && all.stream().map(Receiver::name).noneMatch(name::equals));
+    }
+}

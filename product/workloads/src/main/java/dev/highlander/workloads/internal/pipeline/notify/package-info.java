@@ -1,0 +1,5 @@
+/** Tells webhooks of failures and recoveries. Times are seconds since the epoch, and 0 means never. No API: it may change in any release. */
+@NullMarked
+package dev.highlander.workloads.internal.pipeline.notify;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,42 @@
+package dev.highlander.workloads.internal.pipeline.plan;
+
+import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.guard.pod.ImagePins;
+import dev.highlander.workloads.internal.pipeline.desired.Rendering;
+import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The pods of a guarded workload that cannot pull an image while no other pod holds their lease. Only they justify an image that nobody has asked for. Pure. */
+public record FailedPulls(List<Pod> pods) {
+    public static FailedPulls of(Snapshot snapshot) {
+        if (snapshot.paused() || snapshot.rendering().flatMap(Rendering::guard).isEmpty()) {
+            return new FailedPulls(List.of());
+        }
+        List<Pod> all = snapshot.observed().pods();
+        List<String> holders = List.of(snapshot.tracked().guard().status().holder().split(",", -1));
+        return new FailedPulls(all.stream()
+                .filter(pod -> !ImagePins.unpullable(pod).isEmpty() && GuardedPod.isGuarded(pod.getSpec()))
+                .filter(pod -> all.stream().noneMatch(other -> GuardedPod.lease(other).equals(GuardedPod.lease(pod))
+                        && ImagePins.unpullable(other).isEmpty()
+                        && (holders.contains(other.getMetadata().getName())
+                                || (GuardedPod.isAtGate(other) && new PodFacts(other).ready()))))
+                .toList());
+    }
+
+    public Stream<Container> containers() {
+        return pods.stream().flatMap(pod -> ImagePins.unpullable(pod).stream());
+    }
+
+    /** Whether the template of an object has another image for one of their failing containers. */
+    public boolean areEndedBy(HasMetadata object) {
+        return containers().anyMatch(failing -> PodTemplates.of(object)
+                .flatMap(template -> ImagePins.named(template.getSpec(), failing.getName()))
+                .filter(next -> ImagePins.differ(next.getImage(), failing.getImage())).isPresent());
+    }
+}

@@ -1,0 +1,19 @@
+package dev.highlander.workloads.internal.pipeline.plan;
+
+import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import dev.highlander.workloads.report.Fault;
+import java.util.Map;
+import java.util.Optional;
+
+/** What differs between the kinds of workload. Pure. */
+public interface KindStrategy {
+    /** The plan for a workload whose desired state is present. */
+    Plan plan(Snapshot snapshot);
+
+    /** The status, with a fault that only live reads could find. */
+    WorkloadStatus status(Snapshot snapshot, Plan plan, Optional<Fault> fault);
+
+    /** The kind's own fields in the console's API. */
+    Map<String, Object> details(Snapshot snapshot, Plan plan);
+}

@@ -1,0 +1,32 @@
+package dev.highlander.workloads.internal.pipeline.reason;
+
+import dev.highlander.workloads.report.Fault;
+
+/** The reasons that the controller gives itself, spelled as in conditions and events. {@code docs/reference/status.md} explains each. */
+public enum Reason implements Cause {
+    // Of conditions. Some are reasons of events too.
+    Adopting, BackfillFailed, BackOff, ClaimReplaced, ClockSkew, Completed, ConfigChanged, ConfigMapUnreadable,
+    CrashLoopBackOff,
+    CreateFailed, Creating, DetachFailed, DetachPending, EgressRestricted, Ending, FailedCreate, Gone,
+    GuardedPodsRemain,
+    GuardStuck, GuardUnavailable, HolderNotReady, ImageUnreadable, InactiveCluster, Interrupted, InterventionUnreadable,
+    InvalidSpec, LastRunFailed, MostNodesSilent, Moving, NameClash, NamespaceTerminating, NoPod, NoReplicas,
+    NoSuccessor, NotConfigured, NotReady, Orphaning, OtherNode, Paused, Pending, ReadingImage, ReadinessTimeout,
+    ReconcileError, ReferenceMissing, ReplacementRejected, Restarting, RestartLimitReached, Restoring, SameNode,
+    SpecChanged, Starting, StorageClassDiffers, Superseded, Suspended, Suspending, TenantPaused, UnfencedVolume,
+    VolumeInUse,
+    VolumeResizeFailed,
+    VolumeResizing, WaitingForGroup, WaitingForLease, WorkloadPaused, WriteFailed,
+    // Of events only.
+    AnnotationIgnored, AttemptFailed, Created, Deleted, DetachRequested, Drill, Failover, GuardLimited, GuardRemoved,
+    HandedOver,
+    HolderGone, ImagePruned, MissedSchedule, NodeLost,
+    PodLost,
+    PodReplaced, RenewalFailed, Renewing, Replacing, Restored, Stopping, TokenOutdated, TokenReissued, Updated,
+    VolumeDetached;
+
+    /** A fault with this reason. */
+    public Fault fault(String message) {
+        return new Fault(name(), message);
+    }
+}

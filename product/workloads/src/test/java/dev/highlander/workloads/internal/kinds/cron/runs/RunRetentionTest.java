@@ -1,0 +1,51 @@
+package dev.highlander.workloads.internal.kinds.cron.runs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RecordedRun;
+import dev.highlander.resources.custom.RunResult;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RunRetentionTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"x", "<", "\0", "\"", "😀"})
+    void aHundredRunsAndSixOutputsFitWhateverTheProgramWrites(String character) {
+        List<RecordedRun> all = IntStream.range(0, 120)
+                .mapToObj(number -> run(number, number == 3 ? RunResult.Succeeded : RunResult.Failed,
+                        character.repeat(1000), "2027-03-01T12:00:00Z " + character.repeat(8000) + " the end\n"))
+                .toList();
+
+        List<RecordedRun> kept = RunRetention.trim(all);
+
+        assertThat(RunRetention.bytes(kept)).isLessThanOrEqualTo(124 * 1024);
+        assertThat(kept).as("the last success and the last 100").hasSize(101).allMatch(run -> run.attemptCount() == 7);
+        assertThat(kept).flatMap(RecordedRun::attempts).filteredOn(attempt -> !attempt.output().isEmpty())
+                .allMatch(attempt -> attempt.output().startsWith("2027-03-01T12:00:00Z ")
+                        && attempt.output().endsWith(" the end\n"))
+                .map(Attempt::id).containsExactly("3/6", "119/2", "119/3", "119/4", "119/5", "119/6");
+    }
+
+    @Test
+    void aLeaderThatCannotReadALogKeepsWhatIsStored() {
+        List<RecordedRun> stored = List.of(run(1, RunResult.Failed, "code 1", "the disk is full"));
+
+        assertThat(RunRetention.merge(stored, List.of(run(1, RunResult.Failed, "code 1", "unavailable"))))
+                .isEqualTo(stored);
+        assertThat(RunRetention.merge(stored, List.of(run(1, RunResult.Running, "", "")))).isEqualTo(stored);
+    }
+
+    private static RecordedRun run(int number, RunResult result, String message, String output) {
+        String name = "n".repeat(60) + number;
+        String time = Instant.EPOCH.plusSeconds(number).plusNanos(1).toString();
+        return new RecordedRun(name, time, time, time, result, message, 7, IntStream.range(0, 7)
+                .mapToObj(i -> new Attempt(number + "/" + i, name, "main", time, time, result, Attempt.Cause.ExitCode,
+                        1, message, output))
+                .toList());
+    }
+}

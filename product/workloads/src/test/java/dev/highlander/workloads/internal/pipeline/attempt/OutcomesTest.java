@@ -1,0 +1,115 @@
+package dev.highlander.workloads.internal.pipeline.attempt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RecordedRun;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.EventBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The outcomes that depend on times. The Job starts at second 10, and its deadline is at second 40. */
+class OutcomesTest {
+    private static final Job JOB = new JobBuilder().withNewMetadata().withName("job").endMetadata().withNewSpec()
+            .withActiveDeadlineSeconds(30L).endSpec()
+            .withNewStatus().withStartTime(at(10)).endStatus().build();
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # started, exit code, exited, deleted, result
+            10, 0, 14, 50, Succeeded
+            10, 3, 14, 50, Failed
+            10, 0, 40, 40, TimedOut
+            10, 0, 20, 20, Interrupted
+            # The node's clock is eight seconds behind.
+            2,  0, 32, 40, TimedOut
+            2,  0, 6,  40, Succeeded
+            """)
+    void anExitCountsOnlyIfItCameBeforeTheDeletion(int started, int code, int exited, int deleted, RunResult result) {
+        Pod pod = exited("a", started, code, exited).editMetadata().withDeletionTimestamp(at(deleted + 30))
+                .withDeletionGracePeriodSeconds(30L).endMetadata().build();
+
+        assertThat(Attempts.of(pod, Optional.of(JOB))).map(Attempt::result).containsExactly(result);
+    }
+
+    @Test
+    void aRunThatEndedInTimeHasSucceededWhateverKubernetesSays() {
+        Job late = new JobBuilder(JOB).editSpec().withNewTemplate().withNewSpec().endSpec().endTemplate().endSpec()
+                .editStatus().addNewCondition().withType("Failed").withStatus("True")
+                .withReason("DeadlineExceeded").withLastTransitionTime(at(90)).endCondition().endStatus().build();
+
+        assertThat(new Run(late).recorded().result()).isEqualTo(RunResult.TimedOut);
+        assertThat(
+                new Run(JobAttempts.with(late, Attempts.of(exited("a", 10, 0, 14).build(), Optional.of(late)).stream()))
+                        .recorded())
+                .extracting(RecordedRun::result, RecordedRun::finishedAt).containsExactly(RunResult.Succeeded, at(14));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # probe, failures, first, last, exit code at second 100, cause
+            Liveness,  3, 70, 90,  0,   Probe
+            Liveness,  5, 20, 100, 1,   Probe
+            Startup,   3, 50, 70,  143, Probe
+            Liveness,  2, 90, 100, 0,   None
+            Liveness,  3, 20, 90,  0,   None
+            Readiness, 3, 80, 100, 143, Signal
+            """)
+    void aProbeIsTheCauseOnlyIfItCanHaveKilledTheProgram(String probe, int count, int first, int last, int code,
+            Attempt.Cause cause) {
+        Event event = new EventBuilder().withNewInvolvedObject().endInvolvedObject().withReason("Unhealthy")
+                .withMessage(probe + " probe failed").withCount(count)
+                .withFirstTimestamp(at(first)).withLastTimestamp(at(last)).build();
+
+        assertThat(Attempts.current(new PodEvents(exited("a", 10, code, 100).build(), List.of(event)).explained()))
+                .map(Attempt::cause).contains(cause);
+    }
+
+    @Test
+    void theTimeThatAStandbyHasWaitedDoesNotResetTheCountOfFailures() {
+        List<Pod> pods = List.of(exited("standby", 10, 1, 3602).build(), exited("holder", 10, 1, 3600).build());
+
+        RunHistory.Failures failures = FailureCount.update(RunHistory.Failures.EMPTY, pods, "",
+                Instant.parse(at(3603)));
+
+        assertThat(failures.count()).isEqualTo(2);
+        assertThat(FailureCount.update(failures, pods, "", Instant.parse(at(9000)))).isEqualTo(failures);
+    }
+
+    @Test
+    void aSwitchoverIsNoFailure() {
+        Pod pod = exited("a", 10, 143, 20).build();
+        new PodFacts(pod).exit().orElseThrow().setMessage(
+                "Liveness probe failed: the program hands over to another pod; this container is restarted as a standby");
+
+        assertThat(Attempts.current(pod)).map(Attempt::result).contains(RunResult.Interrupted);
+    }
+
+    private static PodBuilder exited(String name, int started, int code, int exited) {
+        return new PodBuilder().withNewMetadata().withName(name).withUid(name).withCreationTimestamp(at(10))
+                .endMetadata()
+                .withNewSpec().withRestartPolicy("Never").addNewContainer().withName("main").withNewLivenessProbe()
+                .endLivenessProbe().endContainer().endSpec()
+                .withNewStatus().withStartTime(at(started)).addNewContainerStatus().withName("main").withNewState()
+                .withNewTerminated().withExitCode(code)
+                .withStartedAt(at(started)).withFinishedAt(at(exited)).endTerminated().endState().endContainerStatus()
+                .endStatus();
+    }
+
+    private static String at(int second) {
+        return Instant.parse("2027-03-01T12:00:00Z").plusSeconds(second).toString();
+    }
+}

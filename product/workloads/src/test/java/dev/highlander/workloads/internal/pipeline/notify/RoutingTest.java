@@ -1,0 +1,34 @@
+package dev.highlander.workloads.internal.pipeline.notify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.config.NotificationConfig.MessageFormat;
+import dev.highlander.resources.config.NotificationConfig.Receiver;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RoutingTest {
+    private static final List<Receiver> ALL = List.of(receiver("ops", MessageFormat.slack, Optional.empty()),
+            receiver("team", MessageFormat.json, Optional.of(List.of("shop/*"))),
+            receiver("check", MessageFormat.ping, Optional.of(List.of())));
+
+    @ParameterizedTest
+    @CsvSource({"default,'',ops,false", "shop,'',ops team,false", "default,'team, check',team check,false",
+        "default,check,ops check,false", "shop,none,team,false", "default,http://localhost/,ops,true"})
+    void anAnnotationChoosesAmongTheConfiguredReceivers(String namespace, String annotation, String expected,
+            boolean unknown) {
+        Routing routing = Routing.of(ALL, annotation);
+
+        assertThat(routing.receivers(new WorkloadKey(WorkloadKind.CRON_JOB, namespace, "backup"))).map(Receiver::name)
+                .containsExactly(expected.split(" "));
+        assertThat(routing.namesUnknownReceiver()).isEqualTo(unknown);
+    }
+
+    private static Receiver receiver(String name, MessageFormat format, Optional<List<String>> workloads) {
+        return new Receiver(name, format, Optional.empty(), Optional.of("URL"), false, workloads);
+    }
+}
