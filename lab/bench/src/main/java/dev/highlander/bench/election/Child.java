@@ -20,21 +20,17 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A process of ours and its own children, to which things are done. It ends with this one, if not before. */
+/** A child process that can be signalled, paused and killed with its descendants. It is killed when this JVM exits. */
 public final class Child implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Child.class);
     private static final Duration TO_END = Duration.ofSeconds(15);
     private static final int LAST_WORDS = 5;
 
-    /** What a process can be told by its system. */
+    /** The POSIX signals that the benchmarks send. */
     public enum Signal {
-        /** End, please. */
         TERM,
-        /** End, please, as a keyboard says it. */
         INT,
-        /** Stand still. */
         STOP,
-        /** Go on. */
         CONT
     }
 
@@ -71,26 +67,18 @@ public final class Child implements AutoCloseable {
     }
 
     /**
-     * Starts a process that talks with this one.
+     * Starts a process whose standard output is passed to a listener.
      *
-     * @param name what it is called in messages
-     * @param line the program and its arguments; no secrets, as everybody on the machine can read them
-     * @param log what it writes to standard error is appended there
-     * @param told each line that it writes to standard output, on a thread of its own
+     * @param name its name in messages
+     * @param line the command line; no secrets, as every user of the machine can read it
+     * @param log receives its standard error
+     * @param told receives each line of its standard output, on a separate thread
      */
     public static Child start(String name, List<String> line, Path log, Consumer<String> told) throws IOException {
         return start(name, line, Map.of(), log, told);
     }
 
-    /**
-     * Starts a process that talks with this one.
-     *
-     * @param name what it is called in messages
-     * @param line the program and its arguments; no secrets, as everybody on the machine can read them
-     * @param environment variables that it gets besides those of this process
-     * @param log what it writes to standard error is appended there
-     * @param told each line that it writes to standard output, on a thread of its own
-     */
+    /** Like {@link #start(String, List, Path, Consumer)}, with additional environment variables. */
     public static Child start(String name, List<String> line, Map<String, String> environment, Path log,
             Consumer<String> told) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(line)
@@ -147,68 +135,61 @@ public final class Child implements AutoCloseable {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
-    /** Its number. */
     public long pid() {
         return process.pid();
     }
 
-    /** Whether it has not ended. */
     public boolean isAlive() {
         return process.isAlive();
     }
 
-    /** Whether all that it has told has been heard, and nothing can come after it. */
+    /** Whether the listener has received all of the standard output. */
     public boolean isSilent() {
         return silence.getCount() == 0;
     }
 
-    /** Waits until all that it has told has been heard; it has ended, and told anything at all to a listener. */
+    /** Waits for the end of the standard output. Only for a process that was started with a listener. */
     public void awaitSilence() throws InterruptedException {
         silence.await();
     }
 
-    /** Complete once it has ended, however. */
+    /** Completes when the process exits. */
     public CompletableFuture<?> ended() {
         return process.onExit();
     }
 
-    /** How much of the processors it has taken since its start, without its children; zero where that can't be known. */
+    /** Its CPU time, without that of its children; zero if the platform does not report it. */
     public Duration processorTime() {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
-    /** What it reads. */
     public OutputStream stdin() {
         return process.getOutputStream();
     }
 
-    /**
-     * Sends a signal to it and nobody else.
-     *
-     * @throws IOException if it can't be sent
-     */
+    /** Sends a signal to the process, but not to its descendants. */
     public void signal(Signal signal) throws IOException, InterruptedException {
         signal(signal, List.of(process.toHandle()));
     }
 
-    /** Lets it and its children stand still, connections open. */
+    /** Pauses the process and its descendants with SIGSTOP. Their connections stay open. */
     public void freeze() throws IOException, InterruptedException {
-        // Twice: what it may have begun in between stands still as well.
+        // Twice, to catch a child that was forked in between.
         signal(Signal.STOP, family());
         signal(Signal.STOP, family());
     }
 
-    /** Lets it and its children go on. */
+    /** Resumes the process and its descendants. */
     public void thaw() throws IOException, InterruptedException {
         signal(Signal.CONT, family());
     }
 
-    /** Ends it, not its children, without a word, and does not wait: nothing comes between the call and the signal. */
+    /** Sends SIGKILL to the process alone, without any delay and without waiting. */
     public void killAtOnce() {
         process.destroyForcibly();
     }
 
-    /** Ends it and its children without a word, as {@code kill -9} does, and waits until all have gone. */
+    /** Sends SIGKILL to the process and its descendants, and waits until all have exited. */
     public void kill() throws InterruptedException {
         List<ProcessHandle> family = family();
         family.forEach(ProcessHandle::destroyForcibly);
@@ -216,11 +197,7 @@ public final class Child implements AutoCloseable {
         family.forEach(Child::awaitGone);
     }
 
-    /**
-     * Waits for its end.
-     *
-     * @return whether it has ended
-     */
+    /** Waits for the process to exit, and returns whether it has. */
     public boolean awaitEnd(Duration longest) throws InterruptedException {
         return process.waitFor(longest.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -236,7 +213,7 @@ public final class Child implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** A message's part with the last lines of its log, or that it has none. */
+    /** The tail of its log, as a suffix for an error message. */
     public String lastWords() {
         try {
             List<String> lines = Files.readAllLines(log);
@@ -249,7 +226,7 @@ public final class Child implements AutoCloseable {
         }
     }
 
-    /** Ends it and its children without a word, if they have not ended. */
+    /** Kills the process and its descendants. */
     @Override
     public void close() {
         try {
@@ -272,7 +249,7 @@ public final class Child implements AutoCloseable {
         family.forEach(Child::awaitGone);
     }
 
-    /** Those that are not our children but theirs are somebody else's to be waited for; they are gone all the same. */
+    /** The wait is limited, because a grandchild stays a zombie until another process reaps it. */
     private static void awaitGone(ProcessHandle process) {
         process.onExit().completeOnTimeout(process, TO_END.toMillis(), TimeUnit.MILLISECONDS).join();
     }
