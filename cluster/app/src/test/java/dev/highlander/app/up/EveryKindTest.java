@@ -67,20 +67,20 @@ class EveryKindTest {
 
     @Test
     void fromAFile() {
-        live("f", wishes -> {
-            String entries = wishes.entrySet().stream()
+        live("f", desired -> {
+            String entries = desired.entrySet().stream()
                     .map(wish -> "  " + wish.getKey().configList() + ":\n    - {name: "
                             + name("f", wish.getKey()) + ", " + fields(wish.getKey(), wish.getValue()) + "}\n")
                     .collect(Collectors.joining());
-            write(wishes.isEmpty() ? NOTHING : NOTHING.replace("workloads: {}\n", "workloads:\n" + entries));
+            write(desired.isEmpty() ? NOTHING : NOTHING.replace("workloads: {}\n", "workloads:\n" + entries));
         });
     }
 
     @Test
     void fromCustomResources() {
-        live("c", wishes -> {
+        live("c", desired -> {
             for (WorkloadKind kind : WorkloadKind.values()) {
-                DesiredState wish = wishes.get(kind);
+                DesiredState wish = desired.get(kind);
                 if (wish == null) {
                     client.resources(CustomResources.type(kind)).inNamespace("default").withName(name("c", kind))
                             .delete();
@@ -100,10 +100,10 @@ class EveryKindTest {
 
     /** Takes all kinds through their lifecycle together. */
     private void live(String prefix, Consumer<Map<WorkloadKind, DesiredState>> write) {
-        Map<WorkloadKind, DesiredState> first = wishes(() -> new DesiredState(new Sleeper(), false));
+        Map<WorkloadKind, DesiredState> first = desired(() -> new DesiredState(new Sleeper(), false));
         write.accept(first);
         run(prefix, first);
-        Map<WorkloadKind, DesiredState> second = wishes(() -> new DesiredState(new Sleeper(), false));
+        Map<WorkloadKind, DesiredState> second = desired(() -> new DesiredState(new Sleeper(), false));
         write.accept(second);
         second.forEach((kind, wish) -> {
             if (kind != WorkloadKind.CRON_JOB) {
@@ -126,12 +126,12 @@ class EveryKindTest {
         write.accept(Map.of());
         patiently().until(() -> Stream.of(Pod.class, CronJob.class, Deployment.class, StatefulSet.class, Service.class)
                 .allMatch(type -> left(type).isEmpty()));
-        Stream.of(first, second).flatMap(wishes -> wishes.values().stream())
+        Stream.of(first, second).flatMap(desired -> desired.values().stream())
                 .forEach(wish -> assertThat(wish.sleeper.processes()).isEmpty());
     }
 
     /** Triggers the cron job as {@code kubectl create job --from} does, instead of waiting for its schedule. */
-    private void run(String prefix, Map<WorkloadKind, DesiredState> wishes) {
+    private void run(String prefix, Map<WorkloadKind, DesiredState> desired) {
         String name = name(prefix, WorkloadKind.CRON_JOB);
         CronJob cron = patiently().until(
                 () -> client.batch().v1().cronjobs().inNamespace("default").withName(name).get(), Objects::nonNull);
@@ -140,16 +140,16 @@ class EveryKindTest {
                 .withApiVersion("batch/v1").withKind("CronJob").withName(name).withUid(cron.getMetadata().getUid())
                 .withController(true).withBlockOwnerDeletion(true).endOwnerReference().endMetadata()
                 .withSpec(cron.getSpec().getJobTemplate().getSpec()).build()).create();
-        wishes.forEach((kind, wish) -> patiently().alias(kind + " runs")
+        desired.forEach((kind, wish) -> patiently().alias(kind + " runs")
                 .until(() -> wish.sleeper.processes().size() == 1));
-        wishes.keySet().forEach(kind -> patiently().alias(kind + " is healthy")
+        desired.keySet().forEach(kind -> patiently().alias(kind + " is healthy")
                 .until(() -> world.workload(name(prefix, kind)).path("healthy").asBoolean()));
     }
 
-    private static Map<WorkloadKind, DesiredState> wishes(java.util.function.Supplier<DesiredState> wish) {
-        Map<WorkloadKind, DesiredState> wishes = new EnumMap<>(WorkloadKind.class);
-        Arrays.asList(WorkloadKind.values()).forEach(kind -> wishes.put(kind, wish.get()));
-        return wishes;
+    private static Map<WorkloadKind, DesiredState> desired(java.util.function.Supplier<DesiredState> wish) {
+        Map<WorkloadKind, DesiredState> desired = new EnumMap<>(WorkloadKind.class);
+        Arrays.asList(WorkloadKind.values()).forEach(kind -> desired.put(kind, wish.get()));
+        return desired;
     }
 
     private static String fields(WorkloadKind kind, DesiredState wish) {

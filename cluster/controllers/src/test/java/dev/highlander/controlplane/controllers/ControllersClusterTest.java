@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.controlplane.controllers.node.NodeController;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.Waits;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.DeletionPropagation;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.Waits;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;

@@ -7,6 +7,7 @@ import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
 import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.Waits;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -45,7 +45,7 @@ class HistoryCheckTest {
 
     @Test
     void whatWasSeenOnceIsNotUnseen() {
-        // The write is still under way, but one reader has seen it and a later one has not.
+        // The write is still in flight, but one reader has seen it and a later one has not.
         broken(new HistoryBuilder().write("k", "x", 5, 0, 100).read("k", entry("x", 5), 10, 20).read("k", Entry.ABSENT, 30, 40))
                 .containsExactly(Promise.LINEARIZABLE);
         broken(new HistoryBuilder().write("k", "x", 5, 0, 100).read("k", entry("x", 5), 10, 30).read("k", Entry.ABSENT, 20, 40))

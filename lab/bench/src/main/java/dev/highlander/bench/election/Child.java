@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /** A child process that can be signalled, paused and killed with its descendants. It is killed when this JVM exits. */
 public final class Child implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Child.class);
-    private static final Duration TO_END = Duration.ofSeconds(15);
-    private static final int LAST_WORDS = 5;
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(15);
+    private static final int TAIL_LINES = 5;
 
     /** The POSIX signals that the benchmarks send. */
     public enum Signal {
@@ -219,8 +219,8 @@ public final class Child implements AutoCloseable {
             List<String> lines = Files.readAllLines(log);
             return lines.isEmpty()
                     ? "; it logged nothing"
-                    : "; its last words:\n  "
-                            + String.join("\n  ", lines.subList(Math.max(0, lines.size() - LAST_WORDS), lines.size()));
+                    : "; the end of its log:\n  "
+                            + String.join("\n  ", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
         } catch (IOException e) {
             return "; its log can't be read: " + e.getMessage();
         }
@@ -251,7 +251,7 @@ public final class Child implements AutoCloseable {
 
     /** The wait is limited, because a grandchild stays a zombie until another process reaps it. */
     private static void awaitGone(ProcessHandle process) {
-        process.onExit().completeOnTimeout(process, TO_END.toMillis(), TimeUnit.MILLISECONDS).join();
+        process.onExit().completeOnTimeout(process, EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 
     private List<ProcessHandle> family() {

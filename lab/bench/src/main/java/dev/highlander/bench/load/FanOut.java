@@ -107,7 +107,7 @@ public final class FanOut implements AutoCloseable {
             current.missing.countDown();
         } else {
             failure.compareAndSet(null, new LoadException("a watcher saw event " + number + " while write "
-                    + current.number + " was under way", null));
+                    + current.number + " was in flight", null));
         }
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.controlplane.controllers.Controllers;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.Waits;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;

@@ -21,10 +21,10 @@ public record ProgramResult(int exitCode, String output) {
      * Runs a command without input, and kills it and its descendants on timeout.
      *
      * @param program must discard stderr or merge it into stdout
-     * @param patience the timeout
+     * @param timeout the timeout
      * @throws InterruptedException only after the command has ended, so that no system change is left half done
      */
-    public static ProgramResult of(ProcessBuilder program, Duration patience) throws InterruptedException {
+    public static ProgramResult of(ProcessBuilder program, Duration timeout) throws InterruptedException {
         Process process;
         try {
             process = program.start();
@@ -34,8 +34,8 @@ public record ProgramResult(int exitCode, String output) {
         // Read on another thread, because a pipe read has no timeout.
         CompletableFuture<ProgramResult> end = new CompletableFuture<>();
         Thread.ofPlatform().name("program-output").daemon().start(() -> end.complete(awaitEnd(process)));
-        ProgramResult late = new ProgramResult(KILLED, "it did not end within " + patience.toMillis() + " ms");
-        ProgramResult result = end.completeOnTimeout(late, patience.toNanos(), TimeUnit.NANOSECONDS).join();
+        ProgramResult late = new ProgramResult(KILLED, "it did not end within " + timeout.toMillis() + " ms");
+        ProgramResult result = end.completeOnTimeout(late, timeout.toNanos(), TimeUnit.NANOSECONDS).join();
         if (process.isAlive()) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.toHandle().destroyForcibly();

@@ -12,5 +12,5 @@ public interface Tokens {
      *
      * @throws ConfigurationMissing if the API server does not issue one
      */
-    String token(Pod pod, ServiceAccountTokenProjection wish) throws ConfigurationMissing;
+    String token(Pod pod, ServiceAccountTokenProjection projection) throws ConfigurationMissing;
 }

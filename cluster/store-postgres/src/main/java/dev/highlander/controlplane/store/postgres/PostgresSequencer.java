@@ -247,9 +247,9 @@ final class PostgresSequencer implements Sequencer {
 
     /** Retries the append with backoff until the database responds or the timeout expires. */
     private LogTable.AppendResult append(Batch batch, long began) {
-        Duration patience = database.config().patience();
+        Duration timeout = database.config().patience();
         StoreException known = unreachable.reason();
-        if (known != null && unreachable.lasts(patience) && !unreachable.isOlder(RETRY_INTERVAL)) {
+        if (known != null && unreachable.lasts(timeout) && !unreachable.isOlder(RETRY_INTERVAL)) {
             throw refused(known);
         }
         boolean sent = false;
@@ -268,8 +268,8 @@ final class PostgresSequencer implements Sequencer {
                 failedBefore = true;
                 StoreException failure = database.failure("append " + batch.changes().size() + " changes", e);
                 (SqlErrors.isConnectionFailure(e) ? unreachable : refusing).failed(failure);
-                boolean mayRetry = options.clock().getAsLong() - began < patience.toNanos() && !unreachable.lasts(patience)
-                        && !refusing.lasts(patience) && !Database.isForGood(e);
+                boolean mayRetry = options.clock().getAsLong() - began < timeout.toNanos() && !unreachable.lasts(timeout)
+                        && !refusing.lasts(timeout) && !Database.isForGood(e);
                 if (!mayRetry || awaitClose(pause)) {
                     throw sent ? outcomeUnknown(failure) : refused(failure);
                 }

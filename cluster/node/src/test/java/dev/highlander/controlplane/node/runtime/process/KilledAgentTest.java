@@ -75,7 +75,7 @@ class KilledAgentTest {
     }
 
     private static dev.highlander.controlplane.node.runtime.Launch launch(String container, int number) {
-        // Half of the runs end soon, so that replacing is always under way.
+        // Half of the runs end soon, so that a replacement is always in progress.
         String script = "echo run; [ $(($$ % 2)) = 0 ] || sleep 0.0$(($$ % 10)); [ " + container
                 + " = a ] && sleep 900; exit 1";
         return new LaunchBuilder(new Attempt(POD, container, number), List.of("sh", "-c", script)).build();

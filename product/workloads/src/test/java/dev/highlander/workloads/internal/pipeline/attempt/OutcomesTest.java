@@ -8,6 +8,8 @@ import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -43,6 +45,20 @@ class OutcomesTest {
                 .withDeletionGracePeriodSeconds(30L).endMetadata().build();
 
         assertThat(Attempts.of(pod, Optional.of(JOB))).map(Attempt::result).containsExactly(result);
+    }
+
+    @Test
+    void aContainerThatRestartsInPlaceAfterAShutdownWasInterrupted() {
+        Pod pod = exited("a", 10, 143, 20).build();
+        ContainerStatus main = pod.getStatus().getContainerStatuses().getFirst();
+        main.getState().getTerminated().setReason("NodeShutdown");
+        main.setLastState(main.getState());
+        main.setState(new ContainerStateBuilder().withNewRunning(at(30)).build());
+        main.setRestartCount(1);
+        pod.getStatus().setPhase("Running");
+
+        assertThat(Attempts.of(pod, Optional.empty())).map(Attempt::result).containsExactly(RunResult.Interrupted,
+                RunResult.Running);
     }
 
     @Test
