@@ -204,6 +204,10 @@ public final class Events implements AutoCloseable {
             // A raw request avoids deserializing the unused response.
             client.raw("/api/v1/namespaces/" + namespace(involved) + "/events", "POST", event);
         } catch (KubernetesClientException e) {
+            if (e.getStatus() != null && "AlreadyExists".equals(e.getStatus().getReason())) {
+                create(occurrence, recorded); // Another recorder has read the same time, so take the next name.
+                return;
+            }
             // A terminating or deleted namespace rejects new Events. That is expected.
             if ((e.getCode() == 403 && MissingPermission.in(e).isEmpty()) || e.getCode() == 404) {
                 dropped.incrementAndGet();
