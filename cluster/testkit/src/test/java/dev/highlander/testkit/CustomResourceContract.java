@@ -207,7 +207,8 @@ abstract class CustomResourceContract {
     @Test
     void toysGoWithTheirDefinition() {
         toys().resource(Toy.of("j", 1)).create();
-        transport.client().apiextensions().v1().customResourceDefinitions().withName("toys.testkit.example.org").delete();
+        transport.client().apiextensions().v1().customResourceDefinitions().withName("toys.testkit.example.org")
+                .delete();
         await().atMost(TIMEOUT).untilAsserted(() -> assertThatThrownBy(() -> toys().list())
                 .isInstanceOfSatisfying(KubernetesClientException.class,
                         refusal -> assertThat(refusal.getCode()).isEqualTo(404)));

@@ -15,6 +15,7 @@ import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.workloads.WorkloadOrders;
 import dev.highlander.workloads.guard.Switchover;
 import java.lang.management.MemoryMXBean;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -182,10 +183,11 @@ class ArchitectureTest {
                 .check(classes);
     }
 
-    /** The command uses the failover's classes, so any use of it by the controller would close a cycle. */
+    /** The command uses the failover's classes, so any use of it by them would close a cycle. */
     @Test
-    void theControllerDoesNotUseTheSwitchoverCommand() {
-        noClasses().that().resideInAPackage(ROOT + "workloads..").and().doNotBelongToAnyOf(Switchover.class).should()
+    void onlyAnOperatorsOrderUsesTheSwitchoverCommand() {
+        noClasses().that().resideInAPackage(ROOT + "workloads..").and()
+                .doNotBelongToAnyOf(Switchover.class, WorkloadOrders.class).should()
                 .dependOnClassesThat().belongToAnyOf(Switchover.class).check(classes);
     }
 
@@ -201,7 +203,8 @@ class ArchitectureTest {
                 + nested;
         noClasses().that().resideInAPackage(failover + "..").and().haveNameNotMatching(readers + "|" + writers).should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.fabric8.kubernetes.client..", "java.net..", ROOT + "workloads.internal.pipeline.apply")
+                .resideInAnyPackage("io.fabric8.kubernetes.client..", "java.net..",
+                        ROOT + "workloads.internal.pipeline.apply")
                 .orShould().dependOnClassesThat().haveNameMatching(readers).check(classes);
         noClasses().that().haveNameMatching(planners).should().dependOnClassesThat()
                 .belongToAnyOf(TimeSource.class, InstantSource.class).check(classes);

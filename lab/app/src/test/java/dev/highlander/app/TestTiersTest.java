@@ -106,7 +106,7 @@ class TestTiersTest {
     void aClassThatNoPartRunsIsFound() throws IOException {
         String parts = Files.readString(NIGHTLY_PARTS).replace(" LabelledChartTest", "").replace("lab/simulator", "");
 
-        assertThat(unscheduled(parts)).containsExactlyInAnyOrder("LabelledChartTest", "WitnessTest");
+        assertThat(unscheduled(parts)).containsExactlyInAnyOrder("LabelledChartTest", "InvariantCheckerTest");
     }
 
     /** The classes with a test outside {@code .ci/run} that these parts do not cover. */

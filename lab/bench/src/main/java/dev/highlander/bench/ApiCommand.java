@@ -121,7 +121,8 @@ public final class ApiCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (scenario != null) {
             return run(
-                    new Arguments(spec).choices("--scenario", List.of(scenario), List.of(Scenario.values()), Scenario::id)
+                    new Arguments(spec)
+                            .choices("--scenario", List.of(scenario), List.of(Scenario.values()), Scenario::id)
                             .getFirst());
         }
         RunOptions options = options();

@@ -98,7 +98,8 @@ public final class ClusterCommand implements Callable<Integer> {
     private int growth(List<Integer> sizes) throws InterruptedException {
         Arguments arguments = new Arguments(spec);
         if (nodes != null || pods != null || replicas != null || total != null) {
-            throw arguments.usageError("--growth sets the sizes itself; remove --nodes, --pods, --replicas and --total");
+            throw arguments
+                    .usageError("--growth sets the sizes itself; remove --nodes, --pods, --replicas and --total");
         }
         if (svg != null && !ResultFile.isWritable(svg)) {
             throw arguments.usageError("--svg " + svg + ": expected a file in a directory that exists");

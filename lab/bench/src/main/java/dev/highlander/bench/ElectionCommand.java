@@ -129,7 +129,8 @@ public final class ElectionCommand implements Callable<Integer> {
     }
 
     private List<SpeedStore> stores(Arguments arguments) {
-        List<String> names = arguments.choices("--store", stores, ALL_STORES, name -> name).stream().distinct().toList();
+        List<String> names = arguments.choices("--store", stores, ALL_STORES, name -> name).stream().distinct()
+                .toList();
         given.checkAmong(names, arguments);
         return names.stream().map(name -> StoreKind.of(name)
                 .map(kind -> new SpeedStore(kind, kind.at(given.address(kind, arguments)))).orElse(SpeedStore.MEMORY))

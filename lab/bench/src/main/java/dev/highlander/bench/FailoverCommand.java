@@ -125,7 +125,8 @@ public final class FailoverCommand implements Callable<Integer> {
             throw arguments.usageError("--with redis needs a real partition; run it with scripts/failover");
         }
         if (options.programs().stream().anyMatch(Program::isHostile) && kubernetes == null) {
-            throw arguments.usageError("--programs: the hostile ones need real containers; run them with scripts/failover");
+            throw arguments
+                    .usageError("--programs: the hostile ones need real containers; run them with scripts/failover");
         }
         if (svg != null && !ResultFile.isWritable(svg)) {
             throw arguments.usageError("--svg " + svg + ": expected a file in a directory that exists");

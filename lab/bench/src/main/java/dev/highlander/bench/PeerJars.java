@@ -24,7 +24,8 @@ final class PeerJars {
     Path find(Arguments arguments) {
         if (folder != null) {
             if (!Files.isDirectory(folder)) {
-                throw arguments.usageError("--peers " + folder + ": expected a directory with the jars of the compared libraries");
+                throw arguments.usageError(
+                        "--peers " + folder + ": expected a directory with the jars of the compared libraries");
             }
             return folder;
         }

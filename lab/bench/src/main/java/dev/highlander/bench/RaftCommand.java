@@ -105,7 +105,8 @@ public final class RaftCommand implements Callable<Integer> {
                 arguments.count("--runs", runs, quick ? 3 : 20, MOST),
                 arguments.count("--transfers", transfers, quick ? 5 : 20, MOST),
                 Duration.ofSeconds(arguments.count("--idle", idle, quick ? 10 : 20, LONGEST_SECONDS)),
-                Duration.ofSeconds(arguments.count("--writing", writing, quick ? 1 : 5, LONGEST_SECONDS)), clients, valueBytes,
+                Duration.ofSeconds(arguments.count("--writing", writing, quick ? 1 : 5, LONGEST_SECONDS)), clients,
+                valueBytes,
                 seed);
     }
 }

@@ -50,7 +50,8 @@ public final class SoakCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         SoakRun.Options options = options();
         return new ReportedRun(spec, out).call("highlander-bench-soak-", context -> {
-            SoakRun run = new SoakRun(options, context.folder(), context.time(), InstantSource.system(), context.progress());
+            SoakRun run = new SoakRun(options, context.folder(), context.time(), InstantSource.system(),
+                    context.progress());
             context.soFar().accept(() -> new ReportedRun.Report(run.report(), run::json));
             run.run();
             return new ReportedRun.Outcome(new ReportedRun.Report(run.report(), run::json), run.passed() ? 0 : 1);

@@ -66,7 +66,8 @@ public final class StoreCommand implements Callable<Integer> {
         int length = arguments.count("--seconds", seconds, quick ? 1 : 3, LONGEST_SECONDS);
         arguments.within("--value-bytes", valueBytes, 1, LONGEST_VALUE);
         if (given.has(StoreKind.KUBERNETES)) {
-            throw arguments.usageError("--kubeconfig: this benchmark does not use a cluster; expected --database-url or --redis-uri");
+            throw arguments.usageError(
+                    "--kubeconfig: this benchmark does not use a cluster; expected --database-url or --redis-uri");
         }
         StoreBenchOptions options = new StoreBenchOptions(Duration.ofSeconds(length), chosen, valueBytes);
         Path libraries = peers.find(arguments);

@@ -52,7 +52,8 @@ final class ScheduledRunner {
     /** Fails the calls that still wait for a decision. */
     void close() {
         undecided.forEach(decision -> decision
-                .completeExceptionally(new IllegalStateException("the lease manager was closed before the run started")));
+                .completeExceptionally(
+                        new IllegalStateException("the lease manager was closed before the run started")));
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // by identity

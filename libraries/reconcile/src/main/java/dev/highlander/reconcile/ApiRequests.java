@@ -124,8 +124,10 @@ public final class ApiRequests {
         String body = new String(response.body(), StandardCharsets.UTF_8);
         // A proxy may respond with its own error page instead of a Status.
         Status status = body.startsWith("{") ? serialization.unmarshal(body, Status.class) : new Status();
-        return new KubernetesClientException(response.request().method() + " " + response.request().uri().getPath() + ": "
-                + response.code() + " " + Objects.requireNonNullElse(status.getMessage(), body), response.code(), status);
+        return new KubernetesClientException(
+                response.request().method() + " " + response.request().uri().getPath() + ": "
+                        + response.code() + " " + Objects.requireNonNullElse(status.getMessage(), body),
+                response.code(), status);
     }
 
     /** Extracts one metadata field without parsing the rest of the object. */

@@ -171,7 +171,8 @@ public final class Events implements AutoCloseable {
         try {
             switch (correlator.decide(occurrence, time.nanos())) {
                 case EventCorrelator.Decision.Create() -> create(occurrence, recorded);
-                case EventCorrelator.Decision.Count(String event, int count) -> count(occurrence, recorded, event, count);
+                case EventCorrelator.Decision.Count(String event, int count) ->
+                    count(occurrence, recorded, event, count);
                 case EventCorrelator.Decision.Drop() -> dropped.incrementAndGet();
             }
             failing = false;

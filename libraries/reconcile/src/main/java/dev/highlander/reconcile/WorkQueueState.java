@@ -99,7 +99,8 @@ final class WorkQueueState<K> {
         }
         Long since = readySince.remove(key);
         if (since == null || !inHand.add(key)) {
-            throw new IllegalStateException("inconsistent work queue: " + key + " was queued twice, or while being processed");
+            throw new IllegalStateException(
+                    "inconsistent work queue: " + key + " was queued twice, or while being processed");
         }
         return new Taken<>(key, now - since);
     }

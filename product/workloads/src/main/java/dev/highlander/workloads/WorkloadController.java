@@ -183,7 +183,8 @@ public final class WorkloadController implements AutoCloseable {
      */
     public synchronized void lead(Authority authority) {
         if (term.isPresent()) {
-            throw new IllegalStateException("already leading; step down before leading with epoch " + authority.epoch());
+            throw new IllegalStateException(
+                    "already leading; step down before leading with epoch " + authority.epoch());
         }
         LeaderTerm next = new LeaderTerm(context, authority, this::changed);
         context.statuses.leading(true);

@@ -126,9 +126,10 @@ final class CrashTestCluster implements Handler, AutoCloseable {
     synchronized void endProcess(String namespace, String name, int exitCode) {
         Pod pod = admin.pods().inNamespace(namespace).withName(name).require();
         processes.remove(pod.getMetadata().getUid());
-        setStatus(pod, exitCode == 0 ? "Succeeded" : "Failed", """
-                "terminated": {"exitCode": %d, "startedAt": "2026-01-01T00:00:00Z", "finishedAt": "2026-01-01T00:01:00Z"}"""
-                .formatted(exitCode));
+        setStatus(pod, exitCode == 0 ? "Succeeded" : "Failed",
+                """
+                        "terminated": {"exitCode": %d, "startedAt": "2026-01-01T00:00:00Z", "finishedAt": "2026-01-01T00:01:00Z"}"""
+                        .formatted(exitCode));
     }
 
     @Override

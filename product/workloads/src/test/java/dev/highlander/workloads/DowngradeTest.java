@@ -112,7 +112,8 @@ class DowngradeTest extends LabelFixture {
 
     private void cacheOnNode(String cached) {
         cluster.client.nodes().withName("node").editStatus(node -> new NodeBuilder(node).editStatus()
-                .withImages(new ContainerImage(List.of("library/db@" + cached, "library/db:1"), 1L)).endStatus().build());
+                .withImages(new ContainerImage(List.of("library/db@" + cached, "library/db:1"), 1L)).endStatus()
+                .build());
     }
 
     /** The webhook's message, or nothing if it admits the object without a warning. */

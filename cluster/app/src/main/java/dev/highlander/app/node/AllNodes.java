@@ -86,7 +86,8 @@ public final class AllNodes implements NodeStreams, AutoCloseable {
         }
         Credential current = credential.get();
         if (!current.equals(shown)) {
-            remotes.add(new RemoteNodes(this::kubeletEndpoint, ClientContext.of(pki.authority().certificate(), current)));
+            remotes.add(
+                    new RemoteNodes(this::kubeletEndpoint, ClientContext.of(pki.authority().certificate(), current)));
             shown = current;
         }
         return remotes.getLast();

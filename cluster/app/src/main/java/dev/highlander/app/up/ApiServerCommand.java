@@ -139,7 +139,8 @@ public final class ApiServerCommand implements Callable<Integer> {
                 ApiServer.over(store, EmbeddedCluster.options(keys, services, allNodes, metrics, time, clock)
                         .withLimits(limits).withStorageQuota(quota.bytes())));
         closing.add("policy status", api.checkPolicies());
-        allNodes.findBy(closing.add("client", EmbeddedCluster.client(new LocalClients(api.handler()), "system:apiserver")));
+        allNodes.findBy(
+                closing.add("client", EmbeddedCluster.client(new LocalClients(api.handler()), "system:apiserver")));
         HttpServer server = closing.add("https", EmbeddedCluster.listen(address, keys, api));
         closing.add("certificates", Certificates.keep(keys, server, directory.resolve("kubeconfig"), metrics, time));
         return server;

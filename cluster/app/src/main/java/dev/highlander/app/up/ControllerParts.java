@@ -110,7 +110,8 @@ final class ControllerParts {
         arguments.addAll(ownership);
         arguments.addAll(ConsoleEntrance.flags(config.console()));
         file.ifPresent(path -> arguments.addAll(List.of("--config", path.toString())));
-        return new Part(id(index), ConsoleEntrance.url(config.console(), port), arguments, false, RESTART_DELAY, STOP_TIMEOUT,
+        return new Part(id(index), ConsoleEntrance.url(config.console(), port), arguments, false, RESTART_DELAY,
+                STOP_TIMEOUT,
                 group.environment());
     }
 

@@ -138,8 +138,9 @@ class ClientStreamsTest {
 
     @Test
     void whoJoinsAMainProcessSpeaksToItAndHearsIt() throws Exception {
-        world.run("talk", new ContainerBuilder(NodeFixture.container("while read -r line; do echo \"heard $line\"; done"))
-                .withStdin(true).build());
+        world.run("talk",
+                new ContainerBuilder(NodeFixture.container("while read -r line; do echo \"heard $line\"; done"))
+                        .withStdin(true).build());
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         try (ExecWatch visit = pod("talk").redirectingInput().writingOutput(output).attach()) {
             visit.getInput().write("this\n".getBytes(UTF_8));

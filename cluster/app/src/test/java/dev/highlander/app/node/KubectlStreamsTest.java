@@ -163,7 +163,8 @@ class KubectlStreamsTest {
 
     @Test
     void attachShowsWhatIsWritten() throws Exception {
-        world.run("ticks", new ContainerBuilder(NodeFixture.container("while sleep 0.1; do printf tick; done")).build());
+        world.run("ticks",
+                new ContainerBuilder(NodeFixture.container("while sleep 0.1; do printf tick; done")).build());
         Process attach = kubectl.start("attach", "ticks");
         try {
             assertThat(attach.getInputStream().readNBytes(8)).asString(UTF_8).isEqualTo("ticktick");

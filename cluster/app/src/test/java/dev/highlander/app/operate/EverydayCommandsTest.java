@@ -196,7 +196,8 @@ class EverydayCommandsTest {
         await().atMost(Duration.ofSeconds(60)).until(() -> run("logs", "report").out.equals("reported\n"));
         assertThat(run("run", "beat").err).contains("is not a cron job");
         await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(run("describe", "report").out)
-                .containsPattern("report-\\w+ +Succeeded +1 +manual").containsPattern("Next run: +\\d{4}-01-01 00:00:00")
+                .containsPattern("report-\\w+ +Succeeded +1 +manual")
+                .containsPattern("Next run: +\\d{4}-01-01 00:00:00")
                 .containsPattern("test +- +Completed").contains("(gap)"));
 
         assertThat(run("run", "report", "--from", "2020-06-01T00:00:00Z", "--to", "2021-06-01T00:00:00+02:00").out)

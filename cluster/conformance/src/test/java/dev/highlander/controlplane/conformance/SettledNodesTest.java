@@ -48,9 +48,11 @@ class SettledNodesTest {
             }
             expect(cluster, recorded.at("/node/after 65 s"));
             eventuallyIgnoringExceptions(
-                    () -> assertThat(SettledStates.texts(RecordingNormalizer.of("pods", pods(cluster, here.namespace()))))
+                    () -> assertThat(
+                            SettledStates.texts(RecordingNormalizer.of("pods", pods(cluster, here.namespace()))))
                             .isEqualTo(SettledStates
-                                    .texts(RecordingNormalizer.recorded("pods", recorded.path("its pods after 65 s")))));
+                                    .texts(RecordingNormalizer.recorded("pods",
+                                            recorded.path("its pods after 65 s")))));
 
             cluster.startNode(SILENT);
             expect(cluster, recorded.at("/node/back"));

@@ -190,7 +190,8 @@ final class SingletonTenant {
 
     private String spec(WorkloadKind kind, Wanted wanted) {
         return "image: 'busybox:" + wanted.version() + "', script: {commands: [run]}, suspend: " + wanted.suspend()
-                + ", labels: {" + PodOverlapDetector.SINGLETON + ": " + singleton(kind) + "}, terminationGracePeriod: 1s"
+                + ", labels: {" + PodOverlapDetector.SINGLETON + ": " + singleton(kind)
+                + "}, terminationGracePeriod: 1s"
                 + switch (kind) {
                     case PROCESS -> "";
                     case CRON_JOB -> ", schedule: '0 0 1 1 *'";

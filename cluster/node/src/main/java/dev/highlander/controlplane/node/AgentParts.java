@@ -84,7 +84,8 @@ final class AgentParts implements AutoCloseable {
         this.terminator = new ContainerTerminator(runtime, hooks, this::changed);
         this.references = new ClientReferences(client, this::stale);
         MachineFacts facts = new MachineFacts(options.directory());
-        EvictionManager pressure = new EvictionManager(runtime, facts, options.eviction(), clock, this::byUid, this::evict);
+        EvictionManager pressure = new EvictionManager(runtime, facts, options.eviction(), clock, this::byUid,
+                this::evict);
         this.self = new NodeStatusReporter(client, options, runtime, facts, pressure, events, clock);
         this.statics = new StaticPods(client, options.name(), options.manifests(), runtime, this::known, this::wake);
         PodVolumes volumes = new PodVolumes(runtime, references, new ClientTokens(client, clock), reports, clock,
@@ -95,7 +96,8 @@ final class AgentParts implements AutoCloseable {
         ContainerStarter starter = new ContainerStarter(runtime, references, options.network(), volumes, reports, hooks,
                 clock,
                 home(), this::changed);
-        RunningContainers keeper = new RunningContainers(runtime, prober, terminator, reports, time, clock, this::changed);
+        RunningContainers keeper = new RunningContainers(runtime, prober, terminator, reports, time, clock,
+                this::changed);
         this.reconciler = new PodReconciler(runtime, addresses.getFirst(), hostPorts, clock, epochs, starter, keeper,
                 reports, volumes,
                 this::byUid, pressure::objection, drained.read());

@@ -105,7 +105,8 @@ final class EvictionManager {
         }
         Evictions.first(signal, uses).ifPresentOrElse(
                 use -> evict(StaticPods.uid(use.pod()), use.pod(), Evictions.message(signal, now, use)),
-                () -> log.warn("the node is low on {}, and has no pod that could be evicted: left={}", signal.resource(),
+                () -> log.warn("the node is low on {}, and has no pod that could be evicted: left={}",
+                        signal.resource(),
                         now.left().get(signal)));
         return Outcome.again(URGENT_POLL_INTERVAL);
     }

@@ -32,7 +32,8 @@ final class RunningContainers {
     private final InstantSource clock;
     private final Consumer<Attempt> changed;
 
-    RunningContainers(ContainerRuntime runtime, Prober prober, ContainerTerminator terminator, PodReports reports, TimeSource time,
+    RunningContainers(ContainerRuntime runtime, Prober prober, ContainerTerminator terminator, PodReports reports,
+            TimeSource time,
             InstantSource clock, Consumer<Attempt> changed) {
         this.runtime = runtime;
         this.prober = prober;
@@ -98,7 +99,8 @@ final class RunningContainers {
                 (reason, message) -> reports.warn(pod, container, reason, message));
         if (begun) {
             reports.tell(pod, container, "Killing", stop.message());
-            log.info("terminating container {}: grace={}s {}", stop.attempt(), stop.grace().toSeconds(), stop.message());
+            log.info("terminating container {}: grace={}s {}", stop.attempt(), stop.grace().toSeconds(),
+                    stop.message());
         }
     }
 

@@ -54,7 +54,8 @@ class ProcessNodeTest {
         await().untilAsserted(() -> assertThat(world.log("web")).isEqualTo("hello from web\n"));
         ProcessHandle process = ProcessHandle.of(NodeFixture.pid(first)).orElseThrow();
         process.destroyForcibly();
-        Pod second = world.awaitPod("web", pod -> NodeFixture.ready(pod) && NodeFixture.main(pod).getRestartCount() == 1);
+        Pod second = world.awaitPod("web",
+                pod -> NodeFixture.ready(pod) && NodeFixture.main(pod).getRestartCount() == 1);
         assertThat(NodeFixture.main(second).getLastState().getTerminated().getExitCode()).isEqualTo(137);
         assertThat(NodeFixture.pid(second)).isNotEqualTo(NodeFixture.pid(first));
         assertThat(world.log("web", LogOptions.ALL.ofPrevious())).isEqualTo("hello from web\n");
@@ -74,7 +75,8 @@ class ProcessNodeTest {
         world.client.pods().inNamespace("default").withName("web")
                 .edit(pod -> new PodBuilder(pod).editMetadata().addToLabels("seen", "yes").endMetadata().build());
         ProcessHandle.of(NodeFixture.pid(before)).orElseThrow().destroyForcibly();
-        Pod after = world.awaitPod("web", pod -> NodeFixture.main(pod).getRestartCount() == 1 && NodeFixture.ready(pod));
+        Pod after = world.awaitPod("web",
+                pod -> NodeFixture.main(pod).getRestartCount() == 1 && NodeFixture.ready(pod));
         assertThat(NodeFixture.main(after).getLastState().getTerminated().getContainerID())
                 .isEqualTo(NodeFixture.main(before).getContainerID());
     }
@@ -102,7 +104,8 @@ class ProcessNodeTest {
                 || NodeFixture.main(pod).getState().getWaiting() != null);
         assertThat(drained.getStatus().getPhase()).isEqualTo("Running");
         world.comeBack();
-        Pod after = world.awaitPod("web", pod -> NodeFixture.ready(pod) && NodeFixture.main(pod).getRestartCount() == 1);
+        Pod after = world.awaitPod("web",
+                pod -> NodeFixture.ready(pod) && NodeFixture.main(pod).getRestartCount() == 1);
         assertThat(NodeFixture.main(after).getLastState().getTerminated().getExitCode()).isZero();
     }
 

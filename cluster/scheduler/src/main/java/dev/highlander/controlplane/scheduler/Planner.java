@@ -147,7 +147,8 @@ final class Planner {
                     case PreemptionResult.None _ -> withdraw(pod.uid(), now);
                 }
             }
-            case ScheduleResult.VolumeBindingFailed _ -> throw new IllegalStateException("only pods that wait for volumes are given up");
+            case ScheduleResult.VolumeBindingFailed _ ->
+                throw new IllegalStateException("only pods that wait for volumes are given up");
         }
         return new Verdict(attempt, choice);
     }

@@ -218,7 +218,8 @@ final class PodQueue {
                 timed.remove(waiting);
                 if (stuck.remove(waiting)) {
                     waiting.helpedBy.forEach(
-                            event -> waitersByEvent.computeIfPresent(event, (_, count) -> count == 1 ? null : count - 1));
+                            event -> waitersByEvent.computeIfPresent(event,
+                                    (_, count) -> count == 1 ? null : count - 1));
                 }
             }
             case GATED -> {

@@ -296,7 +296,8 @@ public final class Scheduler implements AutoCloseable {
         PodFacts pod = attempt.pod();
         switch (nowhere.room()) {
             case PreemptionResult.None _ -> podUpdater.refused(feed.pod(pod), "Unschedulable", nowhere.message(), "");
-            case PreemptionResult.Awaited _ -> podUpdater.refused(feed.pod(pod), "Unschedulable", nowhere.message(), null);
+            case PreemptionResult.Awaited _ ->
+                podUpdater.refused(feed.pod(pod), "Unschedulable", nowhere.message(), null);
             case PreemptionResult.Nominated made -> {
                 log.info("scheduler={} pod={} priority={} node={} evicts={}", pod.schedulerName(), pod.name(),
                         pod.priority(), made.node(), made.victims().stream().map(PodFacts::name).toList());

@@ -152,7 +152,8 @@ final class LinearizabilityCheck {
                     if (tried.add(new Tried((BitSet) taken.clone(), next))) {
                         if (tried.size() > mostTried) {
                             return Optional.of(new Violation(Violation.Promise.DECIDED, "key '" + key
-                                    + "': no order found among " + mostTried + " prefixes before the search reached its memory limit"));
+                                    + "': no order found among " + mostTried
+                                    + " prefixes before the search reached its memory limit"));
                         }
                         path.push(new Taken(event, state));
                         state = next;

@@ -19,7 +19,8 @@ class HistoryCheckTest {
 
     @Test
     void anOrderlyHistoryIsFine() {
-        broken(new HistoryBuilder().read("k", Entry.ABSENT, 0, 1).write("k", "x", 5, 2, 3).read("k", entry("x", 5), 4, 5)
+        broken(new HistoryBuilder().read("k", Entry.ABSENT, 0, 1).write("k", "x", 5, 2, 3)
+                .read("k", entry("x", 5), 4, 5)
                 .writeIf("k", "y", 5, 7, 6, 7).refused("k", "z", 5, entry("y", 7), 8, 9)
                 .read("k", entry("y", 7), 10, 11).write("l", "v", 8, 12, 13)).isEmpty();
         broken(new HistoryBuilder()).isEmpty();
@@ -35,8 +36,10 @@ class HistoryCheckTest {
 
     @Test
     void aStaleReadIsFound() {
-        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).read("k", Entry.ABSENT, 2, 3)).containsExactly(Promise.LINEARIZABLE);
-        HistoryBuilder seen = new HistoryBuilder().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3).read("k", entry("x", 5), 4_000_000,
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).read("k", Entry.ABSENT, 2, 3))
+                .containsExactly(Promise.LINEARIZABLE);
+        HistoryBuilder seen = new HistoryBuilder().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3).read("k",
+                entry("x", 5), 4_000_000,
                 5_000_000);
         broken(seen).containsExactly(Promise.LINEARIZABLE);
         assertThat(seen.violations().getFirst().text()).contains("key 'k'", "'y' of revision 6",
@@ -46,9 +49,11 @@ class HistoryCheckTest {
     @Test
     void whatWasSeenOnceIsNotUnseen() {
         // The write is still in flight, but one reader has seen it and a later one has not.
-        broken(new HistoryBuilder().write("k", "x", 5, 0, 100).read("k", entry("x", 5), 10, 20).read("k", Entry.ABSENT, 30, 40))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 100).read("k", entry("x", 5), 10, 20).read("k", Entry.ABSENT,
+                30, 40))
                 .containsExactly(Promise.LINEARIZABLE);
-        broken(new HistoryBuilder().write("k", "x", 5, 0, 100).read("k", entry("x", 5), 10, 30).read("k", Entry.ABSENT, 20, 40))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 100).read("k", entry("x", 5), 10, 30).read("k", Entry.ABSENT,
+                20, 40))
                 .isEmpty();
     }
 
@@ -66,7 +71,8 @@ class HistoryCheckTest {
 
     @Test
     void aConditionalWriteOfUnknownOutcomeTakesEffectOnlyIfItsConditionHolds() {
-        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).lostWriteIf("k", "y", 5, 2, 3).read("k", entry("y", 8), 10, 11))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).lostWriteIf("k", "y", 5, 2, 3).read("k", entry("y", 8), 10,
+                11))
                 .isEmpty();
         broken(new HistoryBuilder().write("k", "x", 5, 0, 1).write("k", "z", 6, 2, 3).lostWriteIf("k", "y", 5, 4, 5)
                 .read("k", entry("y", 8), 10, 11)).containsExactly(Promise.LINEARIZABLE);
@@ -74,7 +80,8 @@ class HistoryCheckTest {
 
     @Test
     void twoConditionalWritesOnOneRevisionCanNotBothBeDone() {
-        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).writeIf("k", "y", 5, 6, 2, 9).writeIf("k", "z", 5, 7, 2, 9))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).writeIf("k", "y", 5, 6, 2, 9).writeIf("k", "z", 5, 7, 2,
+                9))
                 .containsExactly(Promise.LINEARIZABLE);
         broken(new HistoryBuilder().write("k", "x", 5, 0, 1).writeIf("k", "y", 5, 6, 2, 9)
                 .refused("k", "z", 5, entry("y", 6), 2, 9)).isEmpty();
@@ -95,7 +102,8 @@ class HistoryCheckTest {
         broken(new HistoryBuilder().read("k", entry("x", 5), 0, 1)).containsExactly(Promise.LINEARIZABLE);
         broken(new HistoryBuilder().add("k", new Action.Write("x"), 0, 1, new Outcome.Done(entry("y", 5))))
                 .containsExactly(Promise.LINEARIZABLE);
-        broken(new HistoryBuilder().add("k", new Action.Write("x"), 0, 1, new Outcome.Failed()).read("k", entry("x", 5), 2, 3))
+        broken(new HistoryBuilder().add("k", new Action.Write("x"), 0, 1, new Outcome.Failed()).read("k", entry("x", 5),
+                2, 3))
                 .containsExactly(Promise.LINEARIZABLE);
     }
 
@@ -159,28 +167,34 @@ class HistoryCheckTest {
 
     @Test
     void revisionsAreUniqueAndGrow() {
-        broken(new HistoryBuilder().write("k", "x", 5, 0, 10).write("l", "y", 5, 0, 10)).containsExactly(Promise.REVISIONS_GROW);
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 10).write("l", "y", 5, 0, 10))
+                .containsExactly(Promise.REVISIONS_GROW);
         broken(new HistoryBuilder().write("k", "x", 5, 0, 10).write("l", "y", 4, 5, 15)).isEmpty();
-        broken(new HistoryBuilder().write("k", "x", 5, 0, 10).write("l", "y", 4, 11, 15)).containsExactly(Promise.REVISIONS_GROW);
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 10).write("l", "y", 4, 11, 15))
+                .containsExactly(Promise.REVISIONS_GROW);
         broken(new HistoryBuilder().add("k", new Action.Write("x"), 0, 1, new Outcome.Done(Entry.ABSENT)))
                 .contains(Promise.REVISIONS_GROW);
     }
 
     @Test
     void aWriteThatWasCarriedOutTwiceIsFound() {
-        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).read("k", entry("x", 8), 2, 3)).contains(Promise.REVISIONS_GROW);
-        broken(new HistoryBuilder().lostWrite("k", "x", 0, 1).read("k", entry("x", 5), 2, 3).read("k", entry("x", 8), 4, 5))
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).read("k", entry("x", 8), 2, 3))
+                .contains(Promise.REVISIONS_GROW);
+        broken(new HistoryBuilder().lostWrite("k", "x", 0, 1).read("k", entry("x", 5), 2, 3).read("k", entry("x", 8), 4,
+                5))
                 .contains(Promise.REVISIONS_GROW);
     }
 
     @Test
     void whatWasAcknowledgedIsThereInTheEnd() {
-        HistoryBuilder seen = new HistoryBuilder().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3).write("l", "z", 7, 4, 5);
+        HistoryBuilder seen = new HistoryBuilder().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3).write("l", "z", 7,
+                4, 5);
         broken(seen.end(new EndState("a", Map.of("k", entry("y", 6), "l", entry("z", 7))))).isEmpty();
         // A later write of unknown outcome may have replaced it.
         broken(new HistoryBuilder().write("k", "x", 5, 0, 1).lostWrite("k", "y", 2, 3)
                 .end(new EndState("a", Map.of("k", entry("y", 9))))).isEmpty();
-        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).end(new EndState("a", Map.of()))).containsExactly(Promise.KEPT);
+        broken(new HistoryBuilder().write("k", "x", 5, 0, 1).end(new EndState("a", Map.of())))
+                .containsExactly(Promise.KEPT);
         HistoryBuilder lost = new HistoryBuilder().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3)
                 .end(new EndState("b", Map.of("k", entry("x", 5))));
         broken(lost).containsExactly(Promise.KEPT);
@@ -204,7 +218,8 @@ class HistoryCheckTest {
     void anOperationIsWhole() {
         assertThatThrownBy(() -> new HistoryBuilder().read("k", Entry.ABSENT, 5, 4))
                 .hasMessageContaining("completed before it was invoked");
-        assertThatThrownBy(() -> new HistoryBuilder().add("k", new Action.Write("x"), 0, 1, new Outcome.Refused(Entry.ABSENT)))
+        assertThatThrownBy(
+                () -> new HistoryBuilder().add("k", new Action.Write("x"), 0, 1, new Outcome.Refused(Entry.ABSENT)))
                 .hasMessageContaining("expected that only of a conditional write");
         assertThatThrownBy(() -> new Entry("x", -1)).hasMessageContaining("revision -1, expected 0 or more");
         assertThatThrownBy(() -> new Reign("a", 1, 1, 5, 4)).hasMessageContaining("ends before it begins");

@@ -27,7 +27,8 @@ class StoreCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"--clients 0 | --clients 0: expected 1 to 10000",
         "--seconds 0 | --seconds 0: expected 1 to 600", "--value-bytes 0 | --value-bytes 0: expected 1 to",
-        "--peers /nowhere | --peers /nowhere: expected a directory", "--kubeconfig x | this benchmark does not use a cluster",
+        "--peers /nowhere | --peers /nowhere: expected a directory",
+        "--kubeconfig x | this benchmark does not use a cluster",
         "--out nowhere/x.json | directory that exists"})
     void aMistakeIsToldWithExitCodeTwo(String arguments, String told) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);

@@ -53,8 +53,9 @@ public final class Home implements AutoCloseable {
      * that a controller was faster.
      */
     private void makeAccount() throws LoadException {
-        Target.Reply reply = target.ask(BodySink.NOTHING, "POST", target.collection("serviceaccounts"), ObjectTemplate.ascii(
-                "{\"apiVersion\":\"v1\",\"kind\":\"ServiceAccount\",\"metadata\":{\"name\":\"default\"}}"));
+        Target.Reply reply = target.ask(BodySink.NOTHING, "POST", target.collection("serviceaccounts"),
+                ObjectTemplate.ascii(
+                        "{\"apiVersion\":\"v1\",\"kind\":\"ServiceAccount\",\"metadata\":{\"name\":\"default\"}}"));
         if (reply.status() != 201 && reply.status() != 409) {
             throw new LoadException("cannot create the default ServiceAccount: " + reply.status() + " " + reply.start(),
                     null);

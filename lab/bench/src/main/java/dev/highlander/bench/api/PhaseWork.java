@@ -33,7 +33,8 @@ sealed interface PhaseWork extends AutoCloseable {
                 new Creating(new ObjectSet(target, ObjectTemplate.CONFIG_MAP, phase.id() + "-"),
                         phase.clients(), target, options);
             case PODS_16 ->
-                new Creating(new ObjectSet(target, ObjectTemplate.POD, phase.id() + "-"), phase.clients(), target, options);
+                new Creating(new ObjectSet(target, ObjectTemplate.POD, phase.id() + "-"), phase.clients(), target,
+                        options);
             case UPDATE_16 -> Looping.updating(phase, target, options);
             case GET_16 -> Looping.getting(phase, target, options);
             case LIST_8 -> Looping.listing(phase, target, options);

@@ -212,7 +212,8 @@ final class SoakRecord {
     }
 
     private CronChecker cron() {
-        return new CronChecker(witness.cronNotes(SoakWorkload.CRON.id()).stream().map(Note::parse).toList(), unreported);
+        return new CronChecker(witness.cronNotes(SoakWorkload.CRON.id()).stream().map(Note::parse).toList(),
+                unreported);
     }
 
     private List<Instance> instances(String program) {

@@ -140,7 +140,8 @@ public final class ReplicaProgram {
         private Outcome reconcile(NamespacedName key) throws InterruptedException {
             ConfigMap object = objects.get(key.toString());
             if (object != null && mine.test(object)) {
-                Rounds.answer(client, object, name, RECONCILE_TIME, InstantSource.system()).ifPresent(ReplicaProgram::tell);
+                Rounds.answer(client, object, name, RECONCILE_TIME, InstantSource.system())
+                        .ifPresent(ReplicaProgram::tell);
             }
             return Outcome.done();
         }

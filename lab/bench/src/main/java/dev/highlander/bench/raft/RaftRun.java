@@ -124,7 +124,6 @@ public final class RaftRun {
         return plain;
     }
 
-
     private void failOvers(RaftLaunch launch) throws ElectionException, IOException, InterruptedException {
         for (boolean restarted : List.of(false, true)) {
             List<FailOverRun> found = new ArrayList<>();
@@ -273,7 +272,6 @@ public final class RaftRun {
             case DISK -> "disk";
         };
     }
-
 
     /** One measurement. */
     private interface Step {

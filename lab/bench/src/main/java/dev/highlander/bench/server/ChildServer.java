@@ -38,7 +38,8 @@ final class ChildServer implements RunningServer {
      * @param folder where it keeps everything
      * @param temporary the same folder, if it is deleted when the server stops
      */
-    record Command(String name, List<String> flags, String main, List<String> arguments, Path folder, Optional<TemporaryFolder> temporary) {
+    record Command(String name, List<String> flags, String main, List<String> arguments, Path folder,
+            Optional<TemporaryFolder> temporary) {
         Command(String name, List<String> flags, String main, List<String> arguments, TemporaryFolder folder) {
             this(name, flags, main, arguments, folder.path(), Optional.of(folder));
         }

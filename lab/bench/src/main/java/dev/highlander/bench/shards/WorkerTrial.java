@@ -46,7 +46,8 @@ final class WorkerTrial {
     }
 
     /** A worker and its counters. */
-    private record CountingWorker(String name, ShardWorker worker, AtomicInteger done, AtomicLong first, AtomicLong last) {
+    private record CountingWorker(String name, ShardWorker worker, AtomicInteger done, AtomicLong first,
+            AtomicLong last) {
         void reset() {
             done.set(0);
             first.set(0);
@@ -165,7 +166,8 @@ final class WorkerTrial {
                         sorted[sorted.length - 1] / 1e6, "ms").atMost(50));
     }
 
-    private Row crash(ShardCluster testbed, ShardConfig config, List<Integer> slots, CountingWorker one, CountingWorker two)
+    private Row crash(ShardCluster testbed, ShardConfig config, List<Integer> slots, CountingWorker one,
+            CountingWorker two)
             throws TrialException, InterruptedException {
         AtomicBoolean cut = new AtomicBoolean();
         AtomicLong lastSeen = new AtomicLong();

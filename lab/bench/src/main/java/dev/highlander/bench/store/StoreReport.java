@@ -42,8 +42,9 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
                 machine.processors(),
                 machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
                 machine.system(), machine.java(), machine.disk(), machine.load()));
-        text.append("Values of %d bytes, durable before they are acknowledged; %.1f s per row, after an equal warm-up%n%n"
-                .formatted(options.valueBytes(), options.length().toMillis() / 1e3));
+        text.append(
+                "Values of %d bytes, durable before they are acknowledged; %.1f s per row, after an equal warm-up%n%n"
+                        .formatted(options.valueBytes(), options.length().toMillis() / 1e3));
         text.append("%-8s %-30s %7s %10s %9s %9s %9s %7s%n".formatted("what", "store", "clients", "ops/s", "p50 ms",
                 "p99 ms", "max ms", "failed"));
         for (String what : StoreExercise.kinds()) {

@@ -138,7 +138,8 @@ public final class StoreRun {
             PostgresStoreConfig config = builder.build();
             try (Store writer = PostgresStore.open(config, StoreOptions.defaults());
                     Store watcher = PostgresStore.open(config, StoreOptions.defaults())) {
-                measure(server.name() + (events == null ? "" : " + " + events.name()), new HighlanderStore(writer, watcher));
+                measure(server.name() + (events == null ? "" : " + " + events.name()),
+                        new HighlanderStore(writer, watcher));
             }
         }
     }

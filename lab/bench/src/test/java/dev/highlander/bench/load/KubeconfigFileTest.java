@@ -54,7 +54,7 @@ class KubeconfigFileTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"current-context: second | current-context: third | nothing called \"third\"",
         "{token: secret} | {exec: {command: login}} | neither token nor client certificate",
-        "'https://[::1]:7443' | 'http://a' | expected https", "'https://[::1]:7443' | 'https://a b' | no address",
+        "'https://[::1]:7443' | 'http://a' | expected https", "'https://[::1]:7443' | 'https://a b' | not a valid URL",
         "{token: secret} | {client-certificate-data: '!', client-key-data: '!'} | cannot be used",
         "{token: secret} | {client-certificate-data: x, client-key-data: AAAA} | client-certificate-data is not valid base64",
         "current-context: second | current-context: [ | not readable as YAML"})

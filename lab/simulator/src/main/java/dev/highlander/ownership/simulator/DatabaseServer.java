@@ -170,7 +170,6 @@ final class DatabaseServer<R> implements LeaseServer {
         }
     }
 
-
     /** Identifies the server's current run. It changes on each restart, and whenever all sessions are reset. */
     long run() {
         return run;
@@ -200,10 +199,10 @@ final class DatabaseServer<R> implements LeaseServer {
     void recordSessionTakeover(LeaseName lease, @Nullable Session session) {
         world.count(Occurrence.SESSION_TAKEOVERS);
         if (session != null && session.isMistakenForDead()) {
-            generations.compute(lease, (_, generation) -> context.checker().expiringEarly(lease, Objects.requireNonNull(generation)));
+            generations.compute(lease,
+                    (_, generation) -> context.checker().expiringEarly(lease, Objects.requireNonNull(generation)));
         }
     }
-
 
     void advance(LeaseName lease, Epoch atLeast) {
         if (machine.isUp()) {

@@ -60,7 +60,9 @@ final class FaultInjector {
             case 18 -> node.wakeSpuriously();
             case 19, 20, 21 -> node.slow(world.logUniform(ttl / 2, 3 * ttl), world.logUniform(ttl / 20, ttl));
             default ->
-                network.change(network.conditions().equals(scenario.faultyNetwork()) ? Network.Conditions.HEALTHY : scenario.faultyNetwork());
+                network.change(network.conditions().equals(scenario.faultyNetwork())
+                        ? Network.Conditions.HEALTHY
+                        : scenario.faultyNetwork());
         }
     }
 

@@ -252,7 +252,8 @@ final class InvariantChecker {
 
     private StoreGeneration generationOf(Tenure tenure) {
         Ownership ownership = tenure.ownership();
-        return Objects.requireNonNull(generations.get(new Grant(ownership.lease(), ownership.holder(), ownership.epoch())),
+        return Objects.requireNonNull(
+                generations.get(new Grant(ownership.lease(), ownership.holder(), ownership.epoch())),
                 () -> ownership + " was never granted");
     }
 

@@ -30,7 +30,8 @@ final class KubernetesClient implements StoreModel.Connection {
     private final Network.Link fromApi;
     private final List<Session.Watch> watches = new ArrayList<>(4);
 
-    KubernetesClient(SimulationContext context, Machine machine, KubernetesStore api, Network.Link toApi, Network.Link fromApi) {
+    KubernetesClient(SimulationContext context, Machine machine, KubernetesStore api, Network.Link toApi,
+            Network.Link fromApi) {
         this.world = context.world();
         this.network = context.network();
         this.machine = machine;

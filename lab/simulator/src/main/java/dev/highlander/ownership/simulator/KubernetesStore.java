@@ -237,7 +237,8 @@ final class KubernetesStore implements StoreModel {
 
     private void endGeneration(LeaseName lease, Epoch kept) {
         if (generations.containsKey(lease)) {
-            generations.computeIfPresent(lease, (_, generation) -> context.checker().rolledBack(lease, generation, kept));
+            generations.computeIfPresent(lease,
+                    (_, generation) -> context.checker().rolledBack(lease, generation, kept));
         } else {
             markExpiringEarly(lease);
         }

@@ -110,7 +110,8 @@ final class MemoryStore implements StoreModel, LeaseServer {
             LeaseAnswer.State held = (LeaseAnswer.State) store.submit(List.of(new LeaseRequest.Read(lease)))
                     .toCompletableFuture().join().getFirst();
             if (held.lease().holder() != null && atLeast.isAfter(held.lease().epoch())) {
-                generations.compute(lease, (name, generation) -> context.checker().expiringEarly(name, Objects.requireNonNull(generation)));
+                generations.compute(lease, (name, generation) -> context.checker().expiringEarly(name,
+                        Objects.requireNonNull(generation)));
             }
         }
     }

@@ -87,7 +87,6 @@ final class RaftConnection implements StoreModel.Connection {
         }
     }
 
-
     @Override
     public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch) {
         return batch.stream().allMatch(step -> group.ownedByLeader(step.lease()))
@@ -137,7 +136,6 @@ final class RaftConnection implements StoreModel.Connection {
         }
     }
 
-
     private CompletableFuture<Reply> propose(Command command) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         machine.after(Duration.ofNanos(group.requestTimeout()),
@@ -159,7 +157,6 @@ final class RaftConnection implements StoreModel.Connection {
                             () -> heard(command, said, left - 1, reply))));
         }
     }
-
 
     /** Repeatedly writes unique values to the map or reads it, to check linearizability. */
     private void useMap() {

@@ -56,7 +56,8 @@ final class RaftGroup implements StoreModel {
         this.world = context.world();
         this.rules = context.candidates().raft();
         this.safety = new RaftSafetyChecker(context);
-        long ttl = context.scenario().leaseSpecs().stream().mapToLong(leaseSpec -> leaseSpec.ttl().toNanos()).min().orElseThrow();
+        long ttl = context.scenario().leaseSpecs().stream().mapToLong(leaseSpec -> leaseSpec.ttl().toNanos()).min()
+                .orElseThrow();
         this.electionMin = config == null ? world.logUniform(ttl / 12, ttl / 5) : config.electionMin().toNanos();
         this.electionMax = config == null ? electionMin * world.between(12, 20) / 10 : config.electionMax().toNanos();
         this.requestTimeout = config == null ? world.logUniform(electionMin, ttl) : config.requestTimeout().toNanos();
@@ -186,7 +187,8 @@ final class RaftGroup implements StoreModel {
 
     /** Sometimes crashes a node right after it has voted, acknowledged or committed, to test durability. */
     void maybeCrash(Host host, double share) {
-        if (crashProbability > 0 && world.now() < context.scenario().faultsUntil() && world.chance(crashProbability * share)) {
+        if (crashProbability > 0 && world.now() < context.scenario().faultsUntil()
+                && world.chance(crashProbability * share)) {
             nodes.stream().filter(node -> node.machine() == host.machine).forEach(node -> {
                 int incarnation = host.machine.incarnation();
                 world.scheduleGlobal(world.logUniform(1_000, 1_000_000), () -> {
@@ -198,7 +200,6 @@ final class RaftGroup implements StoreModel {
             });
         }
     }
-
 
     /** Sends a message to a node's current process. The message is lost if that process exits first. */
     void send(Host from, String to, Consumer<RaftPeer> arrival) {
@@ -226,7 +227,6 @@ final class RaftGroup implements StoreModel {
     private Network.Link link(String from, String to) {
         return Objects.requireNonNull(links.computeIfAbsent(from + ">" + to, _ -> new Network.Link()));
     }
-
 
     @Override
     public void setNodes(List<Node> all) {
@@ -368,7 +368,6 @@ final class RaftGroup implements StoreModel {
         }
     }
 
-
     private @Nullable Node leader() {
         return nodes.stream().filter(node -> {
             Host host = hosts.get(node.machine().name());
@@ -446,7 +445,8 @@ final class RaftGroup implements StoreModel {
             }
         });
         boolean bothWays = world.chance(0.7);
-        world.note(() -> "group    " + here + " can't reach the others" + (bothWays ? ", in both directions," : "") + " for "
+        world.note(() -> "group    " + here + " can't reach the others" + (bothWays ? ", in both directions," : "")
+                + " for "
                 + duration / 1_000_000 + " ms");
         world.count(Occurrence.PARTITIONS);
         for (RaftMember from : members) {

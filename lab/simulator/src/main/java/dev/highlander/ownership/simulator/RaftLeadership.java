@@ -135,7 +135,6 @@ final class RaftLeadership {
         }));
     }
 
-
     private void append(RaftEntry entry) {
         log.append(entry);
         RaftConf conf = entry.conf();
@@ -246,7 +245,6 @@ final class RaftLeadership {
         }
     }
 
-
     /** Appends a command. Returns false if the leader is not ready. */
     boolean propose(Command command, Consumer<RaftPeer.Answer> answer) {
         if (!isReady()) {
@@ -308,7 +306,6 @@ final class RaftLeadership {
             group.send(peer.host(), next, other -> other.takeOver(id, term));
         }
     }
-
 
     /** Starts a membership change if the configuration is the expected one. Returns whether it was started. */
     boolean change(RaftConf expected, RaftConf next) {

@@ -164,7 +164,6 @@ final class RaftPeer {
                 Set.copyOf(conf.electors()), Set.copyOf(conf.listeners()), log.last() - 1);
     }
 
-
     /** Restores the latest snapshot, and starts as a follower. */
     void resume() {
         byte[] kept = log.snapshot();
@@ -192,7 +191,6 @@ final class RaftPeer {
         committed = log.base();
         group.safety().restored(applied, kept, id);
     }
-
 
     Timeouts timeouts() {
         return timeouts;
@@ -273,8 +271,9 @@ final class RaftPeer {
         long term = preVote ? log.term() + 1 : log.term();
         long lastTerm = log.lastTerm();
         long last = log.last();
-        world.note(() -> id + "   " + (preVote ? "starts a pre-vote" : "campaigns") + " in term " + term + ", log ends at "
-                + lastTerm + "." + last);
+        world.note(
+                () -> id + "   " + (preVote ? "starts a pre-vote" : "campaigns") + " in term " + term + ", log ends at "
+                        + lastTerm + "." + last);
         for (String other : conf.electors()) {
             if (!other.equals(id)) {
                 group.send(host, other, peer -> peer.onAskedForVote(this, term, preVote, lastTerm, last, mine));
@@ -405,7 +404,6 @@ final class RaftPeer {
         }
     }
 
-
     /** An AppendEntries request. */
     record Append(long term, long before, long termBefore, List<RaftEntry> entries, long committed,
             RaftLeadership.Sent sent) {}
@@ -513,7 +511,6 @@ final class RaftPeer {
         });
     }
 
-
     /** Advances the commit index, and applies the newly committed entries. */
     void commit(long index) {
         if (index <= committed) {
@@ -555,7 +552,6 @@ final class RaftPeer {
         }
         host.applied(this);
     }
-
 
     /** Appends a command if this peer is the leader, and otherwise responds with a leader hint. */
     void propose(Command command, Consumer<Answer> answer) {

@@ -31,7 +31,8 @@ final class RemoteStore implements StoreModel.Connection {
     private final Map<LeaseName, Epoch> seen = new HashMap<>();
     private Session session;
 
-    RemoteStore(SimulationContext context, Machine machine, LeaseServer server, Network.Link toStore, Network.Link fromStore,
+    RemoteStore(SimulationContext context, Machine machine, LeaseServer server, Network.Link toStore,
+            Network.Link fromStore,
             List<RemoteStore> connections) {
         this.world = context.world();
         this.network = context.network();

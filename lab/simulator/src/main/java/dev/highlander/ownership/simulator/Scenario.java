@@ -21,7 +21,8 @@ import java.util.List;
  * @param faultsUntil the length of the fault phase, in nanoseconds
  * @param servers the settings and faults of replicated stores
  */
-record Scenario(int machines, double drift, List<LeaseSpec> leaseSpecs, Network.Conditions faultyNetwork, long faultEvery, double actEvery,
+record Scenario(int machines, double drift, List<LeaseSpec> leaseSpecs, Network.Conditions faultyNetwork,
+        long faultEvery, double actEvery,
         double pauseInAct, boolean suspends, boolean losesData, long faultsUntil,
         Servers servers) {
     private static final long MILLI = 1_000_000;
@@ -64,7 +65,8 @@ record Scenario(int machines, double drift, List<LeaseSpec> leaseSpecs, Network.
     record Servers(boolean synchronous, long lag, boolean failsOver, boolean jumps, boolean sessions,
             boolean cutsSessions) {
         static Servers draw(World world, long ttl) {
-            return new Servers(world.chance(0.3), world.logUniform(100_000, ttl / 2), world.chance(0.5), world.chance(0.3),
+            return new Servers(world.chance(0.3), world.logUniform(100_000, ttl / 2), world.chance(0.5),
+                    world.chance(0.3),
                     world.chance(0.8), world.chance(0.2));
         }
     }
@@ -80,7 +82,8 @@ record Scenario(int machines, double drift, List<LeaseSpec> leaseSpecs, Network.
                     i == 0 ? ttl : Math.max(500 * MILLI, world.between(ttl / 2, ttl))));
         }
         double[] drifts = {0.001, 0.01, 0.01, 0.05};
-        return new Scenario(machines, drifts[(int) world.between(0, 3)], List.copyOf(leaseSpecs), faultyNetwork(world, ttl),
+        return new Scenario(machines, drifts[(int) world.between(0, 3)], List.copyOf(leaseSpecs),
+                faultyNetwork(world, ttl),
                 world.logUniform(ttl / 6, ttl * 2), 0.05 + world.random().nextDouble() * 0.4,
                 world.chance(0.5) ? 0.03 : 0, world.chance(0.15), world.chance(0.15), world.between(4, 10) * ttl,
                 Servers.draw(world, ttl));

@@ -12,7 +12,8 @@ import java.util.List;
  * @param scenario the parameters drawn from the seed
  * @param candidates the system under test
  */
-record SimulationContext(World world, Network network, InvariantChecker checker, Scenario scenario, Candidates candidates) {
+record SimulationContext(World world, Network network, InvariantChecker checker, Scenario scenario,
+        Candidates candidates) {
     List<LeaseName> leases() {
         return scenario.leaseSpecs().stream().map(Scenario.LeaseSpec::lease).toList();
     }

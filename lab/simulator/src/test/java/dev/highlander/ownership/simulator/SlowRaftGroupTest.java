@@ -95,7 +95,8 @@ class SlowRaftGroupTest {
             Duration ttl = config.leaseTtl();
             Scenario.LeaseSpec leaseSpec = new Scenario.LeaseSpec(LEASE, ttl, ttl.dividedBy(50), ttl, List.of(0, 1, 2),
                     List.of(9, 9, 9), List.of(ttl, ttl, ttl));
-            Scenario scenario = new Scenario(3, 0.01, List.of(leaseSpec), Network.Conditions.HEALTHY, 0, 0.4, 0, false, false, 0,
+            Scenario scenario = new Scenario(3, 0.01, List.of(leaseSpec), Network.Conditions.HEALTHY, 0, 0.4, 0, false,
+                    false, 0,
                     Scenario.Servers.draw(world, ttl.toNanos()));
             network = new Network(world);
             SimulationContext context = new SimulationContext(world, network, checker, scenario, Candidates.REAL);

@@ -72,7 +72,8 @@ public final class LeaseQueue {
             // A batch may be larger than the limit if nothing else waits: it has to go at some time.
             if (waitingSteps > 0 && waitingSteps + batch.size() > limit) {
                 return CompletableFuture.failedFuture(new LeaseStoreException(store + ": " + waitingSteps
-                        + " steps wait already, expected at most " + limit + "; the database is too slow or unreachable"));
+                        + " steps wait already, expected at most " + limit
+                        + "; the database is too slow or unreachable"));
             }
             waiting.addLast(pending);
             waitingSteps += batch.size();

@@ -98,7 +98,8 @@ final class ElectionTimeouts {
             }
         } catch (ReflectiveOperationException | InaccessibleObjectException | IllegalArgumentException e) {
             unsupported = true;
-            LOG.warn("group={} event=raft-election-timeout-fixed reason=\"this Ratis version or JVM does not allow changing the timeout\"",
+            LOG.warn(
+                    "group={} event=raft-election-timeout-fixed reason=\"this Ratis version or JVM does not allow changing the timeout\"",
                     group, e);
         }
     }

@@ -177,7 +177,6 @@ final class GroupLifecycle implements AutoCloseable {
         }
     }
 
-
     private void admit() throws IOException, InterruptedException {
         // A vote cast before a restart can be in flight for one election timeout. Until then, the peers' reports may
         // not reflect it.
@@ -221,7 +220,8 @@ final class GroupLifecycle implements AutoCloseable {
     private boolean mayBeCounted(Map<String, GroupReport> reports, Duration age) {
         return age.compareTo(ElectionBackoff.limit(config.electionMax())) < 0 && reports.entrySet().stream()
                 .anyMatch(
-                        report -> report.getValue() instanceof GroupReport.Part && !peersWithoutLog.contains(report.getKey()));
+                        report -> report.getValue() instanceof GroupReport.Part
+                                && !peersWithoutLog.contains(report.getKey()));
     }
 
     private boolean isTimeToBootstrap(Map<String, GroupReport> reports) {
@@ -238,7 +238,8 @@ final class GroupLifecycle implements AutoCloseable {
                 peersWithoutLog.add(id);
             }
         });
-        return Admission.decide(config.id(), config.discovery().founding(config.id(), discovered), reports, peersWithoutLog);
+        return Admission.decide(config.id(), config.discovery().founding(config.id(), discovered), reports,
+                peersWithoutLog);
     }
 
     private Map<String, GroupReport> reports(RaftAdmin admin) throws InterruptedException {
@@ -312,7 +313,6 @@ final class GroupLifecycle implements AutoCloseable {
             LOG.info("group={} event=raft-waits node={} reason=\"{}\"", group, config.id(), reason);
         }
     }
-
 
     private void maintain(Origin how) throws IOException, InterruptedException {
         long now = System.nanoTime();
@@ -407,7 +407,6 @@ final class GroupLifecycle implements AutoCloseable {
             waiting = "this node was removed from the group; restart it to rejoin";
         }
     }
-
 
     private void reopen(Origin how) {
         try {

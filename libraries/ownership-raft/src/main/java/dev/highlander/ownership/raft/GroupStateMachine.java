@@ -164,7 +164,6 @@ final class GroupStateMachine extends BaseStateMachine {
         leaderListeners.add(listener);
     }
 
-
     @Override
     public void initialize(RaftServer server, RaftGroupId id, RaftStorage raftStorage) throws IOException {
         super.initialize(server, id, raftStorage);
@@ -235,7 +234,6 @@ final class GroupStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(null);
     }
 
-
     /**
      * Validates and timestamps a command. Ratis calls this only on the leader, once it has applied all entries of
      * earlier terms.
@@ -269,7 +267,8 @@ final class GroupStateMachine extends BaseStateMachine {
     private void requireAdopted(int version) {
         String why = readState((state, ignored) -> version <= state.version()
                 ? ""
-                : "the group uses version " + state.version() + " until all members support a newer one: " + state.announced());
+                : "the group uses version " + state.version() + " until all members support a newer one: "
+                        + state.announced());
         if (!why.isEmpty()) {
             throw new IllegalArgumentException("command of version " + version + ": " + why);
         }
@@ -343,7 +342,6 @@ final class GroupStateMachine extends BaseStateMachine {
                 .valueOf(ByteString.copyFrom(BackupFile.capture(getLastAppliedTermIndex(), current)))));
     }
 
-
     /**
      * Takes a snapshot, and compacts the log up to the previous one, so that a slightly lagging follower can still
      * catch up from the log.
@@ -414,7 +412,6 @@ final class GroupStateMachine extends BaseStateMachine {
         }
         LOG.info("group={} event=raft-snapshot-restored index={}", group, latest.getIndex());
     }
-
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {

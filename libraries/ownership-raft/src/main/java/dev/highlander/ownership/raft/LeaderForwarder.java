@@ -102,7 +102,8 @@ final class LeaderForwarder implements AutoCloseable {
     private CompletableFuture<RaftClientReply> forward(RaftClientRequest request, int hops, long deadline) {
         if (time.nanos() - deadline >= 0) {
             // The caller has timed out, and the leader's retry cache may no longer detect a duplicate.
-            return CompletableFuture.failedFuture(new TimeoutException("timed out before forwarding to " + request.getServerId()));
+            return CompletableFuture
+                    .failedFuture(new TimeoutException("timed out before forwarding to " + request.getServerId()));
         }
         return send(request).thenCompose(reply -> {
             boolean changing = reply.getNotLeaderException() != null || reply.getLeaderNotReadyException() != null

@@ -305,7 +305,6 @@ public final class RaftAdmin implements AutoCloseable {
         }
     }
 
-
     private Map<String, Answer> ask(Collection<RaftPeer> peers) throws InterruptedException {
         Map<String, Answer> answers = new TreeMap<>();
         List<Thread> threads = new ArrayList<>();
@@ -366,7 +365,6 @@ public final class RaftAdmin implements AutoCloseable {
         String text = cause.getMessage();
         return text == null || text.isBlank() ? cause.getClass().getSimpleName() : text;
     }
-
 
     private interface Change {
         Membership of(Membership current) throws IOException;

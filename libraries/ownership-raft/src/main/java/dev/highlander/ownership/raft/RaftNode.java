@@ -90,7 +90,8 @@ public final class RaftNode implements AutoCloseable {
     private volatile boolean closed;
 
     private RaftNode(RaftConfig config, TimeSource time, RaftServer server, Map<String, RaftReplica> replicas,
-            List<GroupLifecycle> lifecycles, PromptElections elections, ElectionTimeouts timeouts, PromptChannels channels,
+            List<GroupLifecycle> lifecycles, PromptElections elections, ElectionTimeouts timeouts,
+            PromptChannels channels,
             LeaderForwarder route, PeerAddresses addresses) {
         this.config = config;
         this.time = time;
@@ -128,7 +129,8 @@ public final class RaftNode implements AutoCloseable {
         for (String name : config.groups()) {
             GroupStorage storage = new GroupStorage(name, folder);
             storages.put(RatisSettings.groupId(name), storage);
-            machines.put(RatisSettings.groupId(name), new GroupStateMachine(name, config.id(), reads, storage, time, wall));
+            machines.put(RatisSettings.groupId(name),
+                    new GroupStateMachine(name, config.id(), reads, storage, time, wall));
         }
         Map<RaftGroupId, LeadershipSigns> signs = new HashMap<>();
         machines.forEach((id, machine) -> signs.put(id, machine.signs()));
@@ -285,7 +287,8 @@ public final class RaftNode implements AutoCloseable {
     /** What keeps this node from taking part in a group, such as a disk that fails; otherwise empty. */
     public String waitingFor(String group) {
         RaftReplica replica = replica(group);
-        return lifecycles.stream().filter(lifecycle -> lifecycle.manages(replica)).map(GroupLifecycle::waiting).findFirst()
+        return lifecycles.stream().filter(lifecycle -> lifecycle.manages(replica)).map(GroupLifecycle::waiting)
+                .findFirst()
                 .orElse("");
     }
 

@@ -449,7 +449,6 @@ public final class RaftReplica {
                 .map(peer -> RaftPeerId.valueOf(peer.id())).orElse(null);
     }
 
-
     private CompletableFuture<RaftClientReply> ask(Message message, RaftClientRequest.Type type) {
         String unavailable = closed ? "closed" : machine.disk().unavailable();
         if (!unavailable.isEmpty()) {
@@ -510,7 +509,6 @@ public final class RaftReplica {
     private RaftException failure(String reason) {
         return new RaftException("raft group " + name + ": " + reason);
     }
-
 
     /** Null unless this member is in service: a closed division still names its last leader and role. */
     RaftServer.@Nullable Division division() {

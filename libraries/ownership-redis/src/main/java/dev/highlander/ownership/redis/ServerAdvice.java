@@ -40,7 +40,8 @@ final class ServerAdvice {
                     where);
         }
         if (!"0".equals(info.getOrDefault("loading", "0")) || "slave".equals(info.get("role"))) {
-            log.warn("store={} event=unsuitable-server role={} loading={} expected='a primary that has loaded its data'",
+            log.warn(
+                    "store={} event=unsuitable-server role={} loading={} expected='a primary that has loaded its data'",
                     where, info.get("role"), info.get("loading"));
         }
     }

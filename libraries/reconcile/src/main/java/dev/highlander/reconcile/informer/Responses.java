@@ -17,7 +17,8 @@ public final class Responses {
         try {
             return new ResponseDecoder<>(type, Omissions.NONE).object(body);
         } catch (IOException e) {
-            throw new KubernetesClientException("the response is not a valid " + type.getSimpleName() + ": " + e.getMessage(),
+            throw new KubernetesClientException(
+                    "the response is not a valid " + type.getSimpleName() + ": " + e.getMessage(),
                     e);
         }
     }

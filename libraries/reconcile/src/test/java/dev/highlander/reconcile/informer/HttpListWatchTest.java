@@ -35,7 +35,8 @@ class HttpListWatchTest {
         try (KubernetesClient client = new KubernetesClientBuilder().withConfig(new ConfigBuilder()
                 .withAutoConfigure(false).withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort()).build())
                 .build()) {
-            var source = new HttpListWatch<>(client, ResourceQuery.of(ConfigMap.class), ConfigMap.class, Omissions.NONE, 3);
+            var source = new HttpListWatch<>(client, ResourceQuery.of(ConfigMap.class), ConfigMap.class, Omissions.NONE,
+                    3);
             List<ListWatch.Change<ConfigMap>> changes = new ArrayList<>();
 
             source.watch("7", changes::add);

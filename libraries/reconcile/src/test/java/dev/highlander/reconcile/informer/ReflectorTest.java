@@ -205,7 +205,8 @@ class ReflectorTest {
     }
 
     private static IOException rejection(int code, String message, @Nullable String retryAfter) {
-        return ResponseDecoder.refusal(("{\"message\":\"" + message + "\"}").getBytes(StandardCharsets.UTF_8), code, retryAfter);
+        return ResponseDecoder.refusal(("{\"message\":\"" + message + "\"}").getBytes(StandardCharsets.UTF_8), code,
+                retryAfter);
     }
 
     @Test

@@ -56,7 +56,8 @@ class ResponseDecoderTest {
                 .isSameAs(first.object());
         assertThat(read(new ResponseDecoder<>(ConfigMap.class, Omissions.POD_COMMANDS), EVENT.formatted("u2")).object())
                 .isNotSameAs(first.object());
-        assertThat(read(new ResponseDecoder<>(ConfigMap.class, Omissions.NONE), EVENT.formatted("u3")).object().getMetadata()
+        assertThat(read(new ResponseDecoder<>(ConfigMap.class, Omissions.NONE), EVENT.formatted("u3")).object()
+                .getMetadata()
                 .getUid())
                 .isEqualTo("u3");
         assertThat(read(new ResponseDecoder<>(Pod.class, Omissions.NONE), EVENT.formatted("u2")).object())
@@ -220,8 +221,9 @@ class ResponseDecoderTest {
     void anUnreadableObjectCostsNeitherItsPageNorItsWatch() throws IOException {
         String bad = "{\"immutable\":[1],\"metadata\":{\"namespace\":\"n\",\"name\":\"bad\",\"resourceVersion\":\"8\"}}";
 
-        ResponseDecoder.Page<ConfigMap> page = frames.page(("{\"metadata\":{\"resourceVersion\":\"9\"},\"items\":[" + bad
-                + ",{\"metadata\":{\"name\":\"good\"},\"unknown\":1}]}").getBytes(StandardCharsets.UTF_8));
+        ResponseDecoder.Page<ConfigMap> page = frames
+                .page(("{\"metadata\":{\"resourceVersion\":\"9\"},\"items\":[" + bad
+                        + ",{\"metadata\":{\"name\":\"good\"},\"unknown\":1}]}").getBytes(StandardCharsets.UTF_8));
         var change = read(frames, "{\"type\":\"MODIFIED\",\"object\":" + bad + "}");
 
         assertThat(page.items()).extracting(item -> item.getMetadata().getName()).containsExactly("good");

@@ -294,7 +294,8 @@ public final class Membership {
             return Duration.ZERO;
         }
         boolean displace = time.nanos() - waitingSince >= lease.toNanos();
-        Optional<ShardInstanceStatus> status = WorkerStatuses.candidate(now.statusOrSilent(), self(State.Acting), displace);
+        Optional<ShardInstanceStatus> status = WorkerStatuses.candidate(now.statusOrSilent(), self(State.Acting),
+                displace);
         if (status.isPresent()) {
             waitingSince = time.nanos();
             write(now, status.get());
@@ -343,7 +344,8 @@ public final class Membership {
     private boolean reportProgress(ShardInstance now) {
         Releases.Progress progress = progress(now.getSpec());
         boolean accepted = send(now, progress);
-        finished = accepted && stopping && tenure.owned().isEmpty() && tenure.inWork() == 0 && progress.partial() == null;
+        finished = accepted && stopping && tenure.owned().isEmpty() && tenure.inWork() == 0
+                && progress.partial() == null;
         return accepted;
     }
 
@@ -426,9 +428,10 @@ public final class Membership {
                 return true;
             }
             ShardInstanceSpec spec = now.get().getSpec();
-            ShardInstanceStatus last = WorkerStatuses.holder(spec, now.get().statusOrSilent(), new WorkerStatuses.Report(
-                    self(State.Ended), new Releases.Progress(spec.epoch(), null), lease, counted, SlotSet.NONE,
-                    retries.results(), clock.instant().toString()));
+            ShardInstanceStatus last = WorkerStatuses.holder(spec, now.get().statusOrSilent(),
+                    new WorkerStatuses.Report(
+                            self(State.Ended), new Releases.Progress(spec.epoch(), null), lease, counted, SlotSet.NONE,
+                            retries.results(), clock.instant().toString()));
             if (write(now.get(), last)) {
                 return true;
             }

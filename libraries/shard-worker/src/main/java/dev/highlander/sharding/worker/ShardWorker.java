@@ -194,7 +194,9 @@ public final class ShardWorker implements AutoCloseable {
                         break; // Shutdown interrupted a request.
                     }
                     if (++failures == 1) {
-                        log.warn("shard={} cannot send its heartbeat, and stops working in {} ms unless one succeeds: {}", place.identity().shard(),
+                        log.warn(
+                                "shard={} cannot send its heartbeat, and stops working in {} ms unless one succeeds: {}",
+                                place.identity().shard(),
                                 Math.max(0, tenure.remaining().toMillis()), e.toString());
                     }
                     Thread.sleep(BACKOFF.delay(failures, ThreadLocalRandom.current().nextDouble()));

@@ -94,7 +94,8 @@ final class StateTransfer {
                 return;
             }
             if (state.length > MAX_BYTES) {
-                log.error("shard={} epoch={} {} of {} bytes is not transferred to the next owner; the limit is {}", identity.shard(), epoch,
+                log.error("shard={} epoch={} {} of {} bytes is not transferred to the next owner; the limit is {}",
+                        identity.shard(), epoch,
                         kind, state.length, MAX_BYTES);
             } else {
                 unwritten.add(configMap(part == 0 ? name : name + "-" + part, slots, epoch, state));
@@ -133,7 +134,8 @@ final class StateTransfer {
             }
             if (e.getCode() != ShardStore.CONFLICT) {
                 // A retry would be rejected again, and moving the keys matters more than their state.
-                log.error("shard={} epoch={} {} is not transferred to the next owner: {}", identity.shard(), epoch(map), kind,
+                log.error("shard={} epoch={} {} is not transferred to the next owner: {}", identity.shard(), epoch(map),
+                        kind,
                         e.getMessage());
             }
         }

@@ -37,7 +37,8 @@ class TaskRunnerTest {
     private final Failures failures = new Failures();
     private final CrashJournal journal = new CrashJournal(failures,
             (_, _) -> tries.add("a write, though no worker has died"), time);
-    private final TaskRunner work = new TaskRunner(tenure, Claims.NONE, failures, journal, this::process, processing, "shard",
+    private final TaskRunner work = new TaskRunner(tenure, Claims.NONE, failures, journal, this::process, processing,
+            "shard",
             "uid", time,
             InstantSource.system());
 

@@ -66,7 +66,8 @@ final class RenewedTls {
 
         @Override
         public void failed(TlsMaterial kept, IOException reason) {
-            LOG.warn("event=certificate-not-read file=\"{}\"; still serving the previous certificate", certificate, reason);
+            LOG.warn("event=certificate-not-read file=\"{}\"; still serving the previous certificate", certificate,
+                    reason);
         }
     }
 

@@ -128,7 +128,8 @@ public final class DrillCommand implements Callable<Integer> {
         }
         rejectOptions("--storage-class", "--node", "--size", "--image");
         if (!name.matches("([a-z0-9][-a-z0-9.]*/)?[a-z0-9][-a-z0-9.]*")) {
-            throw new UserError("'" + name + "' is not a valid workload name; expected one such as queue, or default/queue");
+            throw new UserError(
+                    "'" + name + "' is not a valid workload name; expected one such as queue, or default/queue");
         }
     }
 

@@ -212,7 +212,8 @@ final class ConsoleClient implements AutoCloseable {
                 String error = JSON.readTree(text).path("error").asText();
                 return error.isEmpty() ? "HTTP " + response.statusCode() : error;
             } catch (IOException e) {
-                return "HTTP " + response.statusCode() + ", which does not look like a console's response; check the URL";
+                return "HTTP " + response.statusCode()
+                        + ", which does not look like a console's response; check the URL";
             }
         }
     }

@@ -75,7 +75,8 @@ final class WorkloadChoice {
     static String checked(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new UserError(
-                    "'" + name + "' is not a valid workload name; expected one such as heartbeat, or default/heartbeat");
+                    "'" + name
+                            + "' is not a valid workload name; expected one such as heartbeat, or default/heartbeat");
         }
         return name;
     }

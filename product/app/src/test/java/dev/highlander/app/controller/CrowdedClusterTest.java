@@ -148,7 +148,8 @@ class CrowdedClusterTest {
 
     /** The histogram follows a full collection, and ends with the total. */
     private static long liveBytes(Process process) throws IOException, InterruptedException {
-        String histogram = ProcessResult.of(jdk("jcmd"), Long.toString(process.pid()), "GC.class_histogram").output().strip();
+        String histogram = ProcessResult.of(jdk("jcmd"), Long.toString(process.pid()), "GC.class_histogram").output()
+                .strip();
         return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
 

@@ -89,7 +89,8 @@ public final class LabelSharder implements AutoCloseable {
         this.rule = KeyRule.parse(spec.keyBy());
         this.drainTimeout = spec.migration().orElse(Migration.DEFAULT).timeout();
         this.time = time;
-        this.labelling = Controller.named("labels").<Key>reconciler(this::label).workers(CONCURRENCY).time(time).build();
+        this.labelling = Controller.named("labels").<Key>reconciler(this::label).workers(CONCURRENCY).time(time)
+                .build();
         this.reviewing = Controller.named(ALL).<String>reconciler(ignored -> review()).workers(1).time(time).build();
         this.objects = KeySource.informed(client, spec, namespace, labelling::enqueue, time);
         this.leases = informers.watch(client, Lease.class).inNamespace(namespace).withLabel(ShardNames.CONFIG, config)
@@ -160,7 +161,8 @@ public final class LabelSharder implements AutoCloseable {
                 writes.end(lease);
             }
             // An expired replica counts as ended only once the informer shows the revocation.
-            next.put(replica, state == ReplicaLeases.State.ENDED ? Labelling.ReplicaState.ENDED : Labelling.ReplicaState.ACTING);
+            next.put(replica,
+                    state == ReplicaLeases.State.ENDED ? Labelling.ReplicaState.ENDED : Labelling.ReplicaState.ACTING);
             if (state == ReplicaLeases.State.HELD && !ReplicaLeases.isDrained(lease)) {
                 staying.add(replica);
             }

@@ -62,7 +62,8 @@ public final class ShardManager implements AutoCloseable {
     private ShardManager(KubernetesClient client, ManagerSettings settings, ManagerListener listener, TimeSource time,
             InstantSource clock) {
         this.events = new Events(client, "shard-manager", null, clock, time);
-        this.tools = new ConfigReconciler.Dependencies(client, settings, listener, events, new AuthorPolicy(client), time, clock);
+        this.tools = new ConfigReconciler.Dependencies(client, settings, listener, events, new AuthorPolicy(client),
+                time, clock);
         this.controller = Controller.named("shards").<NamespacedName>reconciler(this::turn).workers(CONCURRENCY)
                 .time(time).build();
         this.configs = informers.watch(client, ShardConfig.class).feed(NamespacedName::of, controller::enqueue).start();

@@ -42,7 +42,8 @@ public final class ScalingPolicy {
         Optional<Recommendation> up = steady(now, config.scaleUpStabilization(), demand.shards(), true);
         Optional<Recommendation> down = steady(now, config.scaleDownStabilization(), demand.shards(), false);
         return up.or(() -> down)
-                .<ScalingDecision>map(recommendation -> new ScalingDecision.ScaleTo(recommendation.shards(), recommendation.reason()))
+                .<ScalingDecision>map(
+                        recommendation -> new ScalingDecision.ScaleTo(recommendation.shards(), recommendation.reason()))
                 .orElse(new ScalingDecision.Hold("no change was recommended for a whole stabilization window"));
     }
 
@@ -54,7 +55,8 @@ public final class ScalingPolicy {
         // Workers that are still to come are not cancelled while the others are overloaded.
         int forLoad = demand.load() > config.scaleUpThreshold() ? Math.max(byLoad, demand.shards()) : byLoad;
         Recommendation recommendation = new Recommendation(now, fits ? demand.shards() : forLoad, "Load");
-        if (config.costPolicy().isPresent() && demand.load() <= config.scaleUpThreshold() && byLoad < recommendation.shards()) {
+        if (config.costPolicy().isPresent() && demand.load() <= config.scaleUpThreshold()
+                && byLoad < recommendation.shards()) {
             recommendation = new Recommendation(now, byLoad, "Cost");
         }
         if (config.queueDepthThreshold() > 0
@@ -62,7 +64,9 @@ public final class ScalingPolicy {
             // A backlog need not be cleared at once, so at most double the workers.
             int byQueue = demand.replicasFor(
                     Math.min(2 * demand.ready(), enough((double) demand.queued(), config.queueDepthThreshold())));
-            recommendation = byQueue > recommendation.shards() ? new Recommendation(now, byQueue, "QueueDepth") : recommendation;
+            recommendation = byQueue > recommendation.shards()
+                    ? new Recommendation(now, byQueue, "QueueDepth")
+                    : recommendation;
         }
         if (config.metric().isPresent()) {
             // An unknown metric may be what needs the present workers, so it allows more of them but not fewer.
@@ -70,9 +74,12 @@ public final class ScalingPolicy {
             int byMetric = Double.isFinite(value)
                     ? demand.replicasFor(enough(value, config.metric().get().target()))
                     : demand.shards();
-            recommendation = byMetric > recommendation.shards() ? new Recommendation(now, byMetric, "Metric") : recommendation;
+            recommendation = byMetric > recommendation.shards()
+                    ? new Recommendation(now, byMetric, "Metric")
+                    : recommendation;
         }
-        return new Recommendation(now, Math.clamp(recommendation.shards(), config.minShards(), config.maxShards()), recommendation.reason());
+        return new Recommendation(now, Math.clamp(recommendation.shards(), config.minShards(), config.maxShards()),
+                recommendation.reason());
     }
 
     /** Returns the workers needed for a total demand, rounded up with a tolerance for floating-point error. */
@@ -113,7 +120,9 @@ public final class ScalingPolicy {
                 return Optional.empty();
             }
             if (modest.isEmpty()
-                    || (up ? recommendation.shards() < modest.get().shards() : recommendation.shards() > modest.get().shards())) {
+                    || (up
+                            ? recommendation.shards() < modest.get().shards()
+                            : recommendation.shards() > modest.get().shards())) {
                 modest = Optional.of(recommendation);
             }
             if (now - recommendation.since() >= window.toNanos()) {

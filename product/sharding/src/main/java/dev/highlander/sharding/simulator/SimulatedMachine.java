@@ -39,7 +39,8 @@ final class SimulatedMachine implements TimeSource, ShardStore {
      *
      * @param heard receives watch events, delayed but in order; none during a partition
      */
-    SimulatedMachine(EventQueue events, SimulatedApiServer server, Random chance, Consumer<SimulatedApiServer.Change> heard) {
+    SimulatedMachine(EventQueue events, SimulatedApiServer server, Random chance,
+            Consumer<SimulatedApiServer.Change> heard) {
         this.events = events;
         this.server = server;
         this.chance = chance;

@@ -41,7 +41,8 @@ final class SimulatedWorker {
     private long turnAt = Long.MAX_VALUE;
     private boolean ending;
 
-    SimulatedWorker(EventQueue events, SimulatedApiServer server, Random chance, InvariantChecker checker, String name, String pod,
+    SimulatedWorker(EventQueue events, SimulatedApiServer server, Random chance, InvariantChecker checker, String name,
+            String pod,
             Duration lease) {
         this.events = events;
         this.chance = chance;

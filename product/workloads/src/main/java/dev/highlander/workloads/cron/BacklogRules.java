@@ -152,7 +152,8 @@ final class BacklogRules {
         return create.or(() -> state.runs().stream()
                 .filter(run -> run.isOfBacklog() && run.finished() && !run.deleting()
                         && run.scheduledTime().equals(Optional.of(time)))
-                .findFirst().map(run -> new CronAction.Delete(run.job(), "a new run for the same scheduled time needs its name")));
+                .findFirst()
+                .map(run -> new CronAction.Delete(run.job(), "a new run for the same scheduled time needs its name")));
     }
 
     /** A due time and a Job that waits go first, and backfills run one at a time. */

@@ -46,15 +46,18 @@ class MovedDigestTest {
     }
 
     private static CronJob cronJob(String digest) {
-        CronJob cron = new KubernetesSerialization().unmarshal("""
-                metadata: {name: backup, namespace: default, uid: cron, annotations: {%s: "false"}}
-                spec:
-                  schedule: 0 3 * * *
-                  concurrencyPolicy: Forbid
-                  jobTemplate:
-                    metadata: {}
-                    spec: {template: {metadata: {}, spec: {containers: [{name: main, image: "backup:1@sha256:%s", command: [run]}]}}}
-                """.formatted(Marks.SUSPENDED, digest), CronJob.class);
+        CronJob cron = new KubernetesSerialization().unmarshal(
+                """
+                        metadata: {name: backup, namespace: default, uid: cron, annotations: {%s: "false"}}
+                        spec:
+                          schedule: 0 3 * * *
+                          concurrencyPolicy: Forbid
+                          jobTemplate:
+                            metadata: {}
+                            spec: {template: {metadata: {}, spec: {containers: [{name: main, image: "backup:1@sha256:%s", command: [run]}]}}}
+                        """
+                        .formatted(Marks.SUSPENDED, digest),
+                CronJob.class);
         PodSpec pod = cron.getSpec().getJobTemplate().getSpec().getTemplate().getSpec();
         GuardedPod.applyTo(pod, pod.getContainers().getFirst(),
                 new GuardSettings("lease", Duration.ofSeconds(15), false, false, "", "agent", Optional.empty()),

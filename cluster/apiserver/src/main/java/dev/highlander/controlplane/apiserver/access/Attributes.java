@@ -44,7 +44,7 @@ public record Attributes(String verb, String group, String resource, String subr
         String fields = resource.query().get("fieldSelector");
         return resource.name().isEmpty() && List.of("list", "watch").contains(resource.verb())
                 && fields.startsWith(ONE) && fields.indexOf(',') < 0
-                ? fields.substring(ONE.length())
-                : resource.name();
+                        ? fields.substring(ONE.length())
+                        : resource.name();
     }
 }

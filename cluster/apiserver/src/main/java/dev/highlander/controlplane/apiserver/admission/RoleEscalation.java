@@ -40,7 +40,8 @@ public final class RoleEscalation implements AdmissionStep {
                     require(request, "escalate", request.kind().plural(), request.name(), object.path("rules"));
                 }
                 // An aggregation rule can select any role, also one that is created later.
-                if (object.has("aggregationRule") && !object.path("aggregationRule").equals(old.path("aggregationRule"))) {
+                if (object.has("aggregationRule")
+                        && !object.path("aggregationRule").equals(old.path("aggregationRule"))) {
                     require(request, "escalate", request.kind().plural(), request.name(), everything());
                 }
             }

@@ -22,7 +22,8 @@ final class FinalizeEndpoint {
         this.results = results;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         WriteRequest write = WriteRequests.read(request, registry, user, exchange, "UpdateOptions");
         ObjectNode wanted = WriteRequests.decode(write, exchange);

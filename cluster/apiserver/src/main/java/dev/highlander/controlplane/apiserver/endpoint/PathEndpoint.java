@@ -102,7 +102,8 @@ final class PathEndpoint {
         response.send(404, TEXT, "404 page not found\n".getBytes(StandardCharsets.US_ASCII));
     }
 
-    private void discover(RequestInfo.NonResource request, Registry.Snapshot registry, Exchange exchange, ResponseWriter response)
+    private void discover(RequestInfo.NonResource request, Registry.Snapshot registry, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         String path = request.path();
         boolean root = path.equals("/api") || path.equals("/apis") || path.equals("/api/") || path.equals("/apis/");
@@ -136,7 +137,8 @@ final class PathEndpoint {
                 known ? new byte[0] : ObjectPresenter.bytes(tree, representation));
     }
 
-    private void describe(RequestInfo.NonResource request, Registry.Snapshot registry, Exchange exchange, ResponseWriter response)
+    private void describe(RequestInfo.NonResource request, Registry.Snapshot registry, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         List<String> accept = exchange.headers("Accept");
         boolean isBinary = OpenApi.isBinary(request.path(), accept);

@@ -57,7 +57,8 @@ final class PodEndpoint {
         }
     }
 
-    private static Exchange.Stream logStream(boolean follow, Exchange exchange, ResponseWriter response) throws IOException {
+    private static Exchange.Stream logStream(boolean follow, Exchange exchange, ResponseWriter response)
+            throws IOException {
         if (exchange.wantsWebSocket()) {
             response.upgraded();
             return LogSocket.accept(exchange);
@@ -66,7 +67,8 @@ final class PodEndpoint {
     }
 
     /** Assigns a pod to a node, once. */
-    void bind(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
+    void bind(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         Kind bindings = kind(registry, "Binding");
         WriteRequest given = WriteRequests.read(request, registry, user, exchange, "CreateOptions");
@@ -82,7 +84,8 @@ final class PodEndpoint {
     }
 
     /** Deletes a pod unless a disruption budget forbids it. */
-    void evict(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
+    void evict(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         evictions.evict(request, registry, user, RequestBodies.raw(exchange));
         created(response);

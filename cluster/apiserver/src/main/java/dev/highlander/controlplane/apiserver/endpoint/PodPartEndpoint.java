@@ -27,7 +27,8 @@ final class PodPartEndpoint {
         this.results = results;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         Kind pods = request.kind();
         switch (request.verb()) {
@@ -56,7 +57,8 @@ final class PodPartEndpoint {
         }
     }
 
-    private void change(WriteRequest write, UnaryOperator<ObjectNode> update, Exchange exchange, ResponseWriter response)
+    private void change(WriteRequest write, UnaryOperator<ObjectNode> update, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         results.send(write, verbs.modify(write, old -> {
             ObjectNode wanted = update.apply(old.deepCopy());

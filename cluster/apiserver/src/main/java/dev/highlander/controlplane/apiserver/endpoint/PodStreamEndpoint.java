@@ -24,7 +24,8 @@ final class PodStreamEndpoint {
         this.ports = new PodPorts(nodes);
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         ObjectNode pod = ObjectCodec.decode(verbs.get(request.kind(), request.namespace(), request.name()),
                 request.kind());

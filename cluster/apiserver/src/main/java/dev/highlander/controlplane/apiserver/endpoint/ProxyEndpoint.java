@@ -36,7 +36,8 @@ final class ProxyEndpoint {
         this.random = random;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         ProxyName name = ProxyName.parse(request.name());
         ObjectNode object = ObjectCodec.decode(verbs.get(request.kind(), request.namespace(), name.name()),

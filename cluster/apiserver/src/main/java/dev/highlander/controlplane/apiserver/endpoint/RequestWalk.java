@@ -142,7 +142,8 @@ public final class RequestWalk implements Handler {
                 : request;
     }
 
-    private void answer(RequestInfo request, Registry.Snapshot snapshot, User user, Exchange exchange, ResponseWriter answer)
+    private void answer(RequestInfo request, Registry.Snapshot snapshot, User user, Exchange exchange,
+            ResponseWriter answer)
             throws IOException {
         if (request.isLongRunning()) {
             dispatch(request, snapshot, user, exchange, answer);
@@ -162,7 +163,8 @@ public final class RequestWalk implements Handler {
         }
     }
 
-    private void dispatch(RequestInfo request, Registry.Snapshot snapshot, User user, Exchange exchange, ResponseWriter answer)
+    private void dispatch(RequestInfo request, Registry.Snapshot snapshot, User user, Exchange exchange,
+            ResponseWriter answer)
             throws IOException {
         switch (request) {
             case RequestInfo.Resource resource -> resources.handle(resource, snapshot, user, exchange, answer);

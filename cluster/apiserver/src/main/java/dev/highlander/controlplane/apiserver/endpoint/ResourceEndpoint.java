@@ -46,7 +46,8 @@ final class ResourceEndpoint {
         this.results = results;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         Kind kind = request.kind();
         if (kind.strategy().deprecation() != null) {
@@ -83,7 +84,8 @@ final class ResourceEndpoint {
             case "patch" -> patch(request, registry, user, exchange, response);
             case "delete" -> {
                 WriteRequest write = WriteRequests.deletion(request, registry, user);
-                results.send(write, verbs.delete(write, WriteRequests.deleteOptions(request, exchange)), exchange, response);
+                results.send(write, verbs.delete(write, WriteRequests.deleteOptions(request, exchange)), exchange,
+                        response);
             }
             case "deletecollection" -> {
                 WriteRequest write = WriteRequests.deletion(request, registry, user);
@@ -123,7 +125,8 @@ final class ResourceEndpoint {
         }), exchange, response);
     }
 
-    private void sendList(RequestInfo.Resource request, Listing listing, Representation representation, ResponseWriter response)
+    private void sendList(RequestInfo.Resource request, Listing listing, Representation representation,
+            ResponseWriter response)
             throws IOException {
         IncludeObject include = IncludeObject.of(request.query().get("includeObject"));
         String mediaType = representation.encoding().mediaType();

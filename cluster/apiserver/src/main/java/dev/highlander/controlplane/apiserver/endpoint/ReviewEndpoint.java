@@ -53,7 +53,8 @@ final class ReviewEndpoint {
         return kind.group().equals("authorization.k8s.io") || kind.group().equals("authentication.k8s.io");
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         Kind kind = request.kind();
         // Reviews have no Table or PartialObjectMetadata representation.

@@ -35,7 +35,8 @@ final class ScaleEndpoint {
         this.verbs = verbs;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         Kind kind = request.kind();
         ScalePaths paths = kind.scale();

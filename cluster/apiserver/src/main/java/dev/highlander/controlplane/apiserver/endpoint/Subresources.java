@@ -40,7 +40,8 @@ final class Subresources {
         };
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         if (request.subresource().isEmpty()) {
             if (isBinding(request)) {

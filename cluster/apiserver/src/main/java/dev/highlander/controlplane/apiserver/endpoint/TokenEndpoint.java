@@ -45,7 +45,8 @@ final class TokenEndpoint {
         this.clock = clock;
     }
 
-    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange, ResponseWriter response)
+    void handle(RequestInfo.Resource request, Registry.Snapshot registry, User user, Exchange exchange,
+            ResponseWriter response)
             throws IOException {
         Kind accounts = request.kind();
         ObjectNode account = ObjectCodec.decode(verbs.get(accounts, request.namespace(), request.name()), accounts);

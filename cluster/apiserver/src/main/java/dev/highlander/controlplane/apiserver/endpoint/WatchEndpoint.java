@@ -63,7 +63,8 @@ final class WatchEndpoint {
     }
 
     /** Opens an HTTP stream or a WebSocket, as requested, and passes it to {@code writer}. */
-    private static void send(WatchFrames.Session session, Exchange exchange, ResponseWriter response, FrameWriter writer)
+    private static void send(WatchFrames.Session session, Exchange exchange, ResponseWriter response,
+            FrameWriter writer)
             throws IOException {
         if (exchange.wantsWebSocket()) {
             response.upgraded();

@@ -113,7 +113,8 @@ public final class ValidationRules {
         return !(schema.embeddedObject() && field.getKey().equals("metadata"));
     }
 
-    private static Node compile(Schema schema, FieldPath path, @Nullable FieldPath uncorrelatable, RuleCompiler compiler) {
+    private static Node compile(Schema schema, FieldPath path, @Nullable FieldPath uncorrelatable,
+            RuleCompiler compiler) {
         List<Rule> rules = compiler.compile(schema, path, uncorrelatable);
         Map<String, Node> fields = new LinkedHashMap<>();
         for (Map.Entry<String, Schema> field : schema.fields().entrySet()) {
@@ -124,7 +125,9 @@ public final class ValidationRules {
         }
         Schema values = schema.values();
         Schema items = schema.items();
-        FieldPath looseItems = uncorrelatable == null && schema.listType() != Schema.ListType.MAP ? path : uncorrelatable;
+        FieldPath looseItems = uncorrelatable == null && schema.listType() != Schema.ListType.MAP
+                ? path
+                : uncorrelatable;
         return new Node(schema, rules, fields,
                 items != null && has(items) ? compile(items, path.field("items"), looseItems, compiler) : null,
                 values != null && has(values)

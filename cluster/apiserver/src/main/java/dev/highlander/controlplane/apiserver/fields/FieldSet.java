@@ -121,7 +121,6 @@ public final class FieldSet {
         }
     }
 
-
     /** Whether the path that led here is in the set. */
     boolean isMember() {
         return member;
@@ -168,7 +167,6 @@ public final class FieldSet {
         }
         return at.member;
     }
-
 
     /** The paths that are in this set or the other. */
     public FieldSet union(FieldSet other) {

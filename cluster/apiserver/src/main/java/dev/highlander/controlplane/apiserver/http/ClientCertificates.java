@@ -65,7 +65,8 @@ final class ClientCertificates {
             trustManager.checkClientTrusted(chain, "UNKNOWN");
             return new Verification(chain[0], null);
         } catch (CertificateException e) {
-            return new Verification(null, "certificate of " + chain[0].getSubjectX500Principal() + ": " + e.getMessage());
+            return new Verification(null,
+                    "certificate of " + chain[0].getSubjectX500Principal() + ": " + e.getMessage());
         }
     }
 

@@ -125,7 +125,8 @@ public record SplitObject(byte[] head, byte[] tail) {
                 return i;
             }
         }
-        throw new IllegalArgumentException("malformed stored object: it does not begin with kind, apiVersion and metadata");
+        throw new IllegalArgumentException(
+                "malformed stored object: it does not begin with kind, apiVersion and metadata");
     }
 
     /** Returns the offset after metadata's closing brace. The tail starts inside the resourceVersion string. */

@@ -128,7 +128,8 @@ final class QuotaEvaluator {
             page = book.of(namespace).stream().filter(one -> name(one).equals(name)).findFirst().orElse(null);
         }
         if (page != null) {
-            throw ApiStatus.conflict("", "resourcequotas", name, "its usage could not be updated because of repeated conflicts; try again");
+            throw ApiStatus.conflict("", "resourcequotas", name,
+                    "its usage could not be updated because of repeated conflicts; try again");
         }
     }
 

@@ -37,8 +37,9 @@ class FoundFaultsTest {
     }
 
     private static ObjectNode patch(String path, String body, int expected) throws IOException {
-        WireResponse answer = client.ask(WireRequest.of("PATCH", path).with("Content-Type: application/merge-patch+json")
-                .with(body.getBytes(StandardCharsets.UTF_8)));
+        WireResponse answer = client
+                .ask(WireRequest.of("PATCH", path).with("Content-Type: application/merge-patch+json")
+                        .with(body.getBytes(StandardCharsets.UTF_8)));
         assertThat(answer.status()).as("%s", answer).isEqualTo(expected);
         return (ObjectNode) answer.json();
     }

@@ -166,7 +166,8 @@ class HostileClientsTest {
     @Test
     void whoNeverReadsItsWatchIsCutOffAndHoldsUpNobody() throws Exception {
         String big = "{\"metadata\":{\"name\":\"big\"},\"data\":{\"a\":\"" + "x".repeat(900_000) + "\"}}";
-        try (WireClient deaf = server.client(); WatchedCollection other = new WatchedCollection(server.client(), MAPS)) {
+        try (WireClient deaf = server.client();
+                WatchedCollection other = new WatchedCollection(server.client(), MAPS)) {
             deaf.connect();
             deaf.open().setReceiveBufferSize(4_096);
             deaf.send("GET " + MAPS + "?watch=true HTTP/1.1\r\nHost: fuzz\r\n\r\n");

@@ -60,7 +60,8 @@ class HttpFuzzTest {
             try (Http2Client second = server.secondClient();
                     WatchedCollection maps = new WatchedCollection(server.client(), "/api/v1/configmaps");
                     WatchedCollection pods = new WatchedCollection(server.client(), "/api/v1/pods");
-                    WatchedCollection toys = new WatchedCollection(server.client(), Subject.CUSTOM.replace("/namespaces/fuzz", ""))) {
+                    WatchedCollection toys = new WatchedCollection(server.client(),
+                            Subject.CUSTOM.replace("/namespaces/fuzz", ""))) {
                 List<WatchedCollection> views = List.of(maps, pods, toys);
                 Integer only = Integer.getInteger("fuzz.seed");
                 int first = only == null ? Integer.getInteger("fuzz.from", 1) : only;
@@ -116,11 +117,13 @@ class HttpFuzzTest {
     }
 
     /** Asserts that the store, a list and a client that has watched from the start all agree. */
-    private static void audit(FuzzedServer server, WireClient client, List<WatchedCollection> views) throws IOException {
+    private static void audit(FuzzedServer server, WireClient client, List<WatchedCollection> views)
+            throws IOException {
         assertThat(client.ask(WireRequest.of("GET", "/readyz")).status()).isEqualTo(200);
         server.checkStore();
         for (WatchedCollection view : views) {
-            Map<String, String> listed = WatchedCollection.versions(client.ask(WireRequest.of("GET", view.path())).json());
+            Map<String, String> listed = WatchedCollection
+                    .versions(client.ask(WireRequest.of("GET", view.path())).json());
             await().atMost(Duration.ofSeconds(20)).untilAsserted(
                     () -> assertThat(new TreeMap<>(view.view())).as(view.path()).isEqualTo(listed));
         }

@@ -189,7 +189,8 @@ class AccessTest {
     @Test
     void neitherAFieldSelectorNorAnAggregationRuleWidensARole() throws Exception {
         admin("POST", RBAC + "clusterroles", "{'metadata':{'name':'own'},'rules':[{'apiGroups':['*'],"
-                + "'resources':['configmaps','clusterroles'],'resourceNames':['own'],'verbs':['create','patch']}]}", 201);
+                + "'resources':['configmaps','clusterroles'],'resourceNames':['own'],'verbs':['create','patch']}]}",
+                201);
         admin("POST", RBAC + "clusterrolebindings", "{'metadata':{'name':'own'},'roleRef':{'kind':'ClusterRole',"
                 + "'name':'own'},'subjects':[{'kind':'User','name':'jane'}]}", 201);
 

@@ -40,7 +40,8 @@ final class ScalingHistory {
     /** A condition's reason and message. */
     record ConditionText(String reason, String message) {}
 
-    private static final ConditionText READY = new ConditionText("ReadyForNewScale", "recommended size matches current size");
+    private static final ConditionText READY = new ConditionText("ReadyForNewScale",
+            "recommended size matches current size");
     private static final ConditionText WITHIN = new ConditionText("DesiredWithinRange",
             "the desired count is within the acceptable range");
 
@@ -102,7 +103,8 @@ final class ScalingHistory {
             return new Allowed(bound, able, true, least < slowest
                     ? new ConditionText("ScaleDownLimit",
                             "the desired replica count is decreasing faster than the maximum scale rate")
-                    : new ConditionText("TooFewReplicas", "the desired replica count is less than the minimum replica count"));
+                    : new ConditionText("TooFewReplicas",
+                            "the desired replica count is less than the minimum replica count"));
         }
         return new Allowed(wanted, able, false, WITHIN);
     }

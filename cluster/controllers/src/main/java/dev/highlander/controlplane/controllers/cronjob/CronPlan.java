@@ -91,7 +91,8 @@ record CronPlan(List<Job> deleted, @Nullable Instant due, CronJobStatus status, 
      * Computes the active Jobs and the last schedule and success times. A Job whose status write was lost is recognised
      * by its scheduled time. Otherwise it would escape the concurrency policy and be created again.
      */
-    private static CronJobStatus status(CronJob cronJob, Collection<Job> jobs, List<Job> deleted, List<CronEvent> news) {
+    private static CronJobStatus status(CronJob cronJob, Collection<Job> jobs, List<Job> deleted,
+            List<CronEvent> news) {
         CronJobStatus before = requireNonNullElse(cronJob.getStatus(), new CronJobStatus());
         List<ObjectReference> active = new ArrayList<>();
         for (ObjectReference reference : requireNonNullElse(before.getActive(), List.<ObjectReference>of())) {

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param pods the pods by target node, oldest first; terminated pods that are being deleted are omitted
  * @param now the wall clock time
  */
-record DaemonView(DaemonSet set, String hash, SortedMap<String, NodeEligibility.Verdict> verdicts, Map<String, List<Pod>> pods,
+record DaemonView(DaemonSet set, String hash, SortedMap<String, NodeEligibility.Verdict> verdicts,
+        Map<String, List<Pod>> pods,
         Instant now) {
     /** Bound pods sort first, so that an unscheduled duplicate is the one deleted. */
     private static final Comparator<Pod> OLDEST = Comparator

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param terms the required node affinity, or null
  * @param tolerations the pods' tolerations
  */
-record NodeEligibility(String name, Map<String, String> labels, @Nullable NodeTerms terms, List<Toleration> tolerations) {
+record NodeEligibility(String name, Map<String, String> labels, @Nullable NodeTerms terms,
+        List<Toleration> tolerations) {
     /** A node's eligibility. */
     enum Verdict {
         /** The node should run a pod. */
@@ -55,6 +56,8 @@ record NodeEligibility(String name, Map<String, String> labels, @Nullable NodeTe
         if (untolerated.stream().anyMatch(taint -> "NoExecute".equals(taint.getEffect()))) {
             return Verdict.NONE;
         }
-        return untolerated.stream().anyMatch(taint -> "NoSchedule".equals(taint.getEffect())) ? Verdict.STAY : Verdict.RUN;
+        return untolerated.stream().anyMatch(taint -> "NoSchedule".equals(taint.getEffect()))
+                ? Verdict.STAY
+                : Verdict.RUN;
     }
 }

@@ -169,7 +169,8 @@ record Rollout(Deployment deployment, Collection<ReplicaSet> sets, Predicate<Rep
                         .build();
     }
 
-    private RolloutStatus report(Limits limits, DeploymentReplicaSets after, boolean created, boolean paused, boolean scales) {
+    private RolloutStatus report(Limits limits, DeploymentReplicaSets after, boolean created, boolean paused,
+            boolean scales) {
         RolloutStatus report = new RolloutStatus(deployment, limits, after, now);
         report.paused(paused);
         if (after.current() != null) {

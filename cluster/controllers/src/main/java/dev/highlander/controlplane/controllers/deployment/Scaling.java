@@ -30,7 +30,8 @@ final class Scaling {
      * @param reported the Deployment's {@code status.replicas}
      * @param occupied whether a ReplicaSet has pods that have not terminated
      */
-    static Map<String, Integer> sizes(Limits limits, DeploymentReplicaSets lineage, int reported, Predicate<ReplicaSet> occupied) {
+    static Map<String, Integer> sizes(Limits limits, DeploymentReplicaSets lineage, int reported,
+            Predicate<ReplicaSet> occupied) {
         List<ReplicaSet> active = lineage.active();
         if (active.size() < 2) {
             ReplicaSet only = active.isEmpty() ? lineage.newest() : active.getFirst();

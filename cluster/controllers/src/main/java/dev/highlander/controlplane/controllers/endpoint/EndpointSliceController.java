@@ -79,7 +79,8 @@ public final class EndpointSliceController implements ControlLoop {
         }
         List<Pod> pods = ServicePods.of(service, view);
         SliceEndpoints wanted = SliceEndpoints.of(service, pods, view);
-        SlicePlan plan = SlicePlan.of(wanted.byShape(), slices.of(name), template(service), changes.ofNext(service, pods),
+        SlicePlan plan = SlicePlan.of(wanted.byShape(), slices.of(name), template(service),
+                changes.ofNext(service, pods),
                 true);
         slices.apply(name, service, plan);
         changes.settled(name, pods);

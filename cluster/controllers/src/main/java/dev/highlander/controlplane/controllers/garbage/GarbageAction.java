@@ -59,7 +59,8 @@ sealed interface GarbageAction {
             return new OrphanDependents(item, dependents);
         }
         if (item.waitsForDependents()) {
-            List<GraphNode> blocking = dependents.stream().filter(one -> one.blocks(item.uid())).filter(inCycle.negate())
+            List<GraphNode> blocking = dependents.stream().filter(one -> one.blocks(item.uid()))
+                    .filter(inCycle.negate())
                     .toList();
             return blocking.isEmpty() ? new Release(item) : new Await(item, blocking);
         }

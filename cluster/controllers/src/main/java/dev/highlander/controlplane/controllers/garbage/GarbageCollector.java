@@ -69,7 +69,8 @@ public final class GarbageCollector implements ControlLoop {
         this.client = client;
         this.discovery = new Discovery(client);
         this.collector = new GarbageClient(metadata);
-        this.controller = Controller.named("garbage-collector").reconciler(this::reconcile).workers(workers).backoff(BACKOFF)
+        this.controller = Controller.named("garbage-collector").reconciler(this::reconcile).workers(workers)
+                .backoff(BACKOFF)
                 .time(time)
                 .build();
         this.resources = Controller.named("garbage-collector-resources").reconciler(this::discover).backoff(BACKOFF)
@@ -190,7 +191,8 @@ public final class GarbageCollector implements ControlLoop {
         switch (action) {
             case GarbageAction.Keep _ -> {
             }
-            case GarbageAction.SetOwners(GraphNode item, List<GraphNode.Owner> owners) -> collector.setOwners(item, owners);
+            case GarbageAction.SetOwners(GraphNode item, List<GraphNode.Owner> owners) ->
+                collector.setOwners(item, owners);
             case GarbageAction.Delete(GraphNode item, String policy, List<GraphNode> unblock) -> {
                 unblock.forEach(dependent -> unblock(dependent, item.uid()));
                 collector.delete(item, policy);

@@ -43,7 +43,8 @@ record FailurePolicyMatch(Action action, String why) {
             String found = found(rules.get(i), pod);
             Action action = found == null ? null : action(rules.get(i).getAction());
             if (action != null) {
-                return new FailurePolicyMatch(action, found + " matching " + rules.get(i).getAction() + " rule at index " + i);
+                return new FailurePolicyMatch(action,
+                        found + " matching " + rules.get(i).getAction() + " rule at index " + i);
             }
         }
         return COUNTS;

@@ -49,7 +49,9 @@ record JobPlan(PodChanges podChanges, List<JobPod> released, JobStatus status, @
 
     private static JobPlan of(JobSnapshot snapshot, @Nullable JobOutcome decided, PodChanges podChanges) {
         PodChanges.PodCounts after = podChanges.after(snapshot);
-        JobOutcome ending = decided == null && enough(snapshot, after.active()) ? JobOutcome.COMPLETIONS_REACHED : decided;
+        JobOutcome ending = decided == null && enough(snapshot, after.active())
+                ? JobOutcome.COMPLETIONS_REACHED
+                : decided;
         // Compare by UID: deep equality of pods would dominate the cost.
         Set<String> gone = uids(podChanges.surplus());
         Set<String> dismissed = uids(podChanges.dismissed());
@@ -148,7 +150,8 @@ record JobPlan(PodChanges podChanges, List<JobPod> released, JobStatus status, @
             status.withStartTime(now);
         }
         if (ending != null) {
-            conditions = JobConditions.with(conditions, ending.interimCondition(), true, ending.reason(), ending.message(),
+            conditions = JobConditions.with(conditions, ending.interimCondition(), true, ending.reason(),
+                    ending.message(),
                     snapshot.now());
             if (over) {
                 conditions = JobConditions.with(conditions, ending.conclusion(), true, ending.reason(),

@@ -33,7 +33,8 @@ record JobPod(Pod pod, int index, boolean counts, boolean tracked, Stage stage, 
      * @param recorded the UIDs that are recorded as failed
      * @param released the UIDs whose finalizer was removed, even if the cache still shows it
      */
-    static JobPod of(Pod pod, JobSettings settings, FailurePolicyMatch policyMatch, Set<String> recorded, Set<String> released) {
+    static JobPod of(Pod pod, JobSettings settings, FailurePolicyMatch policyMatch, Set<String> recorded,
+            Set<String> released) {
         int index = settings.indexed() ? JobPodMetadata.number(pod, JobPodMetadata.INDEX) : JobPodMetadata.NONE;
         Stage stage = PodStates.ended(pod) ? Stage.ENDED : PodStates.active(pod) ? Stage.ACTIVE : Stage.TERMINATING;
         boolean failed = recorded.contains(pod.getMetadata().getUid()) || PodStates.isIn(pod, "Failed")

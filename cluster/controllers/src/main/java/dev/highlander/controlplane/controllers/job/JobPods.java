@@ -89,7 +89,8 @@ final class JobPods {
         return told
                 ? container
                 : new ContainerBuilder(container).addToEnv(new EnvVarBuilder().withName(VARIABLE).withNewValueFrom()
-                        .withNewFieldRef().withFieldPath("metadata.labels['" + JobPodMetadata.INDEX + "']").endFieldRef()
+                        .withNewFieldRef().withFieldPath("metadata.labels['" + JobPodMetadata.INDEX + "']")
+                        .endFieldRef()
                         .endValueFrom().build()).build();
     }
 }

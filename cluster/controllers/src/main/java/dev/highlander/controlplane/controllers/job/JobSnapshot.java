@@ -56,7 +56,8 @@ final class JobSnapshot {
         this.recordedFailures = Set.copyOf(requireNonNullElse(recorded.getFailed(), List.of()));
         var policy = job.getSpec().getPodFailurePolicy();
         this.pods = pods.stream()
-                .map(pod -> JobPod.of(pod, settings, FailurePolicyMatch.of(policy, pod), recordedFailures, memory.released()))
+                .map(pod -> JobPod.of(pod, settings, FailurePolicyMatch.of(policy, pod), recordedFailures,
+                        memory.released()))
                 .sorted(Comparator.comparingInt(JobPod::index).thenComparing(pod -> pod.pod().getMetadata().getName()))
                 .toList();
         this.recordedIndexes = IndexSet.parse(status.getCompletedIndexes(), settings.indexes());

@@ -54,7 +54,8 @@ public final class LeftPods implements ControlLoop {
     private List<NamespacedName> podsOf(Job job) {
         return settles(jobs.get(NamespacedName.of(job).toString()), job.getMetadata().getUid())
                 ? List.of()
-                : view.controlledBy(Pod.class, job).stream().filter(JobPodMetadata::tracked).map(NamespacedName::of).toList();
+                : view.controlledBy(Pod.class, job).stream().filter(JobPodMetadata::tracked).map(NamespacedName::of)
+                        .toList();
     }
 
     private Outcome reconcile(NamespacedName name) {

@@ -172,7 +172,9 @@ public final class NodeController implements ControlLoop {
             return rateLimiter.ask(zone(node), zones, now);
         }
         // A node that is already tainted does not count against the rate limit again.
-        return zones.values().stream().allMatch(EvictionRateLimiter.Zone::fullyDisrupted) ? EvictionDecision.STOP : EvictionDecision.HOLD;
+        return zones.values().stream().allMatch(EvictionRateLimiter.Zone::fullyDisrupted)
+                ? EvictionDecision.STOP
+                : EvictionDecision.HOLD;
     }
 
     private void writeTaints(Node node, List<Taint> taints) {
@@ -204,7 +206,8 @@ public final class NodeController implements ControlLoop {
         for (Node one : nodes.list()) {
             boolean same = one.getMetadata().getName().equals(node.getMetadata().getName());
             boolean oneReady = same ? ready : NodeHeartbeat.isReady(one);
-            zones.merge(zone(one), new EvictionRateLimiter.Zone(0, 0).plus(oneReady), (known, _) -> known.plus(oneReady));
+            zones.merge(zone(one), new EvictionRateLimiter.Zone(0, 0).plus(oneReady),
+                    (known, _) -> known.plus(oneReady));
         }
         return zones;
     }

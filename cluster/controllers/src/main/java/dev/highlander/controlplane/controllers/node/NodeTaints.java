@@ -47,7 +47,8 @@ final class NodeTaints {
      * @param current the current taints; those that this controller does not manage are kept
      * @param now the timeAdded of new taints
      */
-    static List<Taint> of(List<NodeCondition> conditions, boolean cordoned, List<Taint> current, EvictionDecision clearing,
+    static List<Taint> of(List<NodeCondition> conditions, boolean cordoned, List<Taint> current,
+            EvictionDecision clearing,
             String now) {
         Set<Mark> wanted = new LinkedHashSet<>();
         for (NodeCondition condition : conditions) {

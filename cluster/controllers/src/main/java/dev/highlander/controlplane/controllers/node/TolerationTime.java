@@ -27,7 +27,8 @@ final class TolerationTime {
             if (!"NoExecute".equals(taint.getEffect())) {
                 continue;
             }
-            List<Toleration> tolerating = tolerations.stream().filter(toleration -> Tolerations.covers(toleration, taint))
+            List<Toleration> tolerating = tolerations.stream()
+                    .filter(toleration -> Tolerations.covers(toleration, taint))
                     .toList();
             if (tolerating.isEmpty()) {
                 return Optional.of(Duration.ZERO);

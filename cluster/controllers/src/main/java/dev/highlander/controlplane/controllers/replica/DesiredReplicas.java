@@ -11,7 +11,8 @@ import java.time.Duration;
  * @param owner the object itself
  * @param minReady how long a pod must be ready to count as available
  */
-record DesiredReplicas(HasMetadata owner, int replicas, Duration minReady, LabelQuery selector, PodTemplateSpec template,
+record DesiredReplicas(HasMetadata owner, int replicas, Duration minReady, LabelQuery selector,
+        PodTemplateSpec template,
         ReplicaStatus status) {
     long generation() {
         Long generation = owner.getMetadata().getGeneration();

@@ -99,7 +99,8 @@ final class ClaimPlan {
         String name = VolumeAnnotations.className(view.claim());
         if (name == null) {
             Optional<StorageClass> usual = view.classes().stream()
-                    .filter(one -> "true".equals(VolumeAnnotations.of(one, VolumeAnnotations.DEFAULT_CLASS))).findFirst();
+                    .filter(one -> "true".equals(VolumeAnnotations.of(one, VolumeAnnotations.DEFAULT_CLASS)))
+                    .findFirst();
             if (usual.isPresent()) {
                 return new Step.Classify(usual.get().getMetadata().getName());
             }

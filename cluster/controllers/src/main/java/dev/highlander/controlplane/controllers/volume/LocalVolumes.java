@@ -138,8 +138,10 @@ public final class LocalVolumes implements AutoCloseable {
     }
 
     private boolean isAsked(PersistentVolumeClaim claim) {
-        return PROVISIONER.equals(VolumeAnnotations.of(claim, VolumeAnnotations.STORAGE_PROVISIONER)) && nodes.test(node(claim))
-                && VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null && claim.getMetadata().getDeletionTimestamp() == null
+        return PROVISIONER.equals(VolumeAnnotations.of(claim, VolumeAnnotations.STORAGE_PROVISIONER))
+                && nodes.test(node(claim))
+                && VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null
+                && claim.getMetadata().getDeletionTimestamp() == null
                 && requireNonNullElse(claim.getSpec().getVolumeName(), "").isEmpty();
     }
 
@@ -171,7 +173,8 @@ public final class LocalVolumes implements AutoCloseable {
     }
 
     private static boolean isOver(PersistentVolume volume) {
-        return PROVISIONER.equals(VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY)) && Binding.phase(volume).equals("Released")
+        return PROVISIONER.equals(VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY))
+                && Binding.phase(volume).equals("Released")
                 && "Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy());
     }
 

@@ -142,7 +142,8 @@ public final class VolumeController implements ControlLoop {
 
     private void claim(Key key, PersistentVolumeClaim claim) {
         Node place = place(claim);
-        if (place == null && VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null && isGone(VolumeAnnotations.of(claim, VolumeAnnotations.NODE))) {
+        if (place == null && VolumeAnnotations.of(claim, VolumeAnnotations.BOUND) == null
+                && isGone(VolumeAnnotations.of(claim, VolumeAnnotations.NODE))) {
             // The scheduler need not wait for a volume on a node that is gone.
             claimsSeen.written(key, writes.clearSelectedNode(claim));
             return;
@@ -265,7 +266,8 @@ public final class VolumeController implements ControlLoop {
      * Provisioners delete their own volumes. A statically provisioned volume cannot be deleted, so it becomes Failed.
      */
     private void delete(Key key, PersistentVolume volume) {
-        if (VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY) == null && !Binding.phase(volume).equals("Failed")) {
+        if (VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY) == null
+                && !Binding.phase(volume).equals("Failed")) {
             String message = "no deletable volume plugin matched";
             events.warning(volume, "VolumeFailedDelete", message);
             volumesSeen.written(key, writes.phase(volume, "Failed", message));

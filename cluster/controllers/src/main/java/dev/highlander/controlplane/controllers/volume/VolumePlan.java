@@ -44,7 +44,9 @@ enum VolumePlan {
         if (taken.equals(volume.getMetadata().getName())) {
             return phase.equals("Bound") ? KEEP : BOUND;
         }
-        return VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY) != null && deletes(volume) ? released(volume, phase) : UNBIND;
+        return VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY) != null && deletes(volume)
+                ? released(volume, phase)
+                : UNBIND;
     }
 
     private static VolumePlan released(PersistentVolume volume, String phase) {

@@ -70,7 +70,8 @@ final class VolumeWrites {
     /** Annotates a claim with its provisioner and, if given, its node. */
     PersistentVolumeClaim ask(PersistentVolumeClaim claim, String provisioner, @Nullable String node) {
         Map<String, String> annotations = new HashMap<>(
-                Map.of(VolumeAnnotations.STORAGE_PROVISIONER, provisioner, VolumeAnnotations.BETA_STORAGE_PROVISIONER, provisioner));
+                Map.of(VolumeAnnotations.STORAGE_PROVISIONER, provisioner, VolumeAnnotations.BETA_STORAGE_PROVISIONER,
+                        provisioner));
         if (node != null) {
             annotations.put(VolumeAnnotations.NODE, node);
         }

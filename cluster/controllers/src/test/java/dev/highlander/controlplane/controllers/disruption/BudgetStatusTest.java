@@ -21,14 +21,18 @@ class BudgetStatusTest {
 
     @Test
     void partsAreRoundedInFavourOfTheApplicationOrOfTheBudgetAsKubernetesDoes() {
-        assertThat(RequiredPods.of(new PodDisruptionBudgetSpecBuilder().withMinAvailable(new IntOrString("50%")).build(), 0, 7))
+        assertThat(RequiredPods
+                .of(new PodDisruptionBudgetSpecBuilder().withMinAvailable(new IntOrString("50%")).build(), 0, 7))
                 .isEqualTo(new RequiredPods(7, 4));
         assertThat(
-                RequiredPods.of(new PodDisruptionBudgetSpecBuilder().withMaxUnavailable(new IntOrString("50%")).build(), 0, 7))
+                RequiredPods.of(new PodDisruptionBudgetSpecBuilder().withMaxUnavailable(new IntOrString("50%")).build(),
+                        0, 7))
                 .isEqualTo(new RequiredPods(7, 3));
-        assertThat(RequiredPods.of(new PodDisruptionBudgetSpecBuilder().withMaxUnavailable(new IntOrString(9)).build(), 0, 7))
+        assertThat(RequiredPods.of(new PodDisruptionBudgetSpecBuilder().withMaxUnavailable(new IntOrString(9)).build(),
+                0, 7))
                 .isEqualTo(new RequiredPods(7, 0));
-        assertThat(RequiredPods.of(new PodDisruptionBudgetSpecBuilder().withMinAvailable(new IntOrString(2)).build(), 3, 0))
+        assertThat(RequiredPods.of(new PodDisruptionBudgetSpecBuilder().withMinAvailable(new IntOrString(2)).build(), 3,
+                0))
                 .isEqualTo(new RequiredPods(3, 2));
     }
 
@@ -53,7 +57,8 @@ class BudgetStatusTest {
     void theConditionKeepsItsTimeAsLongAsItsAnswer() {
         PodDisruptionBudget budget = budget(Map.of());
         budget.setStatus(BudgetStatus.of(budget, List.of(pod("a"), pod("b")), new RequiredPods(2, 1), NOW).status());
-        BudgetStatus same = BudgetStatus.of(budget, List.of(pod("a"), pod("b")), new RequiredPods(2, 1), NOW.plusSeconds(9));
+        BudgetStatus same = BudgetStatus.of(budget, List.of(pod("a"), pod("b")), new RequiredPods(2, 1),
+                NOW.plusSeconds(9));
         assertThat(same.status()).isEqualTo(budget.getStatus());
         BudgetStatus other = BudgetStatus.of(budget, List.of(pod("a")), new RequiredPods(2, 1), NOW.plusSeconds(9));
         assertThat(other.status().getConditions()).extracting(Condition::getReason, Condition::getLastTransitionTime)

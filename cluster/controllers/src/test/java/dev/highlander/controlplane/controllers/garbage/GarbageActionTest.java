@@ -24,7 +24,8 @@ class GarbageActionTest {
 
         assertThat(decide(item, Map.of("o1", OwnerState.ABSENT, "o2", OwnerState.ABSENT)))
                 .isEqualTo(new GarbageAction.Delete(item, "Background", List.of()));
-        assertThat(decide(item, Map.of("o1", OwnerState.EXISTS, "o2", OwnerState.EXISTS))).isInstanceOf(GarbageAction.Keep.class);
+        assertThat(decide(item, Map.of("o1", OwnerState.EXISTS, "o2", OwnerState.EXISTS)))
+                .isInstanceOf(GarbageAction.Keep.class);
         assertThat(decide(item, Map.of("o1", OwnerState.ABSENT, "o2", OwnerState.EXISTS)))
                 .isEqualTo(new GarbageAction.SetOwners(item, List.of(owner("o2"))));
         assertThat(decide(item, Map.of("o1", OwnerState.WAITING, "o2", OwnerState.EXISTS)))
@@ -88,7 +89,8 @@ class GarbageActionTest {
 
     @Test
     void finalizersSetBeforehandDecideThePolicy() {
-        GraphNode orphan = new GraphNode("a", MAPS, NamespacedName.of("ns", "a"), "1", List.of(owner("o")), List.of(GraphNode.ORPHAN),
+        GraphNode orphan = new GraphNode("a", MAPS, NamespacedName.of("ns", "a"), "1", List.of(owner("o")),
+                List.of(GraphNode.ORPHAN),
                 false);
 
         assertThat(decide(orphan, Map.of("o", OwnerState.ABSENT)))
@@ -96,7 +98,8 @@ class GarbageActionTest {
     }
 
     private static GarbageAction decide(GraphNode item, Map<String, OwnerState> standings) {
-        return GarbageAction.decide(item, List.of(), _ -> false, owner -> standings.getOrDefault(owner.uid(), OwnerState.EXISTS));
+        return GarbageAction.decide(item, List.of(), _ -> false,
+                owner -> standings.getOrDefault(owner.uid(), OwnerState.EXISTS));
     }
 
     static GraphNode item(String uid, String... owners) {
@@ -106,7 +109,8 @@ class GarbageActionTest {
     }
 
     static GraphNode deleting(GraphNode item, String finalizer) {
-        return new GraphNode(item.uid(), item.resource(), item.name(), item.version(), item.owners(), List.of(finalizer),
+        return new GraphNode(item.uid(), item.resource(), item.name(), item.version(), item.owners(),
+                List.of(finalizer),
                 true);
     }
 

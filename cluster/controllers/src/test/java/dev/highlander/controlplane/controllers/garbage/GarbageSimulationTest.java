@@ -205,7 +205,9 @@ class GarbageSimulationTest {
             }
             GraphNode owner = graph.find(reference.uid());
             owner = owner == null ? store.get(reference.uid()) : owner;
-            return owner == null ? OwnerState.ABSENT : owner.waitsForDependents() ? OwnerState.WAITING : OwnerState.EXISTS;
+            return owner == null
+                    ? OwnerState.ABSENT
+                    : owner.waitsForDependents() ? OwnerState.WAITING : OwnerState.EXISTS;
         }
 
         private void apply(GarbageAction action) {
@@ -239,13 +241,15 @@ class GarbageSimulationTest {
                                 stored.deleting())));
                     }
                     if (all) {
-                        write(item, stored -> put(with(stored, stored.owners(), without(stored, GraphNode.ORPHAN), true)));
+                        write(item,
+                                stored -> put(with(stored, stored.owners(), without(stored, GraphNode.ORPHAN), true)));
                     }
                 }
                 case GarbageAction.Release(GraphNode item) -> write(item,
                         stored -> put(with(stored, stored.owners(), without(stored, GraphNode.FOREGROUND), true)));
-                case GarbageAction.Await(_, List<GraphNode> blocking) -> blocking.stream().filter(one -> !one.deleting())
-                        .forEach(one -> queue.add(one.uid()));
+                case GarbageAction.Await(_, List<GraphNode> blocking) ->
+                    blocking.stream().filter(one -> !one.deleting())
+                            .forEach(one -> queue.add(one.uid()));
             }
         }
 
@@ -270,8 +274,10 @@ class GarbageSimulationTest {
             return item.finalizers().stream().filter(one -> !one.equals(finalizer)).toList();
         }
 
-        private static GraphNode with(GraphNode item, List<GraphNode.Owner> owners, List<String> finalizers, boolean deleting) {
-            return new GraphNode(item.uid(), item.resource(), item.name(), item.version(), owners, finalizers, deleting);
+        private static GraphNode with(GraphNode item, List<GraphNode.Owner> owners, List<String> finalizers,
+                boolean deleting) {
+            return new GraphNode(item.uid(), item.resource(), item.name(), item.version(), owners, finalizers,
+                    deleting);
         }
 
         private static GraphNode.Owner owner(String uid, boolean blocks) {

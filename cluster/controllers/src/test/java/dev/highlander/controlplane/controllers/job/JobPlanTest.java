@@ -156,7 +156,8 @@ class JobPlanTest {
         assertThat(resumed.status().getConditions()).extracting(JobCondition::getStatus, JobCondition::getReason)
                 .containsExactly(tuple("False", "JobResumed"));
         assertThat(resumed.again()).isEqualTo(Duration.ofSeconds(60));
-        assertThat(JobEvent.between(suspended.status(), resumed.status(), JobSettings.of(job))).extracting(JobEvent::reason)
+        assertThat(JobEvent.between(suspended.status(), resumed.status(), JobSettings.of(job)))
+                .extracting(JobEvent::reason)
                 .containsExactly("Resumed");
     }
 
@@ -203,7 +204,8 @@ class JobPlanTest {
 
         Pod disrupted = new PodBuilder(exited("a", 1, 1)).editStatus().addNewCondition().withType("DisruptionTarget")
                 .withStatus("True").endCondition().endStatus().build();
-        Pod successor = pod("b", "Running").editMetadata().addToAnnotations(JobPodMetadata.INDEX, "1").endMetadata().build();
+        Pod successor = pod("b", "Running").editMetadata().addToAnnotations(JobPodMetadata.INDEX, "1").endMetadata()
+                .build();
         JobPlan plan = plan(job, disrupted, successor);
         assertThat(plan.released()).extracting(JobPod::uid).containsExactly("a");
         assertThat(plan.status().getUncountedTerminatedPods().getFailed()).isEmpty();

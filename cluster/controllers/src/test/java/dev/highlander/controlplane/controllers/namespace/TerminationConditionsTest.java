@@ -54,7 +54,8 @@ class TerminationConditionsTest {
 
     @Test
     void failuresAreNamed() {
-        RemainingContent remains = new RemainingContent(Map.of("metrics.k8s.io/v1beta1", "503"), Map.of("secrets.", "forbidden"),
+        RemainingContent remains = new RemainingContent(Map.of("metrics.k8s.io/v1beta1", "503"),
+                Map.of("secrets.", "forbidden"),
                 Map.of(), Map.of());
         List<NamespaceCondition> conditions = TerminationConditions.of(remains, null, NOW);
 

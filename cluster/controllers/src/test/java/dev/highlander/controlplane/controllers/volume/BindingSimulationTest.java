@@ -98,7 +98,8 @@ class BindingSimulationTest {
             boolean written = switch (Binding.next(volume, claim)) {
                 case RESERVE -> {
                     PersistentVolume next = new PersistentVolumeBuilder(volume).editMetadata()
-                            .addToAnnotations(VolumeAnnotations.BOUND_BY_CONTROLLER, "yes").endMetadata().editSpec().withNewClaimRef()
+                            .addToAnnotations(VolumeAnnotations.BOUND_BY_CONTROLLER, "yes").endMetadata().editSpec()
+                            .withNewClaimRef()
                             .withNamespace("n").withName(claim.getMetadata().getName())
                             .withUid(claim.getMetadata().getUid()).endClaimRef().endSpec().build();
                     boolean done = volumes.write(volume, next);

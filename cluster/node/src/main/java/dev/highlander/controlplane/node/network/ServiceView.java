@@ -33,7 +33,8 @@ final class ServiceView implements ClusterZone.Directory {
 
     ServiceView(KubernetesClient client, Informers informers) {
         this.services = informers.watch(client, Service.class).index(BY_ADDRESS,
-                service -> Frontend.hasAddress(service) ? List.of(service.getSpec().getClusterIP()) : List.of()).start();
+                service -> Frontend.hasAddress(service) ? List.of(service.getSpec().getClusterIP()) : List.of())
+                .start();
         this.slices = informers.watch(client, EndpointSlice.class).index(BY_SERVICE,
                 slice -> ownerOf(slice).stream().map(NamespacedName::toString).toList()).start();
         this.namespaces = informers.watch(client, Namespace.class).start();

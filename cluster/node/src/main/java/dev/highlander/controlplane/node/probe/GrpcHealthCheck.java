@@ -46,8 +46,9 @@ final class GrpcHealthCheck {
             socket.getOutputStream().write(request(address, service));
             return interpret(response(socket, deadline), service);
         } catch (SocketTimeoutException _) {
-            return ProbeResult.bad("timeout: health rpc to " + address + " did not complete within " + timeout.toSeconds()
-                    + "s");
+            return ProbeResult
+                    .bad("timeout: health rpc to " + address + " did not complete within " + timeout.toSeconds()
+                            + "s");
         } catch (IOException e) {
             return ProbeResult.bad("health rpc to " + address + " failed: "
                     + (e.getMessage() == null ? "the connection was closed" : e.getMessage()));

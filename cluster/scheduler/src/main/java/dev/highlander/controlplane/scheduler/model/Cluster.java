@@ -301,7 +301,8 @@ public final class Cluster {
 
     private void place(PodFacts pod, boolean assumed) {
         if (!pod.placed()) {
-            throw new IllegalArgumentException("pod " + pod.name() + " cannot be placed: it has no node or has finished");
+            throw new IllegalArgumentException(
+                    "pod " + pod.name() + " cannot be placed: it has no node or has finished");
         }
         remove(pod.uid());
         NodeState node = nodes.computeIfAbsent(pod.nodeName(), NodeState::new);

@@ -45,7 +45,8 @@ record BatchPlan(@Nullable Batch batch, List<Pending> refused, List<Pending> lat
         Root reached = root;
         for (int i = 0; i < waiting.size(); i++) {
             Pending pending = waiting.get(i);
-            if (!changes.isEmpty() && (encoder.size() >= BATCH_BYTES || expectsFutureRevision(pending, root.revision()))) {
+            if (!changes.isEmpty()
+                    && (encoder.size() >= BATCH_BYTES || expectsFutureRevision(pending, root.revision()))) {
                 return new BatchPlan(batch(base, changes, keys, ends, encoder), refused,
                         new ArrayList<>(waiting.subList(i, waiting.size())));
             }

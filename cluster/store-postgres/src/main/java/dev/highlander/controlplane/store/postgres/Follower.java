@@ -227,7 +227,8 @@ final class Follower implements AutoCloseable {
                 return;
             }
             for (LogRow row : tail.rows()) {
-                if (row.revision() > from.revision().value() && replica.offer(row) == Replica.OfferResult.OUT_OF_SEQUENCE) {
+                if (row.revision() > from.revision().value()
+                        && replica.offer(row) == Replica.OfferResult.OUT_OF_SEQUENCE) {
                     // The replica has since applied batches of a diverged log, or this log has changed. The next poll
                     // finds out which.
                     break;

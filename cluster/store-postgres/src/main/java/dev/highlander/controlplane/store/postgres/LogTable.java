@@ -116,8 +116,9 @@ final class LogTable {
 
     private static AppendResult kept(Batch batch, ResultSet answer) throws SQLException {
         long[] keys = longs(answer.getArray(4));
-        return new AppendResult.Committed(new LogRow(answer.getLong(2), keys == null ? batch.keys().length : keys.length,
-                batch.id(), uuid(answer, 3), batch.format(), keys, null));
+        return new AppendResult.Committed(
+                new LogRow(answer.getLong(2), keys == null ? batch.keys().length : keys.length,
+                        batch.id(), uuid(answer, 3), batch.format(), keys, null));
     }
 
     /**

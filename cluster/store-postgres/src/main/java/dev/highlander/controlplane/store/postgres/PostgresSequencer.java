@@ -212,7 +212,8 @@ final class PostgresSequencer implements Sequencer {
         long began = options.clock().getAsLong();
         LogTable.AppendResult answer = append(batch, began);
         long time = options.clock().getAsLong() - began;
-        if (!(answer instanceof LogTable.AppendResult.Committed(LogRow row)) || replica.offer(row) == Replica.OfferResult.OUT_OF_SEQUENCE) {
+        if (!(answer instanceof LogTable.AppendResult.Committed(LogRow row))
+                || replica.offer(row) == Replica.OfferResult.OUT_OF_SEQUENCE) {
             // Other servers have appended batches, which must be applied first.
             try {
                 follower.catchUp();
@@ -268,7 +269,8 @@ final class PostgresSequencer implements Sequencer {
                 failedBefore = true;
                 StoreException failure = database.failure("append " + batch.changes().size() + " changes", e);
                 (SqlErrors.isConnectionFailure(e) ? unreachable : refusing).failed(failure);
-                boolean mayRetry = options.clock().getAsLong() - began < timeout.toNanos() && !unreachable.lasts(timeout)
+                boolean mayRetry = options.clock().getAsLong() - began < timeout.toNanos()
+                        && !unreachable.lasts(timeout)
                         && !refusing.lasts(timeout) && !Database.isForGood(e);
                 if (!mayRetry || awaitClose(pause)) {
                     throw sent ? outcomeUnknown(failure) : refused(failure);

@@ -81,7 +81,8 @@ final class RedisNotifier implements ChangeNotifier {
                 .autoReconnect(false)
                 .disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)
                 .requestQueueSize(Math.toIntExact(MAX_STREAM_LENGTH))
-                .socketOptions(SocketOptions.builder().connectTimeout(RESPONSE_TIMEOUT).keepAlive(true).tcpNoDelay(true).build())
+                .socketOptions(SocketOptions.builder().connectTimeout(RESPONSE_TIMEOUT).keepAlive(true).tcpNoDelay(true)
+                        .build())
                 .build());
         thread = Thread.ofVirtual().name("store-stream").unstarted(this::run);
     }

@@ -149,7 +149,9 @@ class LinearizabilityTest {
         } catch (StoreException e) {
             return new Outcome.Failed();
         } catch (ExecutionException e) {
-            return String.valueOf(e.getMessage()).contains("not attempted") ? new Outcome.Failed() : new Outcome.Unknown();
+            return String.valueOf(e.getMessage()).contains("not attempted")
+                    ? new Outcome.Failed()
+                    : new Outcome.Unknown();
         }
     }
 

@@ -72,7 +72,8 @@ class SeveralServersTest {
     void everyWatchOnEveryServerSeesTheSameChanges(boolean redis) throws Exception {
         Store one = open(redis);
         Store other = open(redis);
-        try (EventRecorder atOne = new EventRecorder(one, Revision.ZERO); EventRecorder atOther = new EventRecorder(other, Revision.ZERO)) {
+        try (EventRecorder atOne = new EventRecorder(one, Revision.ZERO);
+                EventRecorder atOther = new EventRecorder(other, Revision.ZERO)) {
             List<CompletableFuture<Outcome>> answers = new ArrayList<>();
             for (int i = 0; i < 1000; i++) {
                 answers.add(

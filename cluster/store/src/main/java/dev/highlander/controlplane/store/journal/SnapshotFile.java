@@ -106,7 +106,8 @@ final class SnapshotFile {
         }
     }
 
-    private static Root root(Revision revision, List<Entry> entries, long count, String path) throws CorruptFileException {
+    private static Root root(Revision revision, List<Entry> entries, long count, String path)
+            throws CorruptFileException {
         if (entries.size() != count) {
             throw new CorruptFileException(path, 0, "it has " + entries.size() + " entries instead of " + count);
         }

@@ -40,7 +40,8 @@ final class WatchCursor implements Watch {
     /** Whether the timeline was reset, so that this watch has missed events. */
     private volatile boolean lost;
 
-    WatchCursor(Timeline timeline, Range range, EventBuffer topic, Predicate<Event> interest, long next, Revision position) {
+    WatchCursor(Timeline timeline, Range range, EventBuffer topic, Predicate<Event> interest, long next,
+            Revision position) {
         this.timeline = timeline;
         this.range = range;
         this.topic = topic;

@@ -35,7 +35,8 @@ final class CrashWorld {
         this.timeline = found.timeline();
         this.attempted = timeline.newest();
         SnapshotTaker taker = new SnapshotTaker(volume, SMALL, found.snapshotBytes());
-        this.journal = new Journal(volume, SMALL, new SynchronousSnapshots(taker), found.segment(), found.journalBytes());
+        this.journal = new Journal(volume, SMALL, new SynchronousSnapshots(taker), found.segment(),
+                found.journalBytes());
     }
 
     /** Takes snapshots synchronously. */

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which events the timeline accepts and evicts. */
 class TimelineTest {
-    private static final StoreOptions MAX_INLINE_WAKEUPS = StoreOptions.defaults().keeping(16, 1 << 20, Duration.ofDays(1));
+    private static final StoreOptions MAX_INLINE_WAKEUPS = StoreOptions.defaults().keeping(16, 1 << 20,
+            Duration.ofDays(1));
 
     private final Timeline timeline = new Timeline(Root.EMPTY, MAX_INLINE_WAKEUPS);
 

@@ -109,7 +109,6 @@ final class FaultTrial {
         checker.read(next);
     }
 
-
     private void begin(Arena.Seat owner)
             throws ElectionException, NotAvailableException, IOException, InterruptedException {
         switch (fault) {

@@ -174,7 +174,8 @@ public final class SpeedRun {
                 options.heldTtl(), List.of(run),
                 "%,d leases of %d s".formatted(count, options.heldTtl().toSeconds())));
         progress.accept("%s: %,d leases of a killed process %s".formatted(server.name(), count,
-                run.takeOver().map(gap -> "taken over in %.1f s".formatted(gap.toMillis() / 1e3)).orElse("not taken over")));
+                run.takeOver().map(gap -> "taken over in %.1f s".formatted(gap.toMillis() / 1e3))
+                        .orElse("not taken over")));
     }
 
     private CostTrial cost(String server, @Nullable StoreAddress address) {
@@ -202,7 +203,6 @@ public final class SpeedRun {
         return contestants;
     }
 
-
     /** One library's results so far. */
     private record LibraryRuns(Contestant contestant, List<GapRun> found) {}
 
@@ -210,10 +210,12 @@ public final class SpeedRun {
             throws IOException, InterruptedException {
         if (part == Part.PARTITION && server.address().socket().isEmpty()) {
             missing.add(
-                    new Missing(server.name(), part.title(), "cannot put a proxy in front of " + server.address(), false));
+                    new Missing(server.name(), part.title(), "cannot put a proxy in front of " + server.address(),
+                            false));
             return;
         }
-        List<LibraryRuns> all = contestants.stream().map(contestant -> new LibraryRuns(contestant, new ArrayList<>())).toList();
+        List<LibraryRuns> all = contestants.stream().map(contestant -> new LibraryRuns(contestant, new ArrayList<>()))
+                .toList();
         int times = part == Part.HAND_OVER ? options.handOvers() : options.runs();
         for (int round = 1; round <= options.rounds(); round++) {
             for (LibraryRuns library : all) {
@@ -274,7 +276,6 @@ public final class SpeedRun {
                 : runs.stream().flatMap(run -> run.idle().stream())
                         .map(gap -> "%.0f".formatted(gap.toNanos() / 1e6)).toList() + " ms without an effect";
     }
-
 
     /** One measurement. */
     private interface Step {

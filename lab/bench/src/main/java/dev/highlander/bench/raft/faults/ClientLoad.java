@@ -74,7 +74,6 @@ final class ClientLoad implements AutoCloseable {
         return load;
     }
 
-
     private void write() {
         for (int i = 0; !closed; i++) {
             List<RaftProcess> nodes = group.running();
@@ -91,7 +90,6 @@ final class ClientLoad implements AutoCloseable {
             LockSupport.parkNanos(WRITE_EVERY.toNanos());
         }
     }
-
 
     private void share(int client, SplittableRandom random) {
         Map<String, Entry> seen = new HashMap<>();
@@ -131,7 +129,6 @@ final class ClientLoad implements AutoCloseable {
         NodeAnswer answer = ask(node, key, action).join();
         return record(client, node, key, action, asked, answer);
     }
-
 
     /** Sends an operation. The future never fails: a timeout completes it with an unsuccessful response. */
     private CompletableFuture<NodeAnswer> ask(RaftProcess node, String key, Action action) {

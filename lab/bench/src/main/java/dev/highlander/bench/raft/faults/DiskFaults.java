@@ -57,7 +57,8 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
             group.start(victims);
         } else {
             setFailing(victims, true);
-            IntStream.range(0, BALLAST_WRITES).mapToObj(_ -> group.incarnation(leader).process().put("ballast", BALLAST))
+            IntStream.range(0, BALLAST_WRITES)
+                    .mapToObj(_ -> group.incarnation(leader).process().put("ballast", BALLAST))
                     .toList()
                     .forEach(CompletableFuture::join);
             Waiting.pause(time, OUTAGE);

@@ -165,9 +165,9 @@ final class FaultGroup implements AutoCloseable {
 
     /** The nodes that are running and not paused, in any order. Thread-safe. */
     List<RaftProcess> running() {
-        return running.values().stream().filter(incarnation -> !incarnation.isFrozen()).map(NodeIncarnation::process).toList();
+        return running.values().stream().filter(incarnation -> !incarnation.isFrozen()).map(NodeIncarnation::process)
+                .toList();
     }
-
 
     /** Starts stopped nodes, and waits until they are ready. */
     void start(Collection<String> ids) throws ElectionException, IOException, InterruptedException {
@@ -328,7 +328,6 @@ final class FaultGroup implements AutoCloseable {
         start(ids().stream().filter(id -> !running.containsKey(id)).toList());
     }
 
-
     /**
      * Waits until all running nodes follow a leader that owns the lease, and returns its id.
      *
@@ -340,7 +339,8 @@ final class FaultGroup implements AutoCloseable {
             found[0] = settledOwner().orElse("");
             return !found[0].isEmpty();
         })) {
-            throw new ElectionException("the nodes did not agree on an owner within " + TIMEOUT.toSeconds() + " s", null);
+            throw new ElectionException("the nodes did not agree on an owner within " + TIMEOUT.toSeconds() + " s",
+                    null);
         }
         return found[0];
     }

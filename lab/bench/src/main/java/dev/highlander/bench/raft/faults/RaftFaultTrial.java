@@ -123,7 +123,6 @@ final class RaftFaultTrial {
         Files.write(folder.resolve("history-" + fault.id() + "-" + number + ".jsonl"), HistoryLines.of(history));
     }
 
-
     /**
      * Injects the fault, and returns whether the expected outcome occurred. The caller heals whatever is still broken.
      */

@@ -166,7 +166,6 @@ public final class RaftNodeProgram {
         return CompletableFuture.completedFuture(words);
     }
 
-
     private CompletionStage<List<String>> put(List<String> words) {
         return wrote(replica.map().put(words.get(0), words.get(1), condition(words.get(2))));
     }
@@ -211,7 +210,6 @@ public final class RaftNodeProgram {
         return found;
     }
 
-
     private synchronized List<String> probe(String key) {
         if (probe != null) {
             probe.close();
@@ -230,7 +228,6 @@ public final class RaftNodeProgram {
     private static List<String> accepted(WriteProbe.Accepted write) {
         return List.of(Long.toString(write.tried()), Long.toString(write.at()), Boolean.toString(write.led()));
     }
-
 
     private List<String> status() {
         return new NodeStatus(replica.status(), replica.leads(), node.isLeader(GROUP)).words();

@@ -125,7 +125,6 @@ public final class RaftProcess implements AutoCloseable {
         return events().stream().filter(event -> event.kind() == kind).findFirst();
     }
 
-
     /** Sends a command. The future never completes exceptionally. */
     public CompletableFuture<NodeAnswer> ask(String command, String... words) {
         long number = questions.incrementAndGet();

@@ -68,7 +68,8 @@ public final class ShardFaultSuite {
     }
 
     private void printOwners(ShardProcesses processes) {
-        progress.accept(processes.client().resources(ShardInstance.class).inNamespace("default").list().getItems().stream()
+        progress.accept(processes.client().resources(ShardInstance.class).inNamespace("default").list().getItems()
+                .stream()
                 .map(shard -> shard.getMetadata().getName() + " owns " + SlotSet.of(shard.getSpec().hashRanges()).size()
                         + " slots")
                 .collect(Collectors.joining(", ", "  ", "")));

@@ -214,7 +214,9 @@ public final class PromptElections {
                 }
             }));
             case WAIT ->
-                LOG.debug("raft group {}: not campaigning, since a peer's log is ahead of {} or no quorum responded: {}", division, own, ends);
+                LOG.debug(
+                        "raft group {}: not campaigning, since a peer's log is ahead of {} or no quorum responded: {}",
+                        division, own, ends);
         }
     }
 
@@ -227,7 +229,8 @@ public final class PromptElections {
      * Sends pre-vote requests. They change no state, and each response carries the voter's term and last log entry,
      * whether granted or not.
      */
-    private Map<RaftPeerId, RequestVoteReplyProto> requestPreVotes(RaftGroupMemberId self, List<RaftPeerId> others, long term,
+    private Map<RaftPeerId, RequestVoteReplyProto> requestPreVotes(RaftGroupMemberId self, List<RaftPeerId> others,
+            long term,
             TermIndex own) {
         Executor asking = question -> LibraryThreads.named("raft-prompt-question").start(question);
         Map<RaftPeerId, CompletableFuture<Optional<RequestVoteReplyProto>>> asked = new HashMap<>();

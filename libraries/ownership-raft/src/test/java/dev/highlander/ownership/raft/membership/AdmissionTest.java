@@ -48,7 +48,8 @@ class AdmissionTest {
 
         assertThat(decide("a", TOGETHER, Map.of("b", fresh, "c", NONE)))
                 .isInstanceOfSatisfying(Admission.Step.Wait.class, wait -> assertThat(wait.reason())
-                        .contains("b is bootstrapping a group of [b, c, d], but this node is configured for [a, b, c]"));
+                        .contains(
+                                "b is bootstrapping a group of [b, c, d], but this node is configured for [a, b, c]"));
     }
 
     @Test

@@ -97,7 +97,8 @@ public record Explanation(String config, long position, int slot, String lease, 
             case ROUND_ROBIN -> "round-robin: it was assigned to " + owner + ", which is within its equal share";
             case WEIGHTED -> "weighted: it was assigned to " + owner + ", which is within the share for its capacity";
             case ZONE_AWARE -> "zone-aware: it was assigned to " + owner + ", which is within its zone's share";
-            case LEAST_LOADED -> "least-loaded: it was assigned to " + owner + ", whose load is not far above the others'";
+            case LEAST_LOADED ->
+                "least-loaded: it was assigned to " + owner + ", whose load is not far above the others'";
         };
     }
 

@@ -23,7 +23,8 @@ class OldGenerationLimitTest {
     }
 
     private static String churn(String collector) throws IOException, InterruptedException {
-        return ProcessResult.of(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), collector,
+        return ProcessResult.of(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                collector,
                 "-Xms16m", "-Xmn6m", "-Xmx512m", "-cp", System.getProperty("java.class.path"), Churn.class.getName())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)).successfulOutput();
     }

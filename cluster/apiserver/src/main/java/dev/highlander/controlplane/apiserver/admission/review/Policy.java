@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param notes its audit annotations, by key
  * @param fault the compilation error, or null; a stored policy has none
  */
-record Policy(String name, MatchCriteria criteria, MatchConditions conditions, boolean failsClosed, @Nullable JsonNode paramKind,
+record Policy(String name, MatchCriteria criteria, MatchConditions conditions, boolean failsClosed,
+        @Nullable JsonNode paramKind,
         Map<String, WriteExpression> variables, List<Validation> validations, Map<String, WriteExpression> notes,
         @Nullable String fault) {
     /**
@@ -73,7 +74,8 @@ record Policy(String name, MatchCriteria criteria, MatchConditions conditions, b
             return new Policy(name, criteria, conditions, failsClosed, paramKind, compiler.variables(),
                     List.copyOf(validations), notes, null);
         } catch (MalformedExpressionException e) {
-            return new Policy(name, criteria, MatchConditions.NONE, failsClosed, paramKind, Map.of(), List.of(), Map.of(),
+            return new Policy(name, criteria, MatchConditions.NONE, failsClosed, paramKind, Map.of(), List.of(),
+                    Map.of(),
                     e.getMessage());
         }
     }

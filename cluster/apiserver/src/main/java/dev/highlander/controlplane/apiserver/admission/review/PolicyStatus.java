@@ -58,7 +58,8 @@ public final class PolicyStatus {
         });
     }
 
-    private static void updateStatus(ObjectNode policy, long generation, Registry.Snapshot registry, ObjectVerbs verbs) {
+    private static void updateStatus(ObjectNode policy, long generation, Registry.Snapshot registry,
+            ObjectVerbs verbs) {
         Kind kind = registry.find(GROUP, "v1", PLURAL);
         if (kind == null) {
             throw new IllegalStateException("the registry has no " + PLURAL);

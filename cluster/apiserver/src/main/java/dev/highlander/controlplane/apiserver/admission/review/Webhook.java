@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param client its {@code clientConfig}
  * @param version the {@code AdmissionReview} version to send
  */
-record Webhook(String id, String name, MatchCriteria criteria, @Nullable MatchConditions conditions, boolean failsClosed,
+record Webhook(String id, String name, MatchCriteria criteria, @Nullable MatchConditions conditions,
+        boolean failsClosed,
         Duration timeout, boolean dryRun, boolean again, JsonNode client, String version) {
     private static final int DEFAULT_TIMEOUT_SECONDS = 10;
 

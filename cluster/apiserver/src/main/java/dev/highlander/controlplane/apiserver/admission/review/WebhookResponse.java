@@ -55,7 +55,8 @@ record WebhookResponse(@Nullable StatusException refusal, @Nullable JsonPatch pa
                 ? null
                 : refusal(webhook, response.path("status"));
         String patch = response.path("patch").asText("");
-        return new WebhookResponse(refusal, refusal != null || !mutates || patch.isEmpty() ? null : patch(patch), warnings,
+        return new WebhookResponse(refusal, refusal != null || !mutates || patch.isEmpty() ? null : patch(patch),
+                warnings,
                 annotations);
     }
 

@@ -52,7 +52,8 @@ final class ClusterRows {
     }
 
     static void runtimeClass(ObjectNode runtimeClass, Instant now, Cells cells) {
-        cells.add(CellText.name(runtimeClass)).add(Tree.text(runtimeClass, "handler")).add(CellText.age(runtimeClass, now));
+        cells.add(CellText.name(runtimeClass)).add(Tree.text(runtimeClass, "handler"))
+                .add(CellText.age(runtimeClass, now));
     }
 
     static void storageClass(ObjectNode storageClass, Instant now, Cells cells) {
@@ -69,14 +70,16 @@ final class ClusterRows {
 
     static void driver(ObjectNode driver, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(driver, "spec");
-        String audiences = CellText.join(Tree.list(spec, "tokenRequests"), ",", request -> Tree.text(request, "audience"));
+        String audiences = CellText.join(Tree.list(spec, "tokenRequests"), ",",
+                request -> Tree.text(request, "audience"));
         cells.add(CellText.name(driver))
                 .add(!Tree.has(spec, "attachRequired") || Tree.flag(spec, "attachRequired"))
                 .add(Tree.flag(spec, "podInfoOnMount"))
                 .add(Tree.flag(spec, "storageCapacity"))
                 .add(Tree.list(spec, "tokenRequests").isEmpty() ? CellText.UNSET : audiences)
                 .add(Tree.flag(spec, "requiresRepublish"))
-                .add(CellText.or(CellText.join(Tree.list(spec, "volumeLifecycleModes"), ",", JsonNode::asText), CellText.NONE))
+                .add(CellText.or(CellText.join(Tree.list(spec, "volumeLifecycleModes"), ",", JsonNode::asText),
+                        CellText.NONE))
                 .add(CellText.age(driver, now));
     }
 

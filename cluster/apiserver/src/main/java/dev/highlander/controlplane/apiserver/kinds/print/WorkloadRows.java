@@ -111,7 +111,9 @@ final class WorkloadRows {
                 .add(CellText.or(Tree.text(spec, "timeZone"), CellText.NONE))
                 .add(Tree.flag(spec, "suspend") ? "True" : "False")
                 .add(Tree.list(status, "active").size())
-                .add(Tree.has(status, "lastScheduleTime") ? Age.since(status.get("lastScheduleTime"), now) : CellText.NONE)
+                .add(Tree.has(status, "lastScheduleTime")
+                        ? Age.since(status.get("lastScheduleTime"), now)
+                        : CellText.NONE)
                 .add(CellText.age(cronJob, now));
         ObjectNode job = Tree.view(Tree.view(spec, "jobTemplate"), "spec");
         containers(job, cells);

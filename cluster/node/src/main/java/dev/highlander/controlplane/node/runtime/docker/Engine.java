@@ -46,7 +46,8 @@ record Engine(Path socket, DockerClient client) implements AutoCloseable {
         DockerClientConfig config = DefaultDockerClientConfig.createDefaultConfigBuilder()
                 .withDockerHost(SCHEME + socket).withDockerTlsVerify(false).build();
         DockerClient client = DockerClientImpl.getInstance(config, new ZerodepDockerHttpClient.Builder()
-                .dockerHost(config.getDockerHost()).maxConnections(CONNECTIONS).responseTimeout(RESPONSE_TIMEOUT).build());
+                .dockerHost(config.getDockerHost()).maxConnections(CONNECTIONS).responseTimeout(RESPONSE_TIMEOUT)
+                .build());
         Engine engine = new Engine(socket, client);
         try {
             client.pingCmd().exec();

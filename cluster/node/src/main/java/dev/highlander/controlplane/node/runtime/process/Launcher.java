@@ -159,7 +159,8 @@ final class Launcher {
             AttemptDirectory companion = directories.attempt(launch.sharing().companion().get());
             long pid = companion.mainProcess().filter(main -> ProcStat.alive(main.pid(), main.start()))
                     .orElseThrow(() -> new StartRefused("CreateContainerError",
-                            "the container " + companion.attempt() + ", whose PID namespace it targets, is not running"))
+                            "the container " + companion.attempt()
+                                    + ", whose PID namespace it targets, is not running"))
                     .pid();
             return privateProcesses(companion)
                     ? machine.isolation().joining(pid)

@@ -112,7 +112,8 @@ final class Supervision {
         settled.accept(directory.attempt());
     }
 
-    private void finalizeAttempt(AttemptDirectory directory, OutputCollector output) throws IOException, InterruptedException {
+    private void finalizeAttempt(AttemptDirectory directory, OutputCollector output)
+            throws IOException, InterruptedException {
         Attempt attempt = directory.attempt();
         Optional<AttemptDirectory.Claim> claim = directory.claim();
         boolean sameBoot = claim.isPresent() && claim.get().boot().equals(machine.boot());

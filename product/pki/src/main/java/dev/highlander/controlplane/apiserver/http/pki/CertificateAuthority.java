@@ -138,7 +138,8 @@ public final class CertificateAuthority {
             return issue(request.subject(), request.key(), life, List.of(server ? Purpose.SERVER : Purpose.CLIENT),
                     request.furtherNames());
         } catch (GeneralSecurityException | IOException e) {
-            throw new PkiException("cannot sign the certificate request of " + request.user() + ": " + e.getMessage(), e);
+            throw new PkiException("cannot sign the certificate request of " + request.user() + ": " + e.getMessage(),
+                    e);
         }
     }
 

@@ -31,7 +31,8 @@ public final class ClientContext {
      * @param authorities the CAs; empty for the JVM's default trust store
      * @throws PkiException if a certificate cannot be used
      */
-    public static SSLContext of(List<X509Certificate> authorities, @Nullable Credential credential) throws PkiException {
+    public static SSLContext of(List<X509Certificate> authorities, @Nullable Credential credential)
+            throws PkiException {
         try {
             if (authorities.isEmpty()) {
                 return context(null, credential);

@@ -75,7 +75,8 @@ record Owners(KubernetesApi api) {
             default -> "controllerrevisions";
         };
         return selected(path(stored.namespace(), resource), stored).valueStream()
-                .filter(item -> item.at("/metadata/ownerReferences/0/uid").asText().equals(stored.text("/metadata/uid")))
+                .filter(item -> item.at("/metadata/ownerReferences/0/uid").asText()
+                        .equals(stored.text("/metadata/uid")))
                 .flatMap(item -> item.findValuesAsText("image").stream()).toList();
     }
 
@@ -170,6 +171,7 @@ record Owners(KubernetesApi api) {
     }
 
     private static String path(String namespace, String resource) {
-        return "/apis/" + (resource.endsWith("jobs") ? "batch" : "apps") + "/v1/namespaces/" + namespace + "/" + resource;
+        return "/apis/" + (resource.endsWith("jobs") ? "batch" : "apps") + "/v1/namespaces/" + namespace + "/"
+                + resource;
     }
 }

@@ -52,7 +52,7 @@ public final class ImagePins {
 
     /** The containers of a pod whose image its node has failed to pull. */
     public static List<Container> unpullable(Pod pod) {
-        if (pod.getStatus() == null || pod.isMarkedForDeletion() 
+        if (pod.getStatus() == null || pod.isMarkedForDeletion()
                 || List.of("Succeeded", "Failed").contains(String.valueOf(pod.getStatus().getPhase()))) {
             return List.of();
         }

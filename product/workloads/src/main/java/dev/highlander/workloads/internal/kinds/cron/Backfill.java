@@ -46,8 +46,9 @@ public record Backfill(Backlog backlog, String message) {
                 && (force || failed.contains(time) || !succeeded.contains(time))).toList();
         Backlog next = Backlogs.owe(backlog, open, source, false);
         if (next.owed().size() > Math.max(MAX_RANGES, backlog.owed().size())) {
-            throw new IllegalArgumentException("would have a backlog of " + next.owed().size() + " separate ranges of times, and "
-                    + MAX_RANGES + " is the limit; give a shorter range, or wait for those that are queued");
+            throw new IllegalArgumentException(
+                    "would have a backlog of " + next.owed().size() + " separate ranges of times, and "
+                            + MAX_RANGES + " is the limit; give a shorter range, or wait for those that are queued");
         }
         return new Backfill(next, "queued " + open.size() + " of " + times.size() + " scheduled times"
                 + (open.size() == times.size() ? "" : "; the others are already queued, active or successful")
