@@ -1,7 +1,6 @@
 package dev.highlander.controlplane.store.journal;
 
 import dev.highlander.controlplane.store.Revision;
-import dev.highlander.controlplane.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
