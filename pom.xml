@@ -649,6 +649,19 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <id>start-compile-server</id>
+            <phase>${jdk.link.phase}</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/build/compile-server/start</executable>
+              <arguments>
+                <argument>${jdk.directory}</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
 

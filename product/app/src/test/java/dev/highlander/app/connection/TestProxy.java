@@ -79,8 +79,9 @@ public final class TestProxy implements AutoCloseable {
             head += (char) in.readUnsignedByte();
         }
         if (!head.contains("Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)))) {
-            out.write(("HTTP/1.1 407 Proxy Authentication Required\r\nProxy-Authenticate: Basic realm=\"proxy\"\r\n"
-                    + "Connection: close\r\nContent-Length: 0\r\n\r\n").getBytes(UTF_8));
+            out.write(String.join("\r\n", "HTTP/1.1 407 Proxy Authentication Required",
+                    "Proxy-Authenticate: Basic realm=\"proxy\"", "Connection: close", "Content-Length: 0", "", "")
+                    .getBytes(UTF_8));
             return false;
         }
         targets.add(head.split(" ", -1)[1]);
