@@ -175,11 +175,13 @@ class ArchitectureTest {
                 .check(classes);
     }
 
+    /** The exceptions have types that released signatures name, so they cannot move. */
     @Test
     void theControllerHasThreeWings() {
         String internal = ROOT + "workloads.internal";
         noClasses().that().resideInAPackage(internal + ".*..").should()
-                .resideOutsideOfPackages(internal + ".pipeline..", internal + ".kinds..", internal + ".guard..")
+                .resideOutsideOfPackages(internal + ".pipeline..", internal + ".kinds..", internal + ".guard..",
+                        internal + ".backlog", internal + ".desired", internal + ".label")
                 .check(classes);
     }
 

@@ -10,7 +10,7 @@ import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.cron.Run;
-import dev.highlander.workloads.internal.kinds.cron.backlog.Backlogs;
+import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;

@@ -7,7 +7,7 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.RunHistory;
-import dev.highlander.workloads.internal.kinds.cron.backlog.Backlogs;
+import dev.highlander.workloads.internal.backlog.Backlogs;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;

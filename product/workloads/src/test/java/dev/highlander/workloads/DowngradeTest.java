@@ -9,7 +9,7 @@ import dev.highlander.workloads.internal.guard.inject.InjectOptions;
 import dev.highlander.workloads.internal.guard.inject.Injector;
 import dev.highlander.workloads.internal.guard.inject.Manifest;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
-import dev.highlander.workloads.internal.guard.label.LabelAdmission;
+import dev.highlander.workloads.internal.guard.label.LabelWebhooks;
 import io.fabric8.kubernetes.api.model.ContainerImage;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import java.io.IOException;
@@ -76,7 +76,7 @@ class DowngradeTest extends LabelFixture {
     @Test
     void anObjectThatCannotBeCheckedIsAdmittedWithAWarning() throws IOException {
         JsonNode response = review(with(owner("StatefulSet", "db"), MAIN + "args", Collections.nCopies(40_000, "a")),
-                false, LabelAdmission.IMAGES_PATH);
+                false, LabelWebhooks.IMAGES_PATH);
 
         assertThat(response.path("allowed").asBoolean()).isTrue();
         assertThat(response.at("/warnings/0").asText()).contains("the object is too large");
@@ -120,7 +120,7 @@ class DowngradeTest extends LabelFixture {
     private String rejection(ObjectNode object) throws IOException {
         JsonNode response = review(
                 JSON.valueToTree(cluster.client.resource(object.toString()).dryRun().serverSideApply()), false,
-                LabelAdmission.IMAGES_PATH);
+                LabelWebhooks.IMAGES_PATH);
         assertThat(response.path("warnings")).isEmpty();
         return response.at("/status/message").asText();
     }

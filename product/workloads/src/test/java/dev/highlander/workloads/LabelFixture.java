@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
-import dev.highlander.workloads.internal.guard.label.LabelAdmission;
+import dev.highlander.workloads.internal.guard.label.LabelWebhooks;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -33,7 +33,7 @@ abstract class LabelFixture {
     final List<String> lookups = new CopyOnWriteArrayList<>();
     /** Of every image; empty while the registry is down, and 401 while it rejects the credentials. */
     volatile String digest = "sha256:a";
-    final LabelAdmission admission = new LabelAdmission(cluster.client,
+    final LabelWebhooks admission = new LabelWebhooks(cluster.client,
             WorkloadSettings.of(new RenderIdentity("c", "test", "default"), "default", false), this::readImage,
             List.of(), cluster.clock);
 

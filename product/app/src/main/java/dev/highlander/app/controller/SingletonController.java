@@ -21,7 +21,7 @@ import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.clusters.ClusterId;
 import dev.highlander.workloads.clusters.Neighbours;
 import dev.highlander.workloads.clusters.NotesInCluster;
-import dev.highlander.workloads.internal.guard.label.LabelAdmission;
+import dev.highlander.workloads.internal.label.LabelAdmission;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.internal.guard.inject.Manifest;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
-import dev.highlander.workloads.internal.guard.label.LabelAdmission;
+import dev.highlander.workloads.internal.guard.label.LabelWebhooks;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +38,7 @@ public final class LocalWebhook implements AutoCloseable {
     private boolean registered;
 
     /** Listens on loopback, and registers what the chart would. A cluster whose store is full must still start, so a failed registration is repeated. */
-    public LocalWebhook(KubernetesClient client, LabelAdmission admission, TimeSource time, InstantSource clock)
+    public LocalWebhook(KubernetesClient client, LabelWebhooks admission, TimeSource time, InstantSource clock)
             throws IOException {
         this.api = new ClientApi(client, TIMEOUT);
         this.certificate = new WebhookCertificate.Own("highlander-webhook", HOST, clock);

@@ -5,7 +5,7 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.workloads.guard.ClientApi;
-import dev.highlander.workloads.internal.guard.label.LabelAdmission;
+import dev.highlander.workloads.internal.guard.label.LabelWebhooks;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -53,7 +53,7 @@ public final class ServiceWebhook implements AutoCloseable {
     }
 
     /** Listens, and joins the Service in the background. */
-    public ServiceWebhook(KubernetesClient client, Place place, LabelAdmission admission, TimeSource time,
+    public ServiceWebhook(KubernetesClient client, Place place, LabelWebhooks admission, TimeSource time,
             InstantSource clock)
             throws IOException {
         ClientApi api = new ClientApi(client, REQUEST_TIMEOUT);
@@ -61,7 +61,7 @@ public final class ServiceWebhook implements AutoCloseable {
                 ? WebhookCertificate.Mounted.read(place.tlsDir.get())
                 : new WebhookCertificate.Own(place.pod, place.service + "." + place.namespace + ".svc", clock);
         this.server = WebhookServer.startPerCaller(place.address, certificate.current(), false, admission::respond);
-        LabelAdmission.warmUp();
+        LabelWebhooks.warmUp();
         this.controllers = informers.watch(client, Pod.class).inNamespace(place.namespace)
                 .withLabel("highlander.plexobject.io/controls", place.tenant).start();
         this.bundles = certificate.authority().map(own -> new CaBundles(informers, api, place.configuration(), own));

@@ -11,7 +11,7 @@ import dev.highlander.testkit.TestCluster;
 import dev.highlander.tls.PemCertificates;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.guard.ClientApi;
-import dev.highlander.workloads.internal.guard.label.LabelAdmission;
+import dev.highlander.workloads.internal.guard.label.LabelWebhooks;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -121,7 +121,7 @@ class ServiceWebhookTest {
     }
 
     private ServiceWebhook start(Optional<Path> tlsDir) throws IOException {
-        LabelAdmission admission = new LabelAdmission(client,
+        LabelWebhooks admission = new LabelWebhooks(client,
                 WorkloadSettings.of(new RenderIdentity("a", "test", "default"), "default", true), (_, _) -> {
                     throw new IOException("no registry");
                 });

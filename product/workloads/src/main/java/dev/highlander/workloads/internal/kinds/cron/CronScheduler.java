@@ -10,7 +10,7 @@ import dev.highlander.workloads.cron.CronAction;
 import dev.highlander.workloads.cron.CronRules;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
-import dev.highlander.workloads.internal.kinds.cron.backlog.Backlogs;
+import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunRecorder;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;

@@ -7,6 +7,7 @@ import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.pipeline.cache.PagedList;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;

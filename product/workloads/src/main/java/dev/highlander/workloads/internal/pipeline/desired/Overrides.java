@@ -12,6 +12,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ConfigMap;

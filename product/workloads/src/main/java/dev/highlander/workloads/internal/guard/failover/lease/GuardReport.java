@@ -1,8 +1,8 @@
 package dev.highlander.workloads.internal.guard.failover.lease;
 
 import dev.highlander.resources.custom.GuardStatus;
+import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.guard.storage.PodStorage;
-import dev.highlander.workloads.internal.pipeline.desired.Pause;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.report.Fault;
 import java.util.Optional;

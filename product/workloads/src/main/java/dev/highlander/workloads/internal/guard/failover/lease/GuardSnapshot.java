@@ -1,7 +1,7 @@
 package dev.highlander.workloads.internal.guard.failover.lease;
 
+import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.guard.failover.placement.Nodes;
-import dev.highlander.workloads.internal.pipeline.desired.Pause;
 import dev.highlander.workloads.report.Fault;
 import java.time.Instant;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.highlander.workloads.internal.guard.failover.lease;
 
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.guard.pod.OrdinalLeases;
 import dev.highlander.workloads.internal.guard.pod.OrdinalOrder;
-import dev.highlander.workloads.internal.pipeline.desired.Pause;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.HasMetadata;

@@ -1,4 +1,4 @@
-package dev.highlander.workloads.internal.kinds.cron.backlog;
+package dev.highlander.workloads.internal.backlog;
 
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.report.Timestamps;

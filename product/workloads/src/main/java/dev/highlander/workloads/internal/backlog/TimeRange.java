@@ -1,4 +1,4 @@
-package dev.highlander.workloads.internal.kinds.cron.backlog;
+package dev.highlander.workloads.internal.backlog;
 
 import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.resources.custom.Backlog;

@@ -1,4 +1,4 @@
-package dev.highlander.workloads.internal.pipeline.desired;
+package dev.highlander.workloads.internal.desired;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,7 +17,7 @@ public record Pause(boolean tenant, String since, String reason) {
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Any text is a pause: whoever wrote a malformed entry wanted nothing to move. */
-    static Pause read(boolean tenant, String text) {
+    public static Pause read(boolean tenant, String text) {
         try {
             JsonNode tree = JSON.readTree(text);
             return new Pause(tenant, tree.path(SINCE).asText(), tree.path(REASON).asText());
@@ -26,7 +26,7 @@ public record Pause(boolean tenant, String since, String reason) {
         }
     }
 
-    String write() {
+    public String write() {
         return JSON.createObjectNode().put(SINCE, since).put(REASON, reason).toString();
     }
 }

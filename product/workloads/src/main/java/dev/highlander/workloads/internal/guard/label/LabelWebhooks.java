@@ -23,11 +23,11 @@ import org.slf4j.LoggerFactory;
  * Responds to the AdmissionReviews of the webhooks for pods, for their owners, and for the owners' images. Callers are
  * not authenticated, so all that they can cause has a limit. Thread-safe.
  */
-public final class LabelAdmission {
+public class LabelWebhooks {
     /** The path of the webhook for images. The other two are told apart by the kind of the object. */
     public static final String IMAGES_PATH = "/images";
 
-    private static final Logger log = LoggerFactory.getLogger(LabelAdmission.class);
+    private static final Logger log = LoggerFactory.getLogger(LabelWebhooks.class);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final String SAMPLE = """
             {"kind": "Deployment", "metadata": {"name": "sample"}, "spec": {"selector": {"matchLabels": {"app": "sample"}}, "template": {
@@ -41,12 +41,12 @@ public final class LabelAdmission {
     private final RegistryBudget budget;
 
     /** For an agent's image that needs no pull secret. */
-    public LabelAdmission(KubernetesClient client, WorkloadSettings settings, ImageConfig.Source registries) {
+    public LabelWebhooks(KubernetesClient client, WorkloadSettings settings, ImageConfig.Source registries) {
         this(client, settings, registries, List.of(), InstantSource.system());
     }
 
     /** {@code pullSecrets} are the names of the Secrets with which the controllers pull the agent's image. */
-    public LabelAdmission(KubernetesClient client, WorkloadSettings settings, ImageConfig.Source registries,
+    public LabelWebhooks(KubernetesClient client, WorkloadSettings settings, ImageConfig.Source registries,
             List<String> pullSecrets, InstantSource clock) {
         KubernetesApi api = new ClientApi(client, REQUEST_TIMEOUT);
         this.pods = new PodAdmission(api, settings);
