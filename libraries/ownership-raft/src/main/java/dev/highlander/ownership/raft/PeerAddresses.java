@@ -5,9 +5,12 @@ import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -19,18 +22,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides where this node dials each member. Ratis keeps the first address that it learns, for the life of the process.
  *
- * <p>A member has up to two: the one in the group's log, and a hint from this node's configuration or a membership request. Either may be out of date,
- * so they are tried in turns until one connects. That needs no quorum. A wrong address is harmless, because of {@link RequestGate}.
+ * <p>A member has an address in the group's log, and hints from this node's configuration and from membership requests.
+ * Any of them may be out of date, even the newest, so they are tried in turns until one connects. That needs no quorum.
+ * A wrong address is harmless, because of {@link RequestGate}.
  */
 final class PeerAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAddresses.class);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final int MAX_HINTS = 3;
 
     private final RaftServer server;
     private final Predicate<RaftPeerId> connected;
     private final TimeSource time;
     // Both maps are guarded by this.
-    private final Map<RaftPeerId, RaftPeer> hints = new HashMap<>();
+    private final Map<RaftPeerId, SequencedSet<String>> hints = new HashMap<>();
     private final Map<RaftPeerId, Long> redialled = new HashMap<>();
 
     PeerAddresses(RaftServer server, Predicate<RaftPeerId> connected, TimeSource time) {
@@ -41,20 +46,31 @@ final class PeerAddresses {
 
     /** Tries an address at once, if it is new. */
     synchronized void hint(RaftPeer peer) {
-        RaftPeer before = hints.put(peer.getId(), peer);
-        if (before == null || !before.getAddress().equals(peer.getAddress())) {
+        SequencedSet<String> known = hints.computeIfAbsent(peer.getId(), id -> new LinkedHashSet<>());
+        if (known.isEmpty() || !known.getLast().equals(peer.getAddress())) {
+            known.addLast(peer.getAddress());
             dial(peer);
+        }
+        if (known.size() > MAX_HINTS) {
+            known.removeFirst();
         }
     }
 
-    /** Tries the other address of each member that is not connected; to be called a few times a second. */
+    /** Tries the next address of each member that is not connected; to be called a few times a second. */
     synchronized void retry(Collection<RaftPeer> logged) {
         for (RaftPeer peer : logged) {
             Long last = redialled.get(peer.getId());
             if (!connected.test(peer.getId()) && (last == null || time.since(last).compareTo(CONNECT_TIMEOUT) > 0)) {
-                dial(isDialled(peer) ? hints.getOrDefault(peer.getId(), peer) : peer);
+                dial(next(peer));
             }
         }
+    }
+
+    private RaftPeer next(RaftPeer logged) {
+        Stream<String> hinted = hints.getOrDefault(logged.getId(), new LinkedHashSet<>()).reversed().stream();
+        return Stream.concat(Stream.of(logged.getAddress()), hinted).distinct()
+                .map(address -> RaftPeer.newBuilder(logged).setAddress(address).build())
+                .dropWhile(peer -> !isDialled(peer)).skip(1).findFirst().orElse(logged);
     }
 
     private boolean isDialled(RaftPeer peer) {

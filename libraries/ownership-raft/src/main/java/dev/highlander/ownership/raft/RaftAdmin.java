@@ -407,7 +407,7 @@ public final class RaftAdmin implements AutoCloseable {
         throw failure(what, last);
     }
 
-    private void configure(Membership current, Membership next, RetryPolicy retries) throws IOException {
+    void configure(Membership current, Membership next, RetryPolicy retries) throws IOException {
         try (RaftClient client = client(Stream.concat(current.all().stream(), next.all().stream()).distinct().toList(),
                 current.leader(), retries)) {
             check(client.admin().setConfiguration(SetConfigurationRequest.Arguments.newBuilder()

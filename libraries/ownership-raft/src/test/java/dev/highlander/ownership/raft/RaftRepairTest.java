@@ -11,6 +11,7 @@ import dev.highlander.ownership.raft.internal.storage.MembershipFile;
 import dev.highlander.ownership.raft.membership.Origin;
 import dev.highlander.ownership.raft.state.MapEntry;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.retry.RetryPolicies;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +117,28 @@ class RaftRepairTest {
             }
             awaitAddresses(group);
             assertThat(get(group.leader().map().get("key"))).contains(written);
+        }
+    }
+
+    /** Ratis compares only ids in a compare-and-set, so one member's move can undo another's. */
+    @Test
+    void aMemberWhoseAddressAStaleRequestHasReplacedIsReachedAgain() throws Exception {
+        try (SystemTime time = new SystemTime("test-time");
+                TestGroup group = new TestGroup(folder, time, 3);
+                RaftAdmin admin = group.admin(time)) {
+            group.awaitReady();
+            Membership current = Membership.of(group.leader().status());
+            RaftPeer follower = current.voters().stream().filter(peer -> !peer.getId().equals(current.leader()))
+                    .findFirst().orElseThrow();
+            RaftPeer stale = RaftPeer.newBuilder(follower).setAddress("127.0.0.1:" + Ports.next()).build();
+            group.stop(follower.getId().toString()); // Its own log must not learn of the change.
+
+            admin.configure(current, new Membership(current.leader(), current.with(stale, true).voters().stream()
+                    .map(voter -> RaftPeer.newBuilder(voter).setPriority(1).build()).toList(), List.of()),
+                    RetryPolicies.noRetry());
+            group.start(follower.getId().toString());
+
+            awaitAddresses(group);
         }
     }
 
