@@ -54,7 +54,8 @@ public final class Interruptions {
                     "DeadlineExceeded" + Attempts.detail(pod.getStatus().getMessage()));
         }
         return byNode(pod).map(why -> attempt.with(RunResult.Interrupted, Cause.Evicted, "its node ended it" + why))
-                .or(() -> deletedAt(pod).filter(time -> !endedBefore(attempt, pod, time))
+                .or(() -> deletedAt(pod)
+                        .filter(time -> isUnprovenSuccess(attempt, pod) || !endedBefore(attempt, pod, time))
                         .map(time -> deleted(attempt, pod, job, time)))
                 .orElse(attempt);
     }
@@ -88,6 +89,16 @@ public final class Interruptions {
         return Optional.ofNullable(pod.getMetadata().getDeletionTimestamp()).map(Timestamps::orEpoch)
                 .map(time -> time
                         .minusSeconds(requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L)));
+    }
+
+    /**
+     * A kubelet removes a stopped pod with a grace period of 0, which can move the deletion timestamp past the exit. A
+     * process has completed only if an earlier version of its pod shows that. A Job stores its attempts itself.
+     */
+    private static boolean isUnprovenSuccess(Attempt attempt, Pod pod) {
+        return attempt.result() == RunResult.Succeeded
+                && Long.valueOf(0).equals(pod.getMetadata().getDeletionGracePeriodSeconds())
+                && pod.getMetadata().getOwnerReferences().stream().noneMatch(owner -> "Job".equals(owner.getKind()));
     }
 
     /** The exit time is by the node's clock. If the node claims to have started the pod before it was scheduled, its clock is behind by that much. */

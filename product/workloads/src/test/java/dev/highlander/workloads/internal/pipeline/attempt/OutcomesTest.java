@@ -62,6 +62,14 @@ class OutcomesTest {
     }
 
     @Test
+    void aKubeletsLateRemovalDoesNotTurnAStoppedProcessIntoACompletedOne() {
+        Pod pod = exited("a", 10, 0, 21).editMetadata().withOwnerReferences(List.of()).withDeletionTimestamp(at(26))
+                .withDeletionGracePeriodSeconds(0L).endMetadata().build();
+
+        assertThat(Attempts.current(pod)).map(Attempt::result).contains(RunResult.Interrupted);
+    }
+
+    @Test
     void aRunThatEndedInTimeHasSucceededWhateverKubernetesSays() {
         Job late = new JobBuilder(JOB).editSpec().withNewTemplate().withNewSpec().endSpec().endTemplate().endSpec()
                 .editStatus().addNewCondition().withType("Failed").withStatus("True")
