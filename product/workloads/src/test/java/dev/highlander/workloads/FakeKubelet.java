@@ -1,5 +1,6 @@
 package dev.highlander.workloads;
 
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Container;
@@ -10,6 +11,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +63,10 @@ final class FakeKubelet {
 
     /** Starts what is new and stops what is being deleted. A force-deleted pod's program runs on. */
     void sync() {
-        for (Pod pod : client.pods().inAnyNamespace().list().getItems()) {
+        List<Pod> pods = new ArrayList<>(client.pods().inAnyNamespace().list().getItems());
+        // No agent runs here that would make a guarded replacement wait for the lease, so the old pod stops first.
+        pods.sort(Comparator.comparing(pod -> !(pod.isMarkedForDeletion() && GuardedPod.isGuarded(pod.getSpec()))));
+        for (Pod pod : pods) {
             try {
                 if (pod.isMarkedForDeletion()) {
                     stop(pod);
