@@ -14,6 +14,7 @@ import dev.highlander.workloads.guard.GuardedPod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -141,6 +142,22 @@ class DrillWithoutStandbyTest {
     }
 
     @Test
+    void anOrdinalBehindOneThatIsNotReadyIsRefused() {
+        StatefulSet set = client.apps().statefulSets().inNamespace("default").withName("db").require();
+        PodSpec spec = new PodSpecBuilder().withNodeName("node-2").addNewContainer().withName("main").withImage("db")
+                .withCommand("serve").endContainer().build();
+        GuardedPod.applyTo(spec, spec.getContainers().getFirst(),
+                new GuardSettings(LEASE, Duration.ofSeconds(15), true, false, "", "guard", Optional.empty()), Map.of());
+        Pod second = client.resource(podOf(set, "db-1").withSpec(spec).build()).create();
+        assertThat(new PodReplacement(client, second).obstacle().orElse("")).doesNotContain("db-0");
+
+        client.pods().inNamespace("default").withName("db-0").subresource("status").patch(MERGE,
+                "{\"status\": {\"conditions\": [{\"type\": \"Ready\", \"status\": \"False\"}]}}");
+        assertThat(new PodReplacement(client, second).obstacle())
+                .contains("its StatefulSet creates no pod until db-0 is ready");
+    }
+
+    @Test
     void withoutASignOfAControllerItTakesTheFlag() throws IOException {
         assertThat(lease.write(lease.read().orElseThrow().with(Field.WITNESS_OFFERS, ""))).isPresent();
         assertRefused("shows no controller");
@@ -176,11 +193,8 @@ class DrillWithoutStandbyTest {
 
     private void startHolder(String node, String claim, Instant at) throws IOException {
         StatefulSet set = client.apps().statefulSets().inNamespace("default").withName("db").require();
-        Pod pod = client.resource(new PodBuilder().withNewMetadata().withName("db-0").withNamespace("default")
-                .addNewOwnerReference().withApiVersion("apps/v1").withKind("StatefulSet").withName("db")
-                .withUid(set.getMetadata().getUid()).endOwnerReference()
-                .endMetadata().withSpec(set.getSpec().getTemplate().getSpec()).editSpec().withNodeName(node).endSpec()
-                .build()).create();
+        Pod pod = client.resource(podOf(set, "db-0").withSpec(set.getSpec().getTemplate().getSpec()).editSpec()
+                .withNodeName(node).endSpec().build()).create();
         client.resource(pod).subresource("status").patch(MERGE,
                 "{\"status\": {\"phase\": \"Running\", \"conditions\": [{\"type\": \"Ready\", \"status\": \"True\"}]}}");
         String time = at.toString().replace("Z", ".000000Z");
@@ -190,6 +204,12 @@ class DrillWithoutStandbyTest {
                         Field.ACQUIRED, time, Field.RENEWED, time, Field.WITNESS_OFFERS,
                         CONTROLLERS_OFFER))))
                 .isPresent();
+    }
+
+    private static PodBuilder podOf(StatefulSet set, String name) {
+        return new PodBuilder().withNewMetadata().withName(name).withNamespace("default").addToLabels("app", "db")
+                .addNewOwnerReference().withApiVersion("apps/v1").withKind("StatefulSet").withName("db")
+                .withUid(set.getMetadata().getUid()).endOwnerReference().endMetadata();
     }
 
     private void create(String object) {
