@@ -1,6 +1,7 @@
 package dev.highlander.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.testkit.TestCluster;
@@ -9,6 +10,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +24,10 @@ class LabelChartTest {
     private final TestCluster cluster = TestCluster.start();
     private final KubernetesClient admin = cluster.client();
 
+    /** The annotation, pod label and container of a StatefulSet, and what replaces the last two. */
+    private record Update(boolean needsController, String annotation, String label, String container, String newLabel,
+            String newContainer) {}
+
     @AfterEach
     void close() {
         cluster.close();
@@ -29,21 +35,62 @@ class LabelChartTest {
 
     @Test
     void onlyALabelledTemplateThatChangesNeedsAController() {
-        admin.resource(set("true", "{}")).serverSideApply();
+        admin.resource(set("true", "")).serverSideApply();
         HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "system", Map.of());
 
-        admin.resource(set("true", "{note: any}")).serverSideApply();
+        admin.resource(set("true", "note: any")).serverSideApply();
         assertThatThrownBy(
-                () -> admin.resource(set("true", "{inject.highlander.plexobject.io/passive: log}")).serverSideApply())
+                () -> admin.resource(set("true", "inject.highlander.plexobject.io/passive: log")).serverSideApply())
                 .hasMessageContaining("failed calling webhook");
-        admin.resource(set("false", "{}")).serverSideApply();
-        assertThatThrownBy(() -> admin.resource(set("true", "{}")).serverSideApply())
+        admin.resource(set("false", "")).serverSideApply();
+        assertThatThrownBy(() -> admin.resource(set("true", "")).serverSideApply())
                 .hasMessageContaining("failed calling webhook");
 
         release.uninstall();
-        admin.resource(set("true", "{}")).serverSideApply();
+        admin.resource(set("true", "")).serverSideApply();
         assertThat(admin.admissionRegistration().v1().mutatingWebhookConfigurations().list().getItems()).isEmpty();
         assertThat(admin.admissionRegistration().v1().validatingAdmissionPolicies().withName(NAME).get()).isNull();
+    }
+
+    @Test
+    void onlyAChangeThatCouldStartAnOlderImageNeedsAController() {
+        String labelled = "highlander.plexobject.io/guard: 'true'";
+        String injected = "highlander.plexobject.io/injected: 'true'";
+        String checked = "highlander.plexobject.io/tags-checked: 'sha256:a'";
+        String former = "highlander.plexobject.io/former-images: 'db:1@sha256:0'";
+        String usersDigest = "highlander.plexobject.io/original: '{}'";
+        String tag = "image: 'db:1'";
+        String pinned = "image: 'db:1@sha256:a', command: [serve]";
+        String moved = "image: 'db:1@sha256:b', command: [serve]";
+        List<Update> updates = List.of(new Update(true, "", labelled, tag, "", tag),
+                new Update(false, checked, labelled, tag, "", tag),
+                new Update(false, "highlander.plexobject.io/allow-digest: any", labelled, tag, "", tag),
+                new Update(false, "", labelled, tag, "", tag + ", imagePullPolicy: Always"),
+                new Update(false, "", labelled, tag, "", pinned),
+                new Update(false, "", labelled, tag, "", "image: 'db:2'"),
+                new Update(false, "", labelled, tag + ", command: [serve]", "", tag + ", command: [serve]"),
+                new Update(true, "", injected, pinned, "", tag), new Update(false, checked, injected, pinned, "", tag),
+                new Update(true, checked, injected, pinned, injected, moved),
+                new Update(false, usersDigest, injected, pinned, injected, moved),
+                new Update(false, "", injected, pinned, injected, pinned + ", args: [other]"),
+                new Update(false, "", injected, pinned, injected, "image: 'db:2@sha256:b'"),
+                new Update(true, former, injected, pinned, injected, pinned),
+                new Update(false, "", "", tag, injected, pinned), new Update(false, "", "", pinned, "", tag));
+        for (Update update : updates) {
+            admin.resource(set("db-" + updates.indexOf(update), update.annotation, update.label, update.container))
+                    .create();
+        }
+        HelmRelease.install(cluster, "k8-highlander", "system", Map.of());
+
+        assertThat(updates).allSatisfy(update -> {
+            ThrowingCallable replace = () -> admin
+                    .resource(set("db-" + updates.indexOf(update), "", update.newLabel, update.newContainer)).update();
+            if (update.needsController) {
+                assertThatThrownBy(replace).hasMessageContaining("failed calling webhook \"images.guard");
+            } else {
+                assertThatCode(replace).doesNotThrowAnyException();
+            }
+        });
     }
 
     @Test
@@ -82,17 +129,21 @@ class LabelChartTest {
                 .getTemplate().getSpec().getPriorityClassName();
     }
 
-    private static String set(String label, String annotations) {
+    private static String set(String label, String annotation) {
+        return set("db", annotation, "highlander.plexobject.io/guard: '" + label + "'", "image: db");
+    }
+
+    private static String set(String name, String annotation, String label, String container) {
         return """
                 apiVersion: apps/v1
                 kind: StatefulSet
-                metadata: {name: db, namespace: default, annotations: %s}
+                metadata: {name: %s, namespace: default, annotations: {%s}}
                 spec:
                   serviceName: db
                   selector: {matchLabels: {app: db}}
                   template:
-                    metadata: {labels: {app: db, highlander.plexobject.io/guard: "%s"}}
-                    spec: {containers: [{name: main, image: db}]}
-                """.formatted(annotations, label);
+                    metadata: {labels: {app: db, %s}}
+                    spec: {containers: [{name: main, %s}]}
+                """.formatted(name, annotation, label, container);
     }
 }

@@ -75,11 +75,14 @@ class LabelledChartTest {
                 () -> Command.run("", List.of("helm", "rollback", "app", "1", "-n", release.namespace())).succeeded());
         assertThat(cluster.kubectl("get pod app-0 -o yaml -n " + release.namespace())).contains("highlander-gate");
 
+        Cluster.await("the leader has checked the nodes' images").until(
+                () -> cluster.kubectl("get statefulset app -o yaml -n " + release.namespace())
+                        .contains("tags-checked"));
         stopControllers();
-        assertOnlyLabelledPodsNeedThem();
         step("label removed without a controller", app, 1, () -> upgrade("version: 1"));
         assertThat(cluster.kubectl("get pod app-0 -o yaml -n " + release.namespace()))
                 .doesNotContain("highlander-gate");
+        assertOnlyLabelledPodsNeedThem();
         System.out.printf("%d starts, %d overlaps%n", witness.starts(), witness.overlaps());
         assertThat(witness.overlaps() + twinsWitness.overlaps()).isZero();
         assertThat(extra.stream().sorted().toList().get(1)).as("the median of %s", extra).isLessThanOrEqualTo(MARGIN);
@@ -148,7 +151,8 @@ class LabelledChartTest {
                         "localhost:5055=" + Cluster.NODE_ADDRESS + ":5055", "--plain-http",
                         Cluster.NODE_ADDRESS + ":5055"))
                 .succeeded();
-        release.apply(inject.get());
+        String first = inject.get();
+        release.apply(first);
 
         registry.setStable(2);
         step("label added after the tag has moved", app, 2, () -> upgrade(LABELLED + "version: stable"));
@@ -158,10 +162,16 @@ class LabelledChartTest {
         assertThatThrownBy(() -> upgrade("version: stable")).hasMessageContaining("has another image under that tag");
         assertThat(cluster.tryKubectl("rollout undo statefulset/twin -n " + release.namespace()).errors())
                 .contains("is the image of an earlier revision");
+        cluster.kubectl("delete controllerrevisions -l app=twin -n " + release.namespace());
+        assertThatThrownBy(() -> release.apply(first)).hasMessageContaining("is the image of an earlier revision");
+        controllers.assertNoCrashOrDenial();
+
+        stopControllers();
+        assertThatThrownBy(() -> upgrade("version: stable")).hasMessageContaining("failed calling webhook");
+        assertThatThrownBy(() -> release.apply(first)).hasMessageContaining("failed calling webhook");
         step("label removed", app, 2, () -> cluster.kubectl("patch statefulset/app -n " + release.namespace(), """
                 --patch={"spec": {"template": {"metadata": {"labels": {"highlander.plexobject.io/guard": null}},
                 "spec": {"containers": [{"name": "main", "imagePullPolicy": "Always"}]}}}}"""));
-        controllers.assertNoCrashOrDenial();
     }
 
     /** Returns how much longer than its twin the labelled workload was down. */

@@ -7,15 +7,20 @@ import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
+import dev.highlander.workloads.render.PodTemplates;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerImage;
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +34,7 @@ class ImageConfigsTest {
 
     /** What every tag points to; nothing while the registry is down. */
     private volatile Optional<String> version = Optional.of("a");
+    private volatile boolean unauthorized;
 
     @ParameterizedTest
     @EnumSource(names = {"PROCESS", "SERVICE"})
@@ -109,6 +115,67 @@ class ImageConfigsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PROCESS    | guard: {}, command: [serve]
+            PROCESS    | suspend: false
+            SERVICE    | replicas: 1
+            PERSISTENT | replicas: 1, persistentVolumes: [{name: data, mountPath: /data, size: 1Gi}]
+            CRON_JOB   | schedule: "1 * * * *"
+            """)
+    void aPinIsNotRemovedWhileANodeHasAnotherImageUnderTheTag(WorkloadKind kind, String fields) throws Exception {
+        String unpinned = "image: 'registry.test/web:1', args: [first], " + fields;
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            cacheOnNode(cluster, "a");
+            version = Optional.of("b");
+            lead(cluster);
+            cluster.apply(kind, "web",
+                    SPEC.formatted(1, "first") + MIGRATION + (fields.startsWith("guard") ? "" : ", " + fields));
+            awaitImages(cluster, pinned("b"));
+
+            cluster.apply(kind, "web", unpinned);
+            cluster.until("it is refused", () -> cluster.status("web").conditions().toString()
+                    .contains("node node has another image under that tag"));
+            cluster.idle();
+            assertRuns(await(cluster, "first"), "b");
+
+            cacheOnNode(cluster, "b");
+            cluster.until("the tag is applied", () -> {
+                cluster.pass(Duration.ofSeconds(2));
+                return Stream.concat(cluster.all(Pod.class).stream(), cluster.all(CronJob.class).stream())
+                        .flatMap(object -> PodTemplates.of(object).stream())
+                        .anyMatch(template -> PodTemplates.main(template).getImage().equals("registry.test/web:1"));
+            });
+        }
+    }
+
+    @Test
+    void rejectedCredentialsForASidecarHoldUpTheUpdateUntilTheyAreAccepted() throws Exception {
+        String spec = SPEC
+                + ", command: [serve], template: {spec: {initContainers: [{name: migrate, image: 'registry.test/db:1'}]}}";
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            lead(cluster);
+            cluster.apply(WorkloadKind.PROCESS, "web", spec.formatted(1, "first"));
+            await(cluster, "first");
+
+            unauthorized = true;
+            cluster.apply(WorkloadKind.PROCESS, "web", spec.formatted(1, "second"));
+            cluster.until("it is refused",
+                    () -> cluster.status("web").conditions().toString().contains("ImageUnreadable"));
+            cluster.idle();
+            assertThat(running(cluster, "first")).isPresent();
+
+            unauthorized = false;
+            version = Optional.of("b");
+            cluster.until("it is updated", () -> {
+                cluster.pass(Duration.ofSeconds(2));
+                return running(cluster, "second").isPresent();
+            });
+            assertThat(await(cluster, "second").getSpec().getInitContainers().getLast().getImage())
+                    .endsWith("b".repeat(64));
+        }
+    }
+
     @Test
     void withoutARegistryNoPodIsCreated() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
@@ -120,11 +187,20 @@ class ImageConfigsTest {
     }
 
     private void lead(WorkloadCluster cluster) {
-        cluster.standby().readImagesFrom((_, _) -> version
+        cluster.standby().readImagesFrom((_, _) -> version.filter(_ -> !unauthorized)
                 .map(name -> new ImageConfig("sha256:" + name.repeat(64), List.of("/start-" + name.charAt(0)),
                         List.of(), ""))
-                .orElseThrow(() -> new IOException("it is down")));
+                .orElseThrow(() -> unauthorized
+                        ? new ImageConfig.UnauthorizedException("it rejects the credentials", new IOException())
+                        : new IOException("it is down")));
         cluster.lead();
+    }
+
+    private static void cacheOnNode(WorkloadCluster cluster, String version) {
+        ContainerImage image = new ContainerImage(
+                List.of("registry.test/web@sha256:" + version.repeat(64), "registry.test/web:1"), 1L);
+        cluster.client.nodes().withName("node")
+                .editStatus(node -> new NodeBuilder(node).editStatus().withImages(image).endStatus().build());
     }
 
     private static String pinned(String version) {

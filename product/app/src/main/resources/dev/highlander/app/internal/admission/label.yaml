@@ -20,6 +20,57 @@ webhooks:
         apiVersions: ["v1"]
         operations: ["CREATE"]
         resources: ["pods"]
+  # Rejects an update that could take a pinned image back to an older version, and keeps the annotations that this check needs.
+  - name: images.guard.highlander.plexobject.io
+    admissionReviewVersions: ["v1"]
+    sideEffects: None
+    failurePolicy: Fail
+    timeoutSeconds: 25
+    clientConfig:
+      service:
+        path: /images
+    rules:
+      - apiGroups: ["apps"]
+        apiVersions: ["v1"]
+        operations: ["UPDATE"]
+        resources: ["deployments", "statefulsets"]
+      - apiGroups: ["batch"]
+        apiVersions: ["v1"]
+        operations: ["UPDATE"]
+        resources: ["cronjobs"]
+    matchConditions:
+      # While this is false, no error of the other conditions can reject an object.
+      - name: labelled-or-injected
+        expression: >-
+          [oldObject.spec, object.spec].map(s, has(s.jobTemplate) ? s.jobTemplate.spec.template : s.template).exists(t,
+          ['highlander.plexobject.io/guard', 'highlander.plexobject.io/injected'].exists(key, t.?metadata.?labels[?key].orValue('') == 'true'))
+      - name: not-turned-off
+        expression: >-
+          ![oldObject, object].exists(o, o.metadata.?annotations[?'highlander.plexobject.io/allow-digest'].orValue('') == 'any')
+      # Each `[value].exists(name, ...)` gives a value a name. Index 0 is the stored object, and index 1 the update.
+      - name: pin-may-change
+        expression: |-
+          [[oldObject.spec, object.spec].map(s, has(s.jobTemplate) ? s.jobTemplate.spec.template : s.template)].exists(template,
+          [template.map(t, t.?metadata.?labels[?'highlander.plexobject.io/guard'].orValue('') == 'true')].exists(labelled,
+          [template.map(t, t.?metadata.?labels[?'highlander.plexobject.io/injected'].orValue('') == 'true')].exists(injected,
+          [template.map(t, t.spec.containers + t.spec.?initContainers.orValue([]))].exists(containers,
+          [[oldObject, object].map(o, o.metadata.?annotations.orValue({}))].exists(annotations,
+            // A labelled template or its options change. That needs a controller anyway.
+            labelled[1] && (template[0] != template[1] || annotations.exists(side, side.exists(key,
+              key.startsWith('inject.highlander.plexobject.io/') && annotations[0][?key].orValue('') != annotations[1][?key].orValue(''))))
+            // A tool such as `kubectl replace` drops the former images.
+            || injected[1] && ['highlander.plexobject.io/former-images'].exists(key,
+              key in annotations[0] && annotations[0][key] != annotations[1][?key].orValue(''))
+            || containers[0].exists(old, containers[1].exists(now,
+              // The old container may be pinned by `inject` or by the label, and the new one has the same tag.
+              (injected[0]
+                ? old.image != now.image && old.image.startsWith(now.image.split('@')[0] + '@')
+                  && annotations[0][?'highlander.plexobject.io/original'].orValue('"image"').contains('"image"')
+                : labelled[0] && !labelled[1] && old.image == now.image && !old.image.contains('@') && !has(old.command))
+              // It gets another digest, or runs what its node has under the tag, and the leader has not checked that.
+              && (now.image.contains('@')
+                ? injected[1]
+                : now.imagePullPolicy != 'Always' && !('highlander.plexobject.io/tags-checked' in annotations[0])))))))))
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
@@ -57,34 +108,6 @@ webhooks:
           || [[object.metadata, oldObject.metadata], [oldObject.metadata, object.metadata]].exists(pair,
           has(pair[0].annotations) && pair[0].annotations.exists(key, key.startsWith('inject.highlander.plexobject.io/')
           && !(has(pair[1].annotations) && key in pair[1].annotations && pair[1].annotations[key] == pair[0].annotations[key])))
-  # Rejects an update that takes a pinned image back to an older version. It fails open, so removing the guard needs no controller.
-  - name: images.guard.highlander.plexobject.io
-    admissionReviewVersions: ["v1"]
-    sideEffects: None
-    failurePolicy: Ignore
-    timeoutSeconds: 5
-    clientConfig:
-      service:
-        path: /images
-    rules:
-      - apiGroups: ["apps"]
-        apiVersions: ["v1"]
-        operations: ["UPDATE"]
-        resources: ["deployments", "statefulsets"]
-      - apiGroups: ["batch"]
-        apiVersions: ["v1"]
-        operations: ["UPDATE"]
-        resources: ["cronjobs"]
-    matchConditions:
-      # t[0] is the old template, and t[1] the new one. Either a labelled template changes, or a digest in an injected one.
-      - name: pin-may-change
-        expression: >-
-          [[oldObject.spec, object.spec].map(s, has(s.jobTemplate) ? s.jobTemplate.spec.template : s.template)].exists(t,
-          t[0] != t[1] && has(t[0].metadata) && has(t[0].metadata.labels)
-          && ('highlander.plexobject.io/guard' in t[0].metadata.labels && t[0].metadata.labels['highlander.plexobject.io/guard'] == 'true'
-          || 'highlander.plexobject.io/injected' in t[0].metadata.labels
-          && [t.map(p, p.spec.containers + (has(p.spec.initContainers) ? p.spec.initContainers : []))].exists(c,
-          c[0].exists(a, c[1].exists(b, a.image != b.image && a.image.startsWith(b.image.split('@')[0] + '@'))))))
 ---
 # A labelled pod is guarded or is not created, also where no webhook has seen it.
 apiVersion: admissionregistration.k8s.io/v1

@@ -88,7 +88,8 @@ public final class LabelInjector {
 
     /** Whether the pods run an image of the template by a stored digest. */
     public boolean pins(String image) {
-        return annotations.pinsImage() && !image.contains("@") && imagesToRead().contains(image);
+        return annotations.pinsImage() && !image.contains("@") && imagesToRead().contains(image)
+                && !ImagePins.isNeverPulled(template, image);
     }
 
     /** Whether the user has confirmed that a command which another webhook puts before the gate ends with {@code exec}. */

@@ -102,7 +102,11 @@ record LabelImages(LeaderApi leader, Resolver resolver, LabelRecords records, Ma
             return new LabelInjector(owner).pins(image);
         }
         Optional<ImageConfig> now = resolver.replacementOf(owner, image, pinned);
-        if (now.isEmpty() || !records.update(known, stored -> stored.moved(image, now.get()))) {
+        if (now.isEmpty()) {
+            return false;
+        }
+        TagCheck.revoke(leader, subject.main().orElseThrow());
+        if (!records.update(known, stored -> stored.moved(image, now.get()))) {
             return false;
         }
         leader.events().warning(subject, Reason.ImagePruned, ImagePins.replaced(image, pinned, now.get()));

@@ -23,6 +23,7 @@ import dev.highlander.workloads.internal.guard.inject.ManifestException;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
+import dev.highlander.workloads.internal.guard.provision.NodeImages;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
@@ -30,6 +31,7 @@ import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
 import dev.highlander.workloads.internal.pipeline.snapshot.UnchangedTimer;
+import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -55,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  * <li>It keeps the agent's rights present: after each change, while an agent does not reach its Lease, and once a minute.
  * <li>It keeps the {@link LabelImages} of the stored template, and drops hints that have not come true.
  * <li>It has a missing pod created by a {@link CreationRetry}.
+ * <li>It runs the {@link TagCheck}, for injected objects too.
  * <li>It deletes the record and the rights a while after the last guarded pod and the label are gone.
  * </ol>
  */
@@ -84,6 +87,8 @@ public final class LabelReconciler implements AutoCloseable {
         final UnchangedTimer warning = new UnchangedTimer(time);
         final UnchangedTimer hints = new UnchangedTimer(time);
         final CreationRetry creation = new CreationRetry(leader, time);
+        final TagCheck tagCheck = new TagCheck(leader, new NodeImages(api), time);
+        final Step tags = new Step();
         final Step rights = new Step();
         final Step images = new Step();
         final Step pulls = new Step();
@@ -170,6 +175,10 @@ public final class LabelReconciler implements AutoCloseable {
         if (workload != null && workload.object().filter(InjectedMarks::hasGuardLabel).isPresent()) {
             return follow(workload, record, state);
         }
+        if (workload != null && workload.object().isPresent()) {
+            return Outcome.again(
+                    checkTags(new EventSubject(key, Optional.empty(), workload.object()), Resolutions.NONE, state));
+        }
         if (workload == null && record != null) {
             if (isLabelled(key)) {
                 return Outcome.again(KEPT_UNUSED);
@@ -216,6 +225,7 @@ public final class LabelReconciler implements AutoCloseable {
                 () -> provideRights(owner, workload.pods(), record, upgraded));
         next = shorter(next, state.images.run(inputs, RESYNC, subject, "its entry points cannot be stored",
                 () -> images.store(workload.pods())));
+        next = shorter(next, checkTags(subject, known, state));
         GuardTarget target = workloads.target(workload.key());
         Optional<Pod> stuck = target.pods().stream().filter(pod -> !ImagePins.unpullable(pod).isEmpty()
                 && target.blockingOrdinal(pod, _ -> false).isEmpty()).findFirst();
@@ -232,6 +242,17 @@ public final class LabelReconciler implements AutoCloseable {
         warn(workload, subject, state);
         next = shorter(next, state.creation.run(workload, inputs).orElse(REPAIR));
         return Outcome.again(next.isPositive() ? shorter(next, REPAIR) : SOON);
+    }
+
+    /** Returns when it is due again. */
+    private static Duration checkTags(EventSubject subject, Resolutions known, State state) {
+        HasMetadata object = subject.main().orElseThrow();
+        List<Object> inputs = List.of(String.valueOf(object.getMetadata().getGeneration()),
+                new MarkedObject(object).annotation(TagCheck.ANNOTATION), known.withHints(List.of()));
+        return state.tags.run(inputs, RESYNC, subject, "its images cannot be compared with the nodes'", () -> {
+            state.tagCheck.run(object, known);
+            return true;
+        });
     }
 
     private void warn(InjectedWorkload workload, EventSubject subject, State state) {

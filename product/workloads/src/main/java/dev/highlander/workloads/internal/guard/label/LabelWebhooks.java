@@ -92,21 +92,19 @@ public class LabelWebhooks {
                 .orElseGet(() -> rejection(429, "too many labelled objects are being reviewed; try again"));
     }
 
-    /** Fails open, because removing the guard must always be possible. */
     private ObjectNode reviewImages(Review review, String caller) {
-        return review.excess().map(_ -> unchecked("the object is too large"))
+        return review.excess().map(_ -> unchecked(413, "the object is too large"))
                 .or(() -> ownerQueue.run(caller, review.namespace(), () -> checkImages(review)))
-                .orElseGet(() -> unchecked("too many objects are being reviewed"));
+                .orElseGet(() -> unchecked(429, "too many objects are being reviewed"));
     }
 
     private ObjectNode checkImages(Review review) {
         try {
-            downgrades.check(review.object());
-            return ManifestObject.JSON.createObjectNode().put("allowed", true);
+            return admitted(downgrades.patch(review.object()));
         } catch (ManifestException e) {
             return rejection(403, e.getMessage());
         } catch (IOException e) {
-            return unchecked(String.valueOf(e.getMessage()));
+            return unchecked(500, String.valueOf(e.getMessage()));
         }
     }
 
@@ -125,13 +123,10 @@ public class LabelWebhooks {
     private ObjectNode admit(Review review, String caller) throws IOException {
         ManifestObject object = review.object();
         OwnerRules.checkSize(object);
-        ObjectNode response = ManifestObject.JSON.createObjectNode().put("allowed", true);
         if (review.isPod()) {
-            ArrayNode patch = pods.patch(object, review.dryRun());
-            return patch.isEmpty()
-                    ? response
-                    : response.put("patchType", "JSONPatch").put("patch", ManifestObject.JSON.writeValueAsBytes(patch));
+            return admitted(pods.patch(object, review.dryRun()));
         }
+        ObjectNode response = ManifestObject.JSON.createObjectNode().put("allowed", true);
         for (String warning : owners.admit(object, review.dryRun(),
                 reads -> budget.take(caller, review.namespace(), reads))) {
             // The API server drops a warning that has a line break.
@@ -140,11 +135,16 @@ public class LabelWebhooks {
         return response;
     }
 
-    private static ObjectNode unchecked(String why) {
+    private static ObjectNode admitted(ArrayNode patch) throws IOException {
         ObjectNode response = ManifestObject.JSON.createObjectNode().put("allowed", true);
-        response.putArray("warnings")
-                .add("cannot check whether this change starts an older image: " + why.replaceAll("\\s+", " "));
-        return response;
+        return patch.isEmpty()
+                ? response
+                : response.put("patchType", "JSONPatch").put("patch", ManifestObject.JSON.writeValueAsBytes(patch));
+    }
+
+    private static ObjectNode unchecked(int code, String why) {
+        return rejection(code, "cannot check whether this change starts an older image: " + why + ". To skip the check,"
+                + " give the object the annotation " + DowngradeCheck.ALLOW + "=" + DowngradeCheck.ANY);
     }
 
     private static ObjectNode rejection(int code, String message) {

@@ -116,6 +116,20 @@ public final class ImagePins {
                 + ", which the tag has now";
     }
 
+    /** Whether a container of this image has {@code imagePullPolicy: Never}, so that all of them keep the tag. */
+    public static boolean isNeverPulled(PodSpec pod, String image) {
+        return PodContainers.all(pod)
+                .anyMatch(container -> neverPulls(container) && canonical(nameOf(container)).equals(canonical(image)));
+    }
+
+    /** Whether a node starts the container from what it has under the tag, without asking the registry. */
+    public static boolean usesCachedTag(Container container) {
+        String image = nameOf(container);
+        String policy = Objects.requireNonNullElse(container.getImagePullPolicy(),
+                image.endsWith(":latest") || !version(image).contains(":") ? "Always" : "IfNotPresent");
+        return digestOf(container).isEmpty() && !policy.equals("Always");
+    }
+
     private static boolean neverPulls(Container container) {
         return "Never".equals(container.getImagePullPolicy());
     }

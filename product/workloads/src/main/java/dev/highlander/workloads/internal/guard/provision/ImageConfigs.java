@@ -84,6 +84,10 @@ public final class ImageConfigs {
             };
         }
 
+        boolean isUnauthorized() {
+            return error().filter(ImageConfig.UnauthorizedException.class::isInstance).isPresent();
+        }
+
         Optional<String> failure() {
             return error().map(e -> e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString());
         }
@@ -111,6 +115,15 @@ public final class ImageConfigs {
                 .orElse(withMain);
     }
 
+    /** The stored digest of each tag, also of those that the rendering no longer needs. */
+    static Map<String, String> storedDigests(RecordStore records, Rendering rendering) {
+        Map<String, String> digests = new HashMap<>();
+        stored(records, rendering, SIDECARS, Sidecars.class).ifPresent(sidecars -> sidecars.entrypoints.configs()
+                .forEach((image, config) -> digests.put(image, config.digest())));
+        stored(records, rendering, MAIN, Main.class).ifPresent(main -> digests.put(main.image, main.config.digest()));
+        return digests;
+    }
+
     /** The plan, or one without actions while an entry point is not known. */
     public Plan await(Snapshot snapshot, Plan plan) {
         Rendering rendering = snapshot.rendering().orElse(null);
@@ -118,18 +131,13 @@ public final class ImageConfigs {
                 || (rendering.spec().template().suspend() && snapshot.main().isPresent())) {
             return plan;
         }
-        Optional<Plan> waiting = rendering.commandless().flatMap(image -> awaitMain(snapshot, rendering, image));
+        Optional<Plan> waiting = rendering.commandless().flatMap(image -> awaitMain(snapshot, rendering, image))
+                .or(() -> awaitSidecars(rendering, plan));
         if (waiting.isPresent()) {
             return waiting.get().requeue(plan.requeueAfter());
         }
-        if (rendering.guarding().images().isEmpty() || hasSidecars(rendering)) {
-            lookups.remove(snapshot.key());
-            return plan.changesObjects() || dropUnused(rendering) ? plan : replacePruned(snapshot, rendering, plan);
-        }
-        return (plan.changesObjects()
-                ? Plan.of(Phase.Pending, Reason.ReadingImage, "the entry points of its other containers are being read")
-                        .requeue(plan.requeueAfter())
-                : plan).requeue(Plan.SOON);
+        lookups.remove(snapshot.key());
+        return plan.changesObjects() || dropUnused(rendering) ? plan : replacePruned(snapshot, rendering, plan);
     }
 
     /** Pods may run a newer version while an image is not pinned, so its old digest must not serve a later template. Returns whether it has written. */
@@ -193,11 +201,8 @@ public final class ImageConfigs {
         if (!done && failure.isEmpty()) {
             return waiting;
         }
-        if (failure.isPresent()
-                && (stored.isEmpty() || lookup.error().orElseThrow() instanceof ImageConfig.UnauthorizedException)) {
-            return Optional.of(Plan.of(Phase.Refused, Reason.ImageUnreadable, "the entry point of " + image
-                    + " cannot be read: " + failure.get() + "; or set `command`")
-                    .requeue(done ? Plan.RESYNC : Plan.SOON));
+        if (failure.isPresent() && (stored.isEmpty() || lookup.isUnauthorized())) {
+            return Optional.of(unreadable(image, lookup));
         }
         ImageConfig config = failure.isEmpty() ? lookup.response.resultNow() : stored.orElseThrow().config;
         if (store(rendering, MAIN, new Main(image, templateOf(rendering), config)) && failure.isPresent()) {
@@ -207,17 +212,34 @@ public final class ImageConfigs {
         return waiting;
     }
 
-    /** Whether the rendering has the entry points of the other containers. If not, takes the next step to get them. */
-    private boolean hasSidecars(Rendering rendering) {
+    private static Plan unreadable(String image, Lookup lookup) {
+        return Plan.of(Phase.Refused, Reason.ImageUnreadable,
+                "the entry point of " + image + " cannot be read: " + lookup.failure().orElse("")
+                        + "; or set `command`")
+                .requeue(lookup.response.isDone() ? Plan.RESYNC : Plan.SOON);
+    }
+
+    /** Empty if the rendering has the entry points of the other containers. Otherwise takes the next step to get them. */
+    private Optional<Plan> awaitSidecars(Rendering rendering, Plan plan) {
+        if (rendering.guarding().images().isEmpty()) {
+            return Optional.empty();
+        }
         Optional<Sidecars> stored = stored(records, rendering, SIDECARS, Sidecars.class);
         SidecarEntrypoints earlier = stored.map(Sidecars::entrypoints).orElse(SidecarEntrypoints.NONE);
+        Optional<Plan> waiting = Optional.of((plan.changesObjects()
+                ? Plan.of(Phase.Pending, Reason.ReadingImage, "the entry points of its other containers are being read")
+                : plan).requeue(Plan.SOON));
         if (stored.isPresent() && stored.get().template.equals(templateOf(rendering))) {
-            return earlier.equals(rendering.guarding().entrypoints());
+            return earlier.equals(rendering.guarding().entrypoints()) ? Optional.empty() : waiting;
         }
         Map<String, Lookup> byImage = new HashMap<>();
         rendering.guarding().images().forEach(image -> byImage.put(image, lookUp(rendering, image, false)));
-        if (!byImage.values().stream().allMatch(lookup -> lookup.response.isDone())) {
-            return false;
+        boolean done = byImage.values().stream().allMatch(lookup -> lookup.response.isDone());
+        Optional<Plan> refusal = byImage.entrySet().stream()
+                .filter(each -> each.getValue().isUnauthorized() && earlier.configs().containsKey(each.getKey()))
+                .findFirst().map(each -> unreadable(each.getKey(), each.getValue()));
+        if (refusal.isPresent() || !done) {
+            return refusal.or(() -> waiting);
         }
         Map<String, ImageConfig> configs = new HashMap<>();
         Map<String, String> failures = new HashMap<>();
@@ -234,14 +256,14 @@ public final class ImageConfigs {
             }
         });
         store(rendering, SIDECARS, new Sidecars(templateOf(rendering), new SidecarEntrypoints(configs, failures)));
-        return false;
+        return waiting;
     }
 
     private Lookup lookUp(Rendering rendering, String image, boolean main) {
         Map<String, Lookup> byImage = lookups.computeIfAbsent(rendering.workload().key(), _ -> new HashMap<>());
         byImage.values().removeIf(lookup -> !lookup.template.equals(templateOf(rendering)));
         Lookup last = byImage.get(image);
-        if (last != null && !(main && last.response.state() == Future.State.FAILED
+        if (last != null && !((main || last.isUnauthorized()) && last.response.state() == Future.State.FAILED
                 && time.since(last.startedAt).compareTo(RETRY) >= 0)) {
             return last;
         }

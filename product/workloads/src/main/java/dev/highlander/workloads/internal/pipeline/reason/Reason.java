@@ -7,7 +7,7 @@ public enum Reason implements Cause {
     // Of conditions. Some are reasons of events too.
     Adopting, BackfillFailed, BackOff, ClaimReplaced, ClockSkew, Completed, ConfigChanged, ConfigMapUnreadable,
     CrashLoopBackOff,
-    CreateFailed, Creating, DetachFailed, DetachPending, EgressRestricted, Ending, FailedCreate, Gone,
+    CreateFailed, Creating, DetachFailed, DetachPending, DowngradeRisk, EgressRestricted, Ending, FailedCreate, Gone,
     GuardedPodsRemain,
     GuardStuck, GuardUnavailable, HolderNotReady, ImageUnreadable, InactiveCluster, Interrupted, InterventionUnreadable,
     InvalidSpec, LastRunFailed, MostNodesSilent, Moving, NameClash, NamespaceTerminating, NoPod, NoReplicas,
