@@ -58,9 +58,10 @@ webhooks:
             // A labelled template or its options change. That needs a controller anyway.
             labelled[1] && (template[0] != template[1] || annotations.exists(side, side.exists(key,
               key.startsWith('inject.highlander.plexobject.io/') && annotations[0][?key].orValue('') != annotations[1][?key].orValue(''))))
-            // A tool such as `kubectl replace` drops the former images.
-            || injected[1] && ['highlander.plexobject.io/former-images'].exists(key,
-              key in annotations[0] && annotations[0][key] != annotations[1][?key].orValue(''))
+            // A former image returns, or a tool such as `kubectl replace` drops the list of them.
+            || injected[1] && ['highlander.plexobject.io/former-images'].exists(key, key in annotations[0]
+              && (annotations[0][key] != annotations[1][?key].orValue('') || containers[1].exists(now,
+                annotations[0][key].split(',').exists(former, now.image.startsWith(former)) && containers[0].all(old, old.image != now.image))))
             || containers[0].exists(old, containers[1].exists(now,
               // The old container may be pinned by `inject` or by the label, and the new one has the same tag.
               (injected[0]

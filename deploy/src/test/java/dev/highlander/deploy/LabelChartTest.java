@@ -94,6 +94,18 @@ class LabelChartTest {
     }
 
     @Test
+    void aFormerImageNeedsAControllerAlsoFromAnotherTag() {
+        String former = "highlander.plexobject.io/former-images: 'db:1@sha256:a'";
+        String injected = "highlander.plexobject.io/injected: 'true'";
+        admin.resource(set("db", former, injected, "image: 'db:2@sha256:c'")).create();
+        HelmRelease.install(cluster, "k8-highlander", "system", Map.of());
+
+        assertThatThrownBy(() -> admin.resource(set("db", former, injected, "image: 'db:1@sha256:a'")).update())
+                .hasMessageContaining("failed calling webhook");
+        admin.resource(set("db", former, injected, "image: 'db:1@sha256:b'")).update();
+    }
+
+    @Test
     void theControllersMayChangeOnlyTheCaBundleAndAnUpgradeKeepsIt() {
         HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "system", Map.of());
         KubernetesClient account = cluster.client("system:serviceaccount:system:k8-highlander", "system:authenticated");

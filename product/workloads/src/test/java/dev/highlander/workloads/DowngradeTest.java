@@ -72,6 +72,28 @@ class DowngradeTest extends LabelFixture {
     }
 
     @Test
+    void aRollbackIsRejectedFromAnotherTagToo() throws IOException {
+        ObjectNode first = rollOut(inject("StatefulSet", "db:1")).getFirst();
+        digest = "sha256:b";
+        ObjectNode second = rollOut(inject("StatefulSet", "db:1")).getFirst();
+        rollOut(inject("StatefulSet", "db:2"));
+
+        assertThat(rejection(first)).contains("db:1@sha256:a is the image of an earlier revision");
+        assertThat(rejection(second)).isEmpty();
+    }
+
+    /** {@code kubectl rollout undo} also restores a Deployment's annotations, so the one that allowed it is gone. */
+    @Test
+    void standbysMayFollowTheirPrimaryToAFormerImage() throws IOException {
+        List<ObjectNode> first = rollOut(inject("Deployment", "db:1"));
+        digest = "sha256:b";
+        rollOut(inject("Deployment", "db:1"));
+        store(first.getFirst());
+
+        assertThat(rejection(first.getLast())).isEmpty();
+    }
+
+    @Test
     void aRevisionFromBeforeTheWebhookCountsToo() throws IOException {
         ObjectNode first = rollOut(inject("StatefulSet", "db:1")).getFirst();
         digest = "sha256:b";

@@ -53,39 +53,11 @@ record DowngradeCheck(KubernetesApi api) {
         Map<String, String> pins = stored.isGuarded()
                 ? injectedPins(stored, primary)
                 : labelPins(stored, new LabelRecords(api, stored).read());
-        Map<String, String> unpinned = new HashMap<>();
-        Map<String, String> repinned = new HashMap<>();
-        for (Container container : PodContainers.all(update.podSpec()).toList()) {
-            String tag = ImagePins.nameOf(container);
-            String pin = pins.get(tag);
-            if (pin == null) {
-                continue;
-            }
-            if (ImagePins.usesCachedTag(container) && !OwnerRules.isPinned(update, tag)) {
-                unpinned.put(tag, pin);
-            } else if (update.isGuarded()) {
-                ImagePins.digestOf(container).filter(digest -> !digest.equals(pin))
-                        .ifPresent(digest -> repinned.put(tag, digest));
-            }
-        }
-        FormerImages former = FormerImages.of(stored);
-        if (!repinned.isEmpty()) {
-            // They have the digests from before the annotation was kept.
-            List<String> revisions = owners.imagesOfRevisions(stored);
-            for (Map.Entry<String, String> next : repinned.entrySet()) {
-                String tag = next.getKey();
-                String pin = pins.getOrDefault(tag, "");
-                former = former.with(revisions.stream().filter(image -> image.startsWith(tag + "@")).toList());
-                if (former.contains(tag + "@" + next.getValue())
-                        && Stream.of(pin, next.getValue(), ANY).noneMatch(allowed::contains)) {
-                    throw rollbackError(stored, primary, tag, next.getValue());
-                }
-                former = former.with(List.of(tag + "@" + pin));
-            }
-        }
-        Optional<String> risk = allowed.contains(ANY) ? Optional.empty() : new NodeImages(api).downgradeRisk(unpinned);
-        if (risk.isPresent()) {
-            throw update.error(risk.get());
+        FormerImages former = FormerImages.of(stored)
+                .with(update.isGuarded() ? replacedImages(stored, update, pins) : List.of());
+        if (!allowed.contains(ANY)) {
+            checkRollback(stored, primary, update, former, allowed);
+            checkUnpinning(update, pins);
         }
 
         Map<String, String> annotations = update.texts("/metadata/annotations");
@@ -116,11 +88,52 @@ record DowngradeCheck(KubernetesApi api) {
         return pins;
     }
 
-    private static ManifestException rollbackError(ManifestObject stored, ManifestObject primary, String tag,
-            String digest) {
-        return stored.error(tag + "@" + digest + " is the image of an earlier revision, and its tag has moved since, so"
-                + " an older program could start on newer data. Apply the old manifest through `highlander inject`"
-                + " again. To run the older image on purpose, first run `kubectl annotate -n " + primary.namespace()
-                + " " + primary.kind() + "/" + primary.name() + " --overwrite " + ALLOW + "=" + digest + "`");
+    /** The images of each pinned tag that gets another digest. Revisions have those from before the webhook. */
+    private List<String> replacedImages(ManifestObject stored, ManifestObject update, Map<String, String> pins)
+            throws IOException {
+        List<String> tags = PodContainers.all(update.podSpec())
+                .filter(container -> ImagePins.digestOf(container)
+                        .filter(digest -> !digest.equals(pins.getOrDefault(ImagePins.nameOf(container), digest)))
+                        .isPresent())
+                .map(ImagePins::nameOf).toList();
+        if (tags.isEmpty()) {
+            return List.of();
+        }
+        return Stream.concat(
+                new Owners(api).imagesOfRevisions(stored).stream()
+                        .filter(image -> tags.stream().anyMatch(tag -> image.startsWith(tag + "@"))),
+                tags.stream().map(tag -> tag + "@" + pins.get(tag))).toList();
+    }
+
+    /** A former image may stay, and standbys may follow their primary to one. */
+    private static void checkRollback(ManifestObject stored, ManifestObject primary, ManifestObject update,
+            FormerImages former, Set<String> allowed) {
+        List<Container> present = Stream.of(stored, primary).flatMap(object -> PodContainers.all(object.podSpec()))
+                .toList();
+        for (Container container : PodContainers.all(update.podSpec()).toList()) {
+            String digest = ImagePins.digestOf(container).orElse("");
+            List<String> presentDigests = present.stream()
+                    .filter(other -> ImagePins.nameOf(other).equals(ImagePins.nameOf(container)))
+                    .flatMap(other -> ImagePins.digestOf(other).stream()).toList();
+            if (update.isGuarded() && !digest.isEmpty() && former.contains(container.getImage())
+                    && !presentDigests.contains(digest) && !allowed.contains(digest)
+                    && presentDigests.stream().noneMatch(allowed::contains)) {
+                throw stored.error(container.getImage() + " is the image of an earlier revision, and its tag has moved"
+                        + " since, so an older program could start on newer data. Apply the old manifest through"
+                        + " `highlander inject` again. To run the older image on purpose, first run `kubectl annotate -n "
+                        + primary.namespace() + " " + primary.kind() + "/" + primary.name() + " --overwrite " + ALLOW
+                        + "=" + digest + "`");
+            }
+        }
+    }
+
+    private void checkUnpinning(ManifestObject update, Map<String, String> pins) throws IOException {
+        Map<String, String> unpinned = new HashMap<>(pins);
+        unpinned.keySet().removeIf(tag -> OwnerRules.isPinned(update, tag) || PodContainers.all(update.podSpec())
+                .noneMatch(container -> tag.equals(container.getImage()) && ImagePins.usesCachedTag(container)));
+        Optional<String> risk = new NodeImages(api).downgradeRisk(unpinned);
+        if (risk.isPresent()) {
+            throw update.error(risk.get());
+        }
     }
 }
