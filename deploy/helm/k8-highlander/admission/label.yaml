@@ -71,7 +71,8 @@ webhooks:
               // It gets another digest, or runs what its node has under the tag, and the leader has not checked that.
               && (now.image.contains('@')
                 ? injected[1]
-                : now.imagePullPolicy != 'Always' && !('highlander.plexobject.io/tags-checked' in annotations[0])))))))))
+                : now.imagePullPolicy != 'Always' && ![annotations[0][?'highlander.plexobject.io/tags-checked'].orValue('')].exists(checked,
+                  injected[0] ? checked.contains(old.image.split('@')[1]) : checked != '')))))))))
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration

@@ -70,6 +70,7 @@ class LabelChartTest {
                 new Update(false, "", labelled, tag, "", "image: 'db:2'"),
                 new Update(false, "", labelled, tag + ", command: [serve]", "", tag + ", command: [serve]"),
                 new Update(true, "", injected, pinned, "", tag), new Update(false, checked, injected, pinned, "", tag),
+                new Update(true, checked, injected, moved, "", tag),
                 new Update(true, checked, injected, pinned, injected, moved),
                 new Update(false, usersDigest, injected, pinned, injected, moved),
                 new Update(false, "", injected, pinned, injected, pinned + ", args: [other]"),
