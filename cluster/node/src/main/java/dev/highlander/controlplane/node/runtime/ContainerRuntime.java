@@ -83,6 +83,11 @@ public interface ContainerRuntime extends AutoCloseable {
         return new ImageState.Ready("");
     }
 
+    /** The images on this machine that have a name; none if the runtime does not run images. */
+    default List<CachedImage> cachedImages() throws IOException {
+        return List.of();
+    }
+
     /**
      * Starts a container in a pod that was opened. The previous attempt must have ended. When this returns the container runs,
      * or has run, or will never run (then it is {@link ContainerState.Exited} with reason {@code StartError}).

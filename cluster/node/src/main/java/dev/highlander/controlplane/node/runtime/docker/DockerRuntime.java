@@ -13,6 +13,7 @@ import com.github.dockerjava.api.model.Statistics;
 import com.github.dockerjava.core.InvocationBuilder;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.controlplane.node.runtime.CachedImage;
 import dev.highlander.controlplane.node.runtime.Console;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
@@ -178,6 +179,11 @@ public final class DockerRuntime implements ContainerRuntime {
     @Override
     public ImageState image(Attempt attempt, Image image) {
         return pulls.state(attempt, image);
+    }
+
+    @Override
+    public List<CachedImage> cachedImages() throws IOException {
+        return pulls.cached();
     }
 
     @Override

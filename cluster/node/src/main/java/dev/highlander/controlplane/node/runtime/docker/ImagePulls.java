@@ -6,17 +6,22 @@ import com.github.dockerjava.api.command.PullImageCmd;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.PullResponseItem;
 import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.controlplane.node.runtime.CachedImage;
 import dev.highlander.controlplane.node.runtime.Image;
 import dev.highlander.controlplane.node.runtime.ImageState;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.ownership.internal.ExponentialBackoff;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,6 +97,23 @@ final class ImagePulls {
             Thread.ofVirtual().name("node-pull-" + name).start(() -> pull(image, pull));
             return new ImageState.Underway(true);
         }
+    }
+
+    /** Implements {@link dev.highlander.controlplane.node.runtime.ContainerRuntime#cachedImages}. */
+    List<CachedImage> cached() throws IOException {
+        try {
+            return engine.listImagesCmd().exec().stream()
+                    .map(image -> new CachedImage(names(image.getRepoDigests(), image.getRepoTags()), image.getSize()))
+                    .filter(image -> !image.names().isEmpty()).toList();
+        } catch (RuntimeException e) {
+            throw new IOException("Docker cannot list its images: " + e.getMessage(), e);
+        }
+    }
+
+    /** For a missing name, an engine returns null, an empty list or a placeholder, depending on its version. */
+    private static List<String> names(String @Nullable [] digests, String @Nullable [] tags) {
+        return Stream.of(digests, tags).filter(Objects::nonNull).flatMap(Stream::of)
+                .filter(name -> !name.startsWith("<none>")).toList();
     }
 
     private static Duration pause(int failures) {

@@ -247,6 +247,11 @@ class DockerRuntimeTest extends RuntimeContract {
                 assertThat(ready.getStatus().getPodIP()).startsWith("172.").isNotEqualTo(ready.getStatus().getHostIP());
                 assertThat(ready.getStatus().getContainerStatuses().getFirst().getContainerID())
                         .startsWith("docker://");
+                assertThat(client.nodes().withName("docker-node").require().getStatus().getImages())
+                        .anySatisfy(image -> {
+                            assertThat(image.getNames()).contains(TestEngine.IMAGE + ":latest");
+                            assertThat(image.getSizeBytes()).isPositive();
+                        });
                 client.resource(ready).delete();
                 await().atMost(Duration.ofSeconds(60)).until(
                         () -> client.pods().inNamespace("default").withName("served").get() == null);
