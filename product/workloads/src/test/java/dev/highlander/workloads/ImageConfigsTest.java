@@ -25,12 +25,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Guarded workloads without a command. No agent runs. */
 class ImageConfigsTest {
     private static final String SPEC = "image: 'registry.test/web:%s', args: [%s], guard: {}";
 
     private static final String MIGRATION = ", template: {spec: {initContainers: [{name: migrate, image: 'registry.test/web:1', command: [migrate]}]}}";
+    private static final String COMMANDLESS_INIT = ", template: {spec: {initContainers: [{name: migrate, image: 'registry.test/web:1'}]}}";
+    /** It is never down. */
+    private static final String OTHER_REGISTRY = "other.test/";
 
     /** What every tag points to; nothing while the registry is down. */
     private volatile Optional<String> version = Optional.of("a");
@@ -86,6 +90,61 @@ class ImageConfigsTest {
             awaitImages(cluster, pinned("b"));
             cluster.until("it has warned",
                     () -> cluster.all(Event.class).stream().anyMatch(event -> event.getReason().equals("ImagePruned")));
+        }
+    }
+
+    @Test
+    void aPrunedDigestDoesNotReturnInAnInitContainerThatHasSharedTheMainImage() throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            cluster.kubelet.prune(pinned("a"));
+            lead(cluster);
+            cluster.apply(WorkloadKind.PROCESS, "web", SPEC.formatted(1, "first") + COMMANDLESS_INIT);
+            awaitImages(cluster, pinned("a"));
+            version = Optional.of("b");
+            awaitImages(cluster, pinned("b"));
+            assertThat(await(cluster, "first").getSpec().getInitContainers().getLast().getCommand())
+                    .endsWith("/start-b");
+
+            version = Optional.empty();
+            cluster.apply(WorkloadKind.PROCESS, "web",
+                    "image: '" + OTHER_REGISTRY + "app:1', args: [second], guard: {}" + COMMANDLESS_INIT);
+            assertThat(await(cluster, "second").getSpec().getInitContainers().getLast().getImage())
+                    .isEqualTo(pinned("b"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", command: [serve]"})
+    void anImageKeepsItsDigestWhenItMovesToAnInitContainerWhileItsRegistryIsDown(String command) throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            lead(cluster);
+            cluster.apply(WorkloadKind.PROCESS, "web", SPEC.formatted(1, "first"));
+            await(cluster, "first");
+
+            version = Optional.empty();
+            cluster.apply(WorkloadKind.PROCESS, "web",
+                    "image: '" + OTHER_REGISTRY + "app:1', args: [second], guard: {}" + command + COMMANDLESS_INIT);
+            assertThat(await(cluster, "second").getSpec().getInitContainers().getLast().getImage())
+                    .isEqualTo(pinned("a"));
+        }
+    }
+
+    @Test
+    void thePinOfAnInitContainerAloneIsNotRemovedWhileANodeHasAnotherImage() throws Exception {
+        String spec = SPEC.formatted(2, "first") + ", command: [serve]";
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            cacheOnNode(cluster, "a");
+            version = Optional.of("b");
+            lead(cluster);
+            cluster.apply(WorkloadKind.PROCESS, "web", spec + COMMANDLESS_INIT);
+            await(cluster, "first");
+
+            cluster.apply(WorkloadKind.PROCESS, "web", spec + MIGRATION);
+            cluster.until("it is refused",
+                    () -> cluster.status("web").conditions().toString().contains("unpins registry.test/web:1"));
+            cluster.idle();
+            assertThat(await(cluster, "first").getSpec().getInitContainers().getLast().getImage())
+                    .isEqualTo(pinned("b"));
         }
     }
 
@@ -187,12 +246,14 @@ class ImageConfigsTest {
     }
 
     private void lead(WorkloadCluster cluster) {
-        cluster.standby().readImagesFrom((_, _) -> version.filter(_ -> !unauthorized)
-                .map(name -> new ImageConfig("sha256:" + name.repeat(64), List.of("/start-" + name.charAt(0)),
-                        List.of(), ""))
-                .orElseThrow(() -> unauthorized
-                        ? new ImageConfig.UnauthorizedException("it rejects the credentials", new IOException())
-                        : new IOException("it is down")));
+        cluster.standby()
+                .readImagesFrom((image, _) -> (image.startsWith(OTHER_REGISTRY) ? Optional.of("c") : version)
+                        .filter(_ -> !unauthorized)
+                        .map(name -> new ImageConfig("sha256:" + name.repeat(64), List.of("/start-" + name.charAt(0)),
+                                List.of(), ""))
+                        .orElseThrow(() -> unauthorized
+                                ? new ImageConfig.UnauthorizedException("it rejects the credentials", new IOException())
+                                : new IOException("it is down")));
         cluster.lead();
     }
 

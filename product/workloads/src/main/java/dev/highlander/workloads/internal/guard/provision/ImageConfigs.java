@@ -131,13 +131,34 @@ public final class ImageConfigs {
                 || (rendering.spec().template().suspend() && snapshot.main().isPresent())) {
             return plan;
         }
-        Optional<Plan> waiting = rendering.commandless().flatMap(image -> awaitMain(snapshot, rendering, image))
+        Optional<Plan> waiting = copyMainToSidecars(rendering)
+                .or(() -> rendering.commandless().flatMap(image -> awaitMain(snapshot, rendering, image)))
                 .or(() -> awaitSidecars(rendering, plan));
         if (waiting.isPresent()) {
             return waiting.get().requeue(plan.requeueAfter());
         }
         lookups.remove(snapshot.key());
         return plan.changesObjects() || dropUnused(rendering) ? plan : replacePruned(snapshot, rendering, plan);
+    }
+
+    /** An image may move from the main container to another while its registry is down. Empty unless it has written. */
+    private Optional<Plan> copyMainToSidecars(Rendering rendering) {
+        Main main = stored(records, rendering, MAIN, Main.class).orElse(null);
+        Sidecars sidecars = stored(records, rendering, SIDECARS, Sidecars.class)
+                .orElse(new Sidecars("", SidecarEntrypoints.NONE));
+        if (main == null || !rendering.guarding().images().contains(main.image)
+                || sidecars.template.equals(templateOf(rendering))) {
+            return Optional.empty();
+        }
+        // If both were stored for one template, its pods have run the main container's digest.
+        Map<String, ImageConfig> configs = new HashMap<>(sidecars.entrypoints.configs());
+        if (configs.containsKey(main.image) && !sidecars.template.equals(main.template)) {
+            return Optional.empty();
+        }
+        configs.put(main.image, main.config);
+        // For no template, so that the registry is still asked.
+        store(rendering, SIDECARS, new Sidecars("", new SidecarEntrypoints(configs, Map.of())));
+        return Optional.of(reading(main.image));
     }
 
     /** Pods may run a newer version while an image is not pinned, so its old digest must not serve a later template. Returns whether it has written. */
@@ -188,9 +209,7 @@ public final class ImageConfigs {
     /** Empty if the rendering has the main container's entry point. Otherwise takes the next step to get it. */
     private Optional<Plan> awaitMain(Snapshot snapshot, Rendering rendering, String image) {
         Optional<Main> stored = storedMain(records, rendering);
-        Optional<Plan> waiting = Optional.of(Plan
-                .of(Phase.Pending, Reason.ReadingImage, "the entry point of " + image + " is being read")
-                .requeue(Plan.SOON));
+        Optional<Plan> waiting = Optional.of(reading(image));
         if (stored.isPresent() && templateOf(rendering).equals(stored.get().template)) {
             // The record may have arrived after the snapshot was taken.
             return rendering.image().equals(stored.map(Main::config)) ? Optional.empty() : waiting;
@@ -210,6 +229,11 @@ public final class ImageConfigs {
                     image + " keeps its digest, because its registry cannot be asked: " + failure.get());
         }
         return waiting;
+    }
+
+    private static Plan reading(String image) {
+        return Plan.of(Phase.Pending, Reason.ReadingImage, "the entry point of " + image + " is being read")
+                .requeue(Plan.SOON);
     }
 
     private static Plan unreadable(String image, Lookup lookup) {
