@@ -67,12 +67,30 @@ webhooks:
               (injected[0]
                 ? old.image != now.image && old.image.startsWith(now.image.split('@')[0] + '@')
                   && annotations[0][?'highlander.plexobject.io/original'].orValue('"image"').contains('"image"')
-                : labelled[0] && !labelled[1] && old.image == now.image && !old.image.contains('@') && !has(old.command))
+                : labelled[0] && !labelled[1] && old.image == now.image.split('@')[0] && !has(old.command))
               // It gets another digest, or runs what its node has under the tag, and the leader has not checked that.
               && (now.image.contains('@')
                 ? injected[1]
-                : now.imagePullPolicy != 'Always' && ![annotations[0][?'highlander.plexobject.io/tags-checked'].orValue('')].exists(checked,
+                : now.imagePullPolicy != 'Always' && ![annotations[0][?'highlander.plexobject.io/safe-to-unpin'].orValue('')].exists(checked,
                   injected[0] ? checked.contains(old.image.split('@')[1]) : checked != '')))))))))
+  # An old manifest whose primary is rejected above could still add standbys with its image. This fails open, so that
+  # an injected manifest can be installed or restored without a controller.
+  - name: standbys.guard.highlander.plexobject.io
+    admissionReviewVersions: ["v1"]
+    sideEffects: None
+    failurePolicy: Ignore
+    timeoutSeconds: 5
+    clientConfig:
+      service:
+        path: /images
+    objectSelector:
+      matchLabels:
+        highlander.plexobject.io/standby: "true"
+    rules:
+      - apiGroups: ["apps"]
+        apiVersions: ["v1"]
+        operations: ["CREATE"]
+        resources: ["deployments"]
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration

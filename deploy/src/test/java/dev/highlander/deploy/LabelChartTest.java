@@ -56,7 +56,7 @@ class LabelChartTest {
     void onlyAChangeThatCouldStartAnOlderImageNeedsAController() {
         String labelled = "highlander.plexobject.io/guard: 'true'";
         String injected = "highlander.plexobject.io/injected: 'true'";
-        String checked = "highlander.plexobject.io/tags-checked: 'sha256:a'";
+        String checked = "highlander.plexobject.io/safe-to-unpin: 'sha256:a'";
         String former = "highlander.plexobject.io/former-images: 'db:1@sha256:0'";
         String usersDigest = "highlander.plexobject.io/original: '{}'";
         String tag = "image: 'db:1'";
@@ -68,6 +68,8 @@ class LabelChartTest {
                 new Update(false, "", labelled, tag, "", tag + ", imagePullPolicy: Always"),
                 new Update(false, "", labelled, tag, "", pinned),
                 new Update(false, "", labelled, tag, "", "image: 'db:2'"),
+                new Update(true, checked, labelled, tag, injected, pinned),
+                new Update(false, "", labelled, tag, injected, "image: 'db:2@sha256:b'"),
                 new Update(false, "", labelled, tag + ", command: [serve]", "", tag + ", command: [serve]"),
                 new Update(true, "", injected, pinned, "", tag), new Update(false, checked, injected, pinned, "", tag),
                 new Update(true, checked, injected, moved, "", tag),
@@ -92,6 +94,20 @@ class LabelChartTest {
                 assertThatCode(replace).doesNotThrowAnyException();
             }
         });
+    }
+
+    @Test
+    void anInitContainerCountsLikeTheMainOne() {
+        String init = "image: app, command: [serve]}], initContainers: [{name: migrate, image: 'db:1%s'";
+        String injected = "highlander.plexobject.io/injected: 'true'";
+        admin.resource(set("labelled", "", "highlander.plexobject.io/guard: 'true'", init.formatted(""))).create();
+        admin.resource(set("injected", "", injected, init.formatted("@sha256:b"))).create();
+        HelmRelease.install(cluster, "k8-highlander", "system", Map.of());
+
+        assertThat(List.of(set("labelled", "", "", init.formatted("")), set("injected", "", "", init.formatted("")),
+                set("injected", "", injected, init.formatted("@sha256:a"))))
+                .allSatisfy(update -> assertThatThrownBy(() -> admin.resource(update).update())
+                        .hasMessageContaining("failed calling webhook \"images.guard"));
     }
 
     @Test

@@ -77,7 +77,7 @@ class LabelledChartTest {
 
         Cluster.await("the leader has checked the nodes' images").until(
                 () -> cluster.kubectl("get statefulset app -o yaml -n " + release.namespace())
-                        .contains("tags-checked"));
+                        .contains("safe-to-unpin"));
         stopControllers();
         step("label removed without a controller", app, 1, () -> upgrade("version: 1"));
         assertThat(cluster.kubectl("get pod app-0 -o yaml -n " + release.namespace()))

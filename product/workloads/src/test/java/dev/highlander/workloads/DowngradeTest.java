@@ -33,7 +33,7 @@ class DowngradeTest extends LabelFixture {
     private static final String LABEL = "/spec/template/metadata/labels/highlander.plexobject.io~1guard";
     private static final String ALLOW = "/metadata/annotations/highlander.plexobject.io~1allow-digest";
     private static final String FORMER = "highlander.plexobject.io/former-images";
-    private static final String CHECKED = "highlander.plexobject.io/tags-checked";
+    private static final String CHECKED = "highlander.plexobject.io/safe-to-unpin";
 
     DowngradeTest() throws InterruptedException {}
 
@@ -100,6 +100,54 @@ class DowngradeTest extends LabelFixture {
         store(inject("StatefulSet", "db:1").getFirst());
 
         assertThat(rejection(first)).contains("db:1@sha256:a is the image of an earlier revision");
+    }
+
+    @Test
+    void anOldManifestCannotAddItsStandbys() throws IOException {
+        List<ObjectNode> first = rollOut(inject("Deployment", "db:1"));
+        digest = "sha256:b";
+        List<ObjectNode> second = rollOut(inject("Deployment", "db:1"));
+        cluster.client.resource(second.getLast().toString()).delete();
+        cluster.until("the standbys are gone",
+                () -> cluster.client.resource(second.getLast().toString()).get() == null);
+
+        assertThat(rejection(first.getLast())).contains("db:1@sha256:a is the image of an earlier revision");
+        assertThat(rejection(second.getLast())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Deployment", "StatefulSet"})
+    void aManifestThatReplacesTheLabelMustHaveItsDigest(String kind) throws IOException {
+        List<ObjectNode> old = inject(kind, "db:1");
+        digest = "sha256:b";
+        ObjectNode labelled = owner(kind, "db");
+        create(labelled);
+
+        assertThat(old).isNotEmpty().allSatisfy(object -> assertThat(rejection(object))
+                .contains("db:1@sha256:a is not the image that the label has pinned, sha256:b", "rollout restart"));
+        assertThat(inject(kind, "db:1")).allSatisfy(object -> assertThat(rejection(object)).isEmpty());
+
+        store(with(labelled, ALLOW, "sha256:a"));
+        assertThat(old).allSatisfy(object -> assertThat(rejection(object)).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"initContainers", "containers"})
+    void anotherContainerIsNeitherRolledBackNorUnpinnedAlone(String list) throws IOException {
+        ObjectNode labelled = with(with(owner("StatefulSet", "db"), MAIN + "image", "app:1"), MAIN + "command",
+                List.of("serve"));
+        labelled.withArray("/spec/template/spec/" + list).addObject().put("name", "other").put("image", "db:1");
+        ObjectNode plain = with(labelled.deepCopy(), "/spec/template/metadata/labels", Map.of("app", "db"));
+        ObjectNode first = inject(plain).getFirst();
+        cacheOnNode("sha256:a");
+        digest = "sha256:b";
+        create(labelled);
+        assertThat(rejection(plain)).contains("unpins db:1");
+
+        store(first);
+        rollOut(inject(plain));
+        assertThat(rejection(first)).contains("db:1@sha256:a is the image of an earlier revision");
+        assertThat(rejection(plain)).contains("unpins db:1");
     }
 
     @Test
@@ -202,6 +250,15 @@ class DowngradeTest extends LabelFixture {
             with(plain.put("apiVersion", "batch/v1"), "/spec",
                     Map.of("schedule", "0 0 1 1 *", "jobTemplate", Map.of("spec", Map.of("template", template))));
         }
+        return inject(plain);
+    }
+
+    private List<ObjectNode> inject(ObjectNode plain) {
+        String kind = plain.path("kind").asText();
+        if (kind.equals("Deployment")) {
+            // No agent runs here, so a standby that started would count as a second program.
+            with(plain, "/spec/template/spec/schedulingGates", List.of(Map.of("name", "test")));
+        }
         Manifest manifest = Manifest.read("test", plain.toString());
         ResourceAmounts resources = new ResourceAmounts(Optional.empty(), Optional.empty(), Optional.empty(),
                 Optional.empty());
@@ -209,8 +266,11 @@ class DowngradeTest extends LabelFixture {
                 Duration.ofSeconds(15), Optional.empty(), Set.of(), Optional.empty(),
                 Optional.of(kind.equals("Deployment") ? 1 : 0), List.of(), Optional.empty(), Optional.empty(), false,
                 true, false), this::readImage, _ -> {}).inject(manifest);
-        return manifest.objects().stream().filter(object -> object.is(kind)).map(ManifestObject::tree)
+        List<ObjectNode> objects = Manifest.read("test", manifest.text()).objects().stream()
+                .filter(object -> object.is(kind)).map(ManifestObject::tree)
                 .sorted(Comparator.comparing(object -> object.at("/metadata/name").asText())).toList();
+        assertThat(objects).hasSize(kind.equals("Deployment") ? 2 : 1);
+        return objects;
     }
 
     /** Stores objects that the webhook must admit, with its annotation, and waits until each has its revision. */

@@ -1,11 +1,9 @@
 package dev.highlander.workloads.internal.guard.label;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.workloads.internal.guard.inject.ManifestException;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
-import dev.highlander.workloads.internal.guard.inject.Original;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.internal.guard.provision.NodeImages;
@@ -16,17 +14,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Rejects an update of a labelled or injected object that could start an older program under the same image name.
- * Pinning makes that possible in two ways that an unguarded object does not have:
+ * Pinning makes that possible in three ways that an unguarded object does not have:
  *
  * <ol>
  * <li>A rollback of an injected manifest brings back the digest that {@code inject} wrote into it. Each admitted change
  *     of a digest therefore adds the old one to the object's {@link FormerImages}.
+ * <li>An injected manifest that replaces the label may be older than the label's pins. It must have the same digests.
  * <li>Once a pin is removed, the node runs what it has under the tag: see {@link NodeImages}.
  * </ol>
+ *
+ * <p>A manifest that is rejected could still add its standbys, so a new Deployment of standbys counts as an update of
+ * its primary.
  */
 record DowngradeCheck(KubernetesApi api) {
     /** Annotation of an object: the digests that it may return to and leave again, or {@link #ANY}. */
@@ -37,65 +40,47 @@ record DowngradeCheck(KubernetesApi api) {
     /**
      * Compares an update with the stored object.
      *
-     * @return the JSON patch for the update's annotations
+     * @return the JSON patch for the annotations that later checks rely on
      * @throws ManifestException if it could be a downgrade
      */
-    ArrayNode patch(ManifestObject update) throws IOException {
-        ArrayNode patch = ManifestObject.JSON.createArrayNode();
+    ArrayNode admit(ManifestObject update) throws IOException {
         Owners owners = new Owners(api);
-        ManifestObject stored = owners.stored(update).orElse(null);
+        Optional<ManifestObject> otherPrimary = owners.primaryOf(update);
+        ManifestObject stored = owners.stored(update).or(() -> otherPrimary).orElse(null);
         if (stored == null) {
-            return patch;
+            return ManifestObject.JSON.createArrayNode();
         }
-        ManifestObject primary = owners.primary(stored);
+        ManifestObject primary = otherPrimary.orElse(stored);
         Set<String> allowed = PodContainers.split(primary.texts("/metadata/annotations").getOrDefault(ALLOW, "") + ","
                 + update.texts("/metadata/annotations").getOrDefault(ALLOW, ""));
         Map<String, String> pins = stored.isGuarded()
-                ? injectedPins(stored, primary)
-                : labelPins(stored, new LabelRecords(api, stored).read());
-        FormerImages former = FormerImages.of(stored)
-                .with(update.isGuarded() ? replacedImages(stored, update, pins) : List.of());
+                ? OwnerPins.ofInjected(stored, primary)
+                : OwnerPins.ofLabelled(stored, new LabelRecords(api, stored).read());
+        List<Container> moved = update.isGuarded() ? withOtherDigest(update, pins) : List.of();
+        FormerImages former = FormerImages.of(stored).with(replacedImages(stored, moved, pins));
         if (!allowed.contains(ANY)) {
-            checkRollback(stored, primary, update, former, allowed);
+            if (!stored.isGuarded()) {
+                checkMoveFromLabel(primary, moved, pins, allowed);
+            }
+            if (update.isGuarded()) {
+                checkRollback(primary, update, presentImages(stored, primary, pins), former, allowed);
+            }
             checkUnpinning(update, pins);
         }
-
-        Map<String, String> annotations = update.texts("/metadata/annotations");
-        annotations.remove(TagCheck.ANNOTATION);
-        former.writeTo(annotations);
-        if (!annotations.equals(update.texts("/metadata/annotations"))) {
-            patch.addObject().put("op", "add").put("path", "/metadata/annotations").putPOJO("value", annotations);
-        }
-        return patch;
+        return annotationPatch(update, former);
     }
 
-    /** The digests that {@code inject} has chosen, by tag. A digest that the user wrote is the user's to change. */
-    static Map<String, String> injectedPins(ManifestObject object, ManifestObject primary)
-            throws JsonProcessingException {
-        Set<String> tags = Original.images(primary);
-        Map<String, String> pins = new HashMap<>();
-        PodContainers.all(object.podSpec()).filter(container -> tags.contains(ImagePins.nameOf(container)))
-                .forEach(container -> ImagePins.digestOf(container)
-                        .ifPresent(digest -> pins.put(ImagePins.nameOf(container), digest)));
-        return pins;
+    /** The containers that give a pinned tag another digest. */
+    private static List<Container> withOtherDigest(ManifestObject update, Map<String, String> pins) {
+        return PodContainers.all(update.podSpec()).filter(container -> ImagePins.digestOf(container)
+                .filter(digest -> !digest.equals(pins.getOrDefault(ImagePins.nameOf(container), digest))).isPresent())
+                .toList();
     }
 
-    /** The digests that the label gives an object's pods, by tag. */
-    static Map<String, String> labelPins(ManifestObject object, Resolutions known) {
-        Map<String, String> pins = new HashMap<>();
-        known.pins(Resolution.hashOf(object)).forEach((tag, config) -> pins.put(tag, config.digest()));
-        pins.keySet().removeIf(tag -> !OwnerRules.isPinned(object, tag));
-        return pins;
-    }
-
-    /** The images of each pinned tag that gets another digest. Revisions have those from before the webhook. */
-    private List<String> replacedImages(ManifestObject stored, ManifestObject update, Map<String, String> pins)
+    /** The images that the tags of these containers have had. Revisions have those from before the webhook. */
+    private List<String> replacedImages(ManifestObject stored, List<Container> moved, Map<String, String> pins)
             throws IOException {
-        List<String> tags = PodContainers.all(update.podSpec())
-                .filter(container -> ImagePins.digestOf(container)
-                        .filter(digest -> !digest.equals(pins.getOrDefault(ImagePins.nameOf(container), digest)))
-                        .isPresent())
-                .map(ImagePins::nameOf).toList();
+        List<String> tags = moved.stream().map(ImagePins::nameOf).toList();
         if (tags.isEmpty()) {
             return List.of();
         }
@@ -105,35 +90,67 @@ record DowngradeCheck(KubernetesApi api) {
                 tags.stream().map(tag -> tag + "@" + pins.get(tag))).toList();
     }
 
-    /** A former image may stay, and standbys may follow their primary to one. */
-    private static void checkRollback(ManifestObject stored, ManifestObject primary, ManifestObject update,
-            FormerImages former, Set<String> allowed) {
-        List<Container> present = Stream.of(stored, primary).flatMap(object -> PodContainers.all(object.podSpec()))
-                .toList();
-        for (Container container : PodContainers.all(update.podSpec()).toList()) {
-            String digest = ImagePins.digestOf(container).orElse("");
-            List<String> presentDigests = present.stream()
-                    .filter(other -> ImagePins.nameOf(other).equals(ImagePins.nameOf(container)))
-                    .flatMap(other -> ImagePins.digestOf(other).stream()).toList();
-            if (update.isGuarded() && !digest.isEmpty() && former.contains(container.getImage())
-                    && !presentDigests.contains(digest) && !allowed.contains(digest)
-                    && presentDigests.stream().noneMatch(allowed::contains)) {
-                throw stored.error(container.getImage() + " is the image of an earlier revision, and its tag has moved"
-                        + " since, so an older program could start on newer data. Apply the old manifest through"
-                        + " `highlander inject` again. To run the older image on purpose, first run `kubectl annotate -n "
-                        + primary.namespace() + " " + primary.kind() + "/" + primary.name() + " --overwrite " + ALLOW
-                        + "=" + digest + "`");
+    private static void checkMoveFromLabel(ManifestObject primary, List<Container> moved, Map<String, String> pins,
+            Set<String> allowed) {
+        for (Container container : moved) {
+            if (!allowed.contains(ImagePins.digestOf(container).orElseThrow())) {
+                throw primary.error(container.getImage() + " is not the image that the label has pinned, "
+                        + pins.get(ImagePins.nameOf(container)) + ", so an older program could start on newer data."
+                        + " Run `kubectl rollout restart` on the labelled object, and then `highlander inject` again, so"
+                        + " that both have what the tag has now. " + howToAllow(primary, container));
             }
         }
     }
 
+    /** The primary's images count, because standbys may follow it. */
+    private static Set<String> presentImages(ManifestObject stored, ManifestObject primary, Map<String, String> pins) {
+        return Stream.concat(
+                Stream.of(stored, primary).flatMap(object -> PodContainers.all(object.podSpec()))
+                        .map(container -> String.valueOf(container.getImage())),
+                pins.entrySet().stream().map(pin -> pin.getKey() + "@" + pin.getValue())).collect(Collectors.toSet());
+    }
+
+    private static void checkRollback(ManifestObject primary, ManifestObject update, Set<String> present,
+            FormerImages former, Set<String> allowed) {
+        for (Container container : PodContainers.all(update.podSpec()).toList()) {
+            boolean returns = ImagePins.digestOf(container).isPresent() && former.contains(container.getImage())
+                    && !present.contains(container.getImage());
+            // An allowed digest may be entered, and left again for the newer one.
+            boolean isAllowed = allowed.stream().map(digest -> ImagePins.nameOf(container) + "@" + digest)
+                    .anyMatch(image -> image.equals(container.getImage()) || present.contains(image));
+            if (returns && !isAllowed) {
+                throw primary.error(container.getImage() + " is the image of an earlier revision, and its tag has moved"
+                        + " since, so an older program could start on newer data. Apply the old manifest through"
+                        + " `highlander inject` again. " + howToAllow(primary, container));
+            }
+        }
+    }
+
+    private static String howToAllow(ManifestObject primary, Container container) {
+        return "To run this image on purpose, first run `kubectl annotate -n " + primary.namespace() + " "
+                + primary.kind() + "/" + primary.name() + " --overwrite " + ALLOW + "="
+                + ImagePins.digestOf(container).orElseThrow() + "`";
+    }
+
     private void checkUnpinning(ManifestObject update, Map<String, String> pins) throws IOException {
         Map<String, String> unpinned = new HashMap<>(pins);
-        unpinned.keySet().removeIf(tag -> OwnerRules.isPinned(update, tag) || PodContainers.all(update.podSpec())
-                .noneMatch(container -> tag.equals(container.getImage()) && ImagePins.usesCachedTag(container)));
+        unpinned.keySet()
+                .removeIf(tag -> OwnerRules.isPinned(update, tag) || !ImagePins.usesCachedTag(update.podSpec(), tag));
         Optional<String> risk = new NodeImages(api).downgradeRisk(unpinned);
         if (risk.isPresent()) {
             throw update.error(risk.get());
         }
+    }
+
+    /** The update may move a pin, so the leader's {@link UnpinPrecheck} no longer holds. */
+    private static ArrayNode annotationPatch(ManifestObject update, FormerImages former) {
+        Map<String, String> annotations = update.texts("/metadata/annotations");
+        annotations.remove(UnpinPrecheck.ANNOTATION);
+        former.writeTo(annotations);
+        ArrayNode patch = ManifestObject.JSON.createArrayNode();
+        if (!annotations.equals(update.texts("/metadata/annotations"))) {
+            patch.addObject().put("op", "add").put("path", "/metadata/annotations").putPOJO("value", annotations);
+        }
+        return patch;
     }
 }

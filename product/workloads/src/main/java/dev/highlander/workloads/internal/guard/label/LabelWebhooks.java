@@ -93,18 +93,18 @@ public class LabelWebhooks {
     }
 
     private ObjectNode reviewImages(Review review, String caller) {
-        return review.excess().map(_ -> unchecked(413, "the object is too large"))
+        return review.excess().map(_ -> cannotCheckImages(413, "the object is too large"))
                 .or(() -> ownerQueue.run(caller, review.namespace(), () -> checkImages(review)))
-                .orElseGet(() -> unchecked(429, "too many objects are being reviewed"));
+                .orElseGet(() -> cannotCheckImages(429, "too many objects are being reviewed"));
     }
 
     private ObjectNode checkImages(Review review) {
         try {
-            return admitted(downgrades.patch(review.object()));
+            return admitted(downgrades.admit(review.object()));
         } catch (ManifestException e) {
             return rejection(403, e.getMessage());
         } catch (IOException e) {
-            return unchecked(500, String.valueOf(e.getMessage()));
+            return cannotCheckImages(500, String.valueOf(e.getMessage()));
         }
     }
 
@@ -142,7 +142,7 @@ public class LabelWebhooks {
                 : response.put("patchType", "JSONPatch").put("patch", ManifestObject.JSON.writeValueAsBytes(patch));
     }
 
-    private static ObjectNode unchecked(int code, String why) {
+    private static ObjectNode cannotCheckImages(int code, String why) {
         return rejection(code, "cannot check whether this change starts an older image: " + why + ". To skip the check,"
                 + " give the object the annotation " + DowngradeCheck.ALLOW + "=" + DowngradeCheck.ANY);
     }

@@ -57,14 +57,14 @@ record Owners(KubernetesApi api) {
         }, owner.name());
     }
 
-    /** For the Deployment of an injected object's standbys, that object. For any other object, itself. */
-    ManifestObject primary(ManifestObject stored) throws IOException {
-        if (!stored.podLabels().containsKey(StandbyObject.LABEL)) {
-            return stored;
+    /** For the Deployment of an injected object's standbys, what is stored under that object's name. */
+    Optional<ManifestObject> primaryOf(ManifestObject object) throws IOException {
+        if (!object.podLabels().containsKey(StandbyObject.LABEL)) {
+            return Optional.empty();
         }
-        String name = stored.name().replaceFirst(StandbyObject.SUFFIX + "$", "");
-        Optional<ManifestObject> deployment = get(stored.namespace(), "deployments", name);
-        return deployment.isPresent() ? deployment.get() : get(stored.namespace(), "statefulsets", name).orElse(stored);
+        String name = object.name().replaceFirst(StandbyObject.SUFFIX + "$", "");
+        Optional<ManifestObject> deployment = get(object.namespace(), "deployments", name);
+        return deployment.isPresent() ? deployment : get(object.namespace(), "statefulsets", name);
     }
 
     /** The images in the ReplicaSets, ControllerRevisions or Jobs that Kubernetes keeps of an object. */

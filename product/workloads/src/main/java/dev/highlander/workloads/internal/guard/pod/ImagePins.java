@@ -32,7 +32,7 @@ public final class ImagePins {
                 .filter(container -> tags.containsKey(container.getName()))
                 .collect(Collectors.groupingBy(container -> canonical(nameOf(container))));
         for (List<Container> alike : byImage.values()) {
-            String suffix = alike.stream().anyMatch(ImagePins::neverPulls)
+            String suffix = isNeverPulled(pod, nameOf(alike.getFirst()))
                     ? ""
                     : alike.stream().flatMap(container -> digestOf(container).stream()).findFirst()
                             .map(digest -> "@" + digest).orElse("");
@@ -119,7 +119,14 @@ public final class ImagePins {
     /** Whether a container of this image has {@code imagePullPolicy: Never}, so that all of them keep the tag. */
     public static boolean isNeverPulled(PodSpec pod, String image) {
         return PodContainers.all(pod)
-                .anyMatch(container -> neverPulls(container) && canonical(nameOf(container)).equals(canonical(image)));
+                .anyMatch(container -> "Never".equals(container.getImagePullPolicy())
+                        && canonical(nameOf(container)).equals(canonical(image)));
+    }
+
+    /** Whether a pod without a pin for this tag starts what its node has under the tag. */
+    public static boolean usesCachedTag(PodSpec pod, String tag) {
+        return PodContainers.all(pod)
+                .anyMatch(container -> tag.equals(container.getImage()) && usesCachedTag(container));
     }
 
     /** Whether a node starts the container from what it has under the tag, without asking the registry. */
@@ -128,10 +135,6 @@ public final class ImagePins {
         String policy = Objects.requireNonNullElse(container.getImagePullPolicy(),
                 image.endsWith(":latest") || !version(image).contains(":") ? "Always" : "IfNotPresent");
         return digestOf(container).isEmpty() && !policy.equals("Always");
-    }
-
-    private static boolean neverPulls(Container container) {
-        return "Never".equals(container.getImagePullPolicy());
     }
 
     private static String version(String image) {

@@ -38,16 +38,17 @@ record UnpinCheck(RecordStore records, NodeImages nodes) {
     }
 
     private static boolean isRemoved(String tag, String digest, Optional<HasMetadata> present, Rendering wanted) {
-        boolean staysRead = wanted.commandless().equals(Optional.of(tag)) || wanted.guarding().images().contains(tag);
+        boolean needsEntrypoint = wanted.commandless().equals(Optional.of(tag))
+                || wanted.guarding().images().contains(tag);
         // A process may have no pod at the moment. Then only the record shows the pin.
         boolean pinnedNow = present.map(object -> PodContainers.all(podOf(object))
-                .anyMatch(container -> (tag + "@" + digest).equals(container.getImage()))).orElse(!staysRead);
+                .anyMatch(container -> (tag + "@" + digest).equals(container.getImage()))).orElse(!needsEntrypoint);
         if (!pinnedNow) {
             return false;
         }
         PodSpec pod = podOf(wanted.plain().getFirst().object());
-        return (!staysRead || ImagePins.isNeverPulled(pod, tag)) && PodContainers.all(pod)
-                .anyMatch(container -> tag.equals(container.getImage()) && ImagePins.usesCachedTag(container));
+        boolean staysPinned = needsEntrypoint && !ImagePins.isNeverPulled(pod, tag);
+        return !staysPinned && ImagePins.usesCachedTag(pod, tag);
     }
 
     private static PodSpec podOf(HasMetadata object) {

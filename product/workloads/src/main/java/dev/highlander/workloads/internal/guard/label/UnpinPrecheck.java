@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * annotates an object whose pins are safe to remove. The API server then skips the webhook for that removal. The result
  * holds until a pin moves, because a node that pulls the tag later gets no older image. For one workload and one thread.
  */
-final class TagCheck {
+final class UnpinPrecheck {
     /** Its value is the digests that were checked. Whoever lets a pin move removes it first. */
-    static final String ANNOTATION = "highlander.plexobject.io/tags-checked";
+    static final String ANNOTATION = "highlander.plexobject.io/safe-to-unpin";
     /** A kubelet reports a pulled image up to 40 s later. */
     private static final Duration REPORT_DELAY = Duration.ofMinutes(1);
     private static final Duration RETRY = Duration.ofMinutes(10);
@@ -33,7 +33,7 @@ final class TagCheck {
     private final UnchangedTimer unchecked;
     private Duration due = REPORT_DELAY;
 
-    TagCheck(LeaderApi leader, NodeImages nodes, TimeSource time) {
+    UnpinPrecheck(LeaderApi leader, NodeImages nodes, TimeSource time) {
         this.leader = leader;
         this.nodes = nodes;
         this.unchecked = new UnchangedTimer(time);
@@ -46,8 +46,8 @@ final class TagCheck {
             return; // Its pins are about to be stored, or it has lost the guard.
         }
         Map<String, String> pins = owner.isGuarded()
-                ? DowngradeCheck.injectedPins(owner, owner)
-                : DowngradeCheck.labelPins(owner, known);
+                ? OwnerPins.ofInjected(owner, owner)
+                : OwnerPins.ofLabelled(owner, known);
         String digests = pins.isEmpty() ? "none" : String.join(",", new TreeSet<>(pins.values()));
         String checked = new MarkedObject(object).annotation(ANNOTATION);
         Duration age = unchecked.observe(pins, !checked.equals(digests) && isNeeded(owner, pins));
@@ -64,7 +64,7 @@ final class TagCheck {
         }
     }
 
-    /** Fails with a conflict if the object has changed since it was cached. */
+    /** Call it even if the cached object has no annotation: it fails with a conflict if that object is outdated. */
     static void revoke(LeaderApi leader, HasMetadata object) {
         annotate(leader, object, null);
     }
