@@ -115,15 +115,19 @@ record DowngradeCheck(KubernetesApi api) {
         for (Container container : PodContainers.all(update.podSpec()).toList()) {
             boolean returns = ImagePins.digestOf(container).isPresent() && former.contains(container.getImage())
                     && !present.contains(container.getImage());
-            // An allowed digest may be entered, and left again for the newer one.
-            boolean isAllowed = allowed.stream().map(digest -> ImagePins.nameOf(container) + "@" + digest)
-                    .anyMatch(image -> image.equals(container.getImage()) || present.contains(image));
-            if (returns && !isAllowed) {
+            if (returns && !isAllowed(container, present, allowed)) {
                 throw primary.error(container.getImage() + " is the image of an earlier revision, and its tag has moved"
                         + " since, so an older program could start on newer data. Apply the old manifest through"
                         + " `highlander inject` again. " + howToAllow(primary, container));
             }
         }
+    }
+
+    /** A tag may return to an allowed digest, and leave it again for the newer one. */
+    private static boolean isAllowed(Container container, Set<String> present, Set<String> allowed) {
+        String prefix = ImagePins.nameOf(container) + "@";
+        return Stream.concat(Stream.of(container.getImage()), present.stream())
+                .anyMatch(image -> image.startsWith(prefix) && allowed.contains(image.substring(prefix.length())));
     }
 
     private static String howToAllow(ManifestObject primary, Container container) {
