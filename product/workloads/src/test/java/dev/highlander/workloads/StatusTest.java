@@ -88,7 +88,8 @@ class StatusTest {
 
     @Test
     void theCauseNamesTheProbeThatHadTheContainerKilled() {
-        Pod pod = startProcess("maxRestarts: 0");
+        Pod pod = startProcess(
+                "maxRestarts: 0, template: {spec: {containers: [{name: main, livenessProbe: {httpGet: {port: 80}, failureThreshold: 1}}]}}");
         cluster.warn(pod, "Unhealthy", "Liveness probe failed: HTTP probe failed with statuscode: 500");
         cluster.kubelet.exit(pod, 143);
 

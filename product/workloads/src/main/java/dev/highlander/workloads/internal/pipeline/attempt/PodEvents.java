@@ -27,6 +27,9 @@ public record PodEvents(Pod pod, List<Event> events) {
     /** The reason that a container's exit is given here. */
     static final String PROBE_FAILED = "ProbeFailed";
 
+    /** A kubelet also reports a probe that has "errored", as when its container has just exited, but does not count it. */
+    private static final String LIVENESS_FAILED = "Liveness probe failed";
+    private static final String STARTUP_FAILED = "Startup probe failed";
     private static final Set<Integer> KILLED = Set.of(137, 143);
     private static final int LONGEST_MESSAGE = 300;
 
@@ -61,37 +64,40 @@ public record PodEvents(Pod pod, List<Event> events) {
     }
 
     private boolean hasCaused(Event event, ContainerStateTerminated end) {
-        boolean liveness = message(event).startsWith("Liveness");
+        boolean liveness = message(event).startsWith(LIVENESS_FAILED);
+        String kind = liveness ? LIVENESS_FAILED : STARTUP_FAILED;
         String main = new PodFacts(pod).mainName();
         String field = event.getInvolvedObject().getFieldPath();
-        if (!(liveness || message(event).startsWith("Startup")) || (field != null && !field.endsWith("{" + main + "}"))
+        if (!message(event).startsWith(kind) || (field != null && !field.endsWith("{" + main + "}"))
                 || last(event).isBefore(Timestamps.orEpoch(end.getStartedAt()))
                 || first(event).isAfter(Timestamps.orEpoch(end.getFinishedAt()))) {
             return false;
         }
-        return KILLED.contains(Attempts.code(end))
-                || pod.getSpec().getContainers().stream().filter(container -> main.equals(container.getName()))
-                        .flatMap(container -> Stream
-                                .ofNullable(liveness ? container.getLivenessProbe() : container.getStartupProbe()))
-                        .anyMatch(probe -> reachedThreshold(event, probe, end));
+        return pod.getSpec().getContainers().stream().filter(container -> main.equals(container.getName()))
+                .flatMap(container -> Stream
+                        .ofNullable(liveness ? container.getLivenessProbe() : container.getStartupProbe()))
+                .anyMatch(probe -> reachedThreshold(event, kind, probe, end));
     }
 
     /**
      * A program that handles SIGTERM exits with a code of its own, even 0. So the events must show that the probe failed often enough, and either without
      * a gap or up to the exit. Occasional failures must not turn a success into a failure, which would be retried.
      */
-    private boolean reachedThreshold(Event event, Probe probe, ContainerStateTerminated end) {
-        String kind = message(event).split(" ", 2)[0];
+    private boolean reachedThreshold(Event event, String kind, Probe probe, ContainerStateTerminated end) {
         List<Event> alike = events.stream()
                 .filter(other -> message(other).startsWith(kind) && Objects
                         .equals(other.getInvolvedObject().getFieldPath(), event.getInvolvedObject().getFieldPath()))
                 .toList();
         long failures = alike.stream().mapToLong(each -> requireNonNullElse(each.getCount(), 1)).sum();
+        int threshold = requireNonNullElse(probe.getFailureThreshold(), 3);
+        if (KILLED.contains(Attempts.code(end))) {
+            return failures + 1 >= threshold; // The last event may arrive after the exit.
+        }
         long period = Math.max(requireNonNullElse(probe.getPeriodSeconds(), 10),
                 requireNonNullElse(probe.getTimeoutSeconds(), 1));
         Instant since = Collections.min(alike.stream().map(PodEvents::first).toList());
         boolean withoutGap = alike.stream().allMatch(each -> last(each).isBefore(since.plusSeconds(failures * period)));
-        return failures >= requireNonNullElse(probe.getFailureThreshold(), 3)
+        return failures >= threshold
                 && (withoutGap || !last(event).plusSeconds(2).isBefore(Timestamps.orEpoch(end.getFinishedAt())));
     }
 

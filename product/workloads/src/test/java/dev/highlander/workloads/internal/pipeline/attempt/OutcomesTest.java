@@ -84,18 +84,22 @@ class OutcomesTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # probe, failures, first, last, exit code at second 100, cause
-            Liveness,  3, 70, 90,  0,   Probe
-            Liveness,  5, 20, 100, 1,   Probe
-            Startup,   3, 50, 70,  143, Probe
-            Liveness,  2, 90, 100, 0,   None
-            Liveness,  3, 20, 90,  0,   None
-            Readiness, 3, 80, 100, 143, Signal
+            # event, its count, first, last, exit code at second 100, cause
+            Liveness probe failed,  3, 70,  90,  0,   Probe
+            Liveness probe failed,  5, 20,  100, 1,   Probe
+            Startup probe failed,   3, 50,  70,  143, Probe
+            Liveness probe failed,  2, 80,  90,  143, Probe
+            Liveness probe failed,  2, 90,  100, 0,   None
+            Liveness probe failed,  3, 20,  90,  0,   None
+            Readiness probe failed, 3, 80,  100, 143, Signal
+            Startup probe failed,   1, 100, 100, 137, Signal
+            Startup probe errored,  3, 80,  100, 137, Signal
+            Liveness probe errored, 3, 80,  100, 0,   None
             """)
-    void aProbeIsTheCauseOnlyIfItCanHaveKilledTheProgram(String probe, int count, int first, int last, int code,
+    void aProbeIsTheCauseOnlyIfItCanHaveKilledTheProgram(String message, int count, int first, int last, int code,
             Attempt.Cause cause) {
         Event event = new EventBuilder().withNewInvolvedObject().endInvolvedObject().withReason("Unhealthy")
-                .withMessage(probe + " probe failed").withCount(count)
+                .withMessage(message).withCount(count)
                 .withFirstTimestamp(at(first)).withLastTimestamp(at(last)).build();
 
         assertThat(Attempts.current(new PodEvents(exited("a", 10, code, 100).build(), List.of(event)).explained()))
@@ -126,7 +130,7 @@ class OutcomesTest {
         return new PodBuilder().withNewMetadata().withName(name).withUid(name).withCreationTimestamp(at(10))
                 .endMetadata()
                 .withNewSpec().withRestartPolicy("Never").addNewContainer().withName("main").withNewLivenessProbe()
-                .endLivenessProbe().endContainer().endSpec()
+                .endLivenessProbe().withNewStartupProbe().endStartupProbe().endContainer().endSpec()
                 .withNewStatus().withStartTime(at(started)).addNewContainerStatus().withName("main").withNewState()
                 .withNewTerminated().withExitCode(code)
                 .withStartedAt(at(started)).withFinishedAt(at(exited)).endTerminated().endState().endContainerStatus()
