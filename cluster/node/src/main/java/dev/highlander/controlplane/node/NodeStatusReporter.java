@@ -1,11 +1,9 @@
 package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.pressure.Signal;
-import dev.highlander.controlplane.node.runtime.CachedImage;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Outcome;
-import io.fabric8.kubernetes.api.model.ContainerImage;
 import io.fabric8.kubernetes.api.model.DaemonEndpoint;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Node;
@@ -29,7 +27,6 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,8 +44,6 @@ final class NodeStatusReporter {
     /** How often the status is computed, and how often it is written even if unchanged. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
     private static final Duration REPORT = Duration.ofMinutes(5);
-    /** The kubelet's default nodeStatusMaxImages. */
-    private static final int MAX_IMAGES = 50;
     private static final int NOT_FOUND = 404;
     private static final int FORBIDDEN = 403;
     private static final int CONFLICT = 409;
@@ -60,12 +55,12 @@ final class NodeStatusReporter {
     private final EvictionManager pressure;
     private final Events events;
     private final InstantSource clock;
+    /** Used only by the status task. */
+    private final ImageReport images;
     private volatile Map<String, Quantity> capacity = Map.of();
     private volatile boolean leaving;
     /** When the status was last written. Used only by the status task. */
     private Instant reported = Instant.MIN;
-    /** Whether the last attempt to list the images failed. Used only by the status task. */
-    private boolean imagesFailed;
 
     NodeStatusReporter(KubernetesClient client, NodeOptions options, ContainerRuntime runtime, MachineFacts facts,
             EvictionManager pressure, Events events, InstantSource clock) throws IOException {
@@ -76,6 +71,7 @@ final class NodeStatusReporter {
         this.pressure = pressure;
         this.events = events;
         this.clock = clock;
+        this.images = new ImageReport(options.name(), runtime::cachedImages);
         this.capacity = facts.capacity(options.pods());
     }
 
@@ -205,30 +201,12 @@ final class NodeStatusReporter {
                                 .toList())
                 .addToAddresses(new NodeAddress(options.name(), "Hostname"))
                 .withCapacity(with(shown.getCapacity())).withAllocatable(with(shown.getAllocatable()))
-                .withConditions(conditions).withImages(images(shown))
+                .withConditions(conditions).withImages(images.next(shown.getImages()))
                 .withNodeInfo(facts.system(runtime.version(), options.version()))
                 .withDaemonEndpoints(options.door() == 0
                         ? null
                         : new NodeDaemonEndpoints(new DaemonEndpoint(options.door())))
                 .build();
-    }
-
-    /** The largest images, as a kubelet reports them. While the runtime cannot list them, the last list stays. */
-    private List<ContainerImage> images(NodeStatus shown) {
-        try {
-            List<ContainerImage> images = runtime.cachedImages().stream()
-                    .sorted(Comparator.comparingLong(CachedImage::sizeBytes).reversed()
-                            .thenComparing(image -> image.names().toString()))
-                    .limit(MAX_IMAGES).map(image -> new ContainerImage(image.names(), image.sizeBytes())).toList();
-            imagesFailed = false;
-            return images;
-        } catch (IOException e) {
-            if (!imagesFailed) {
-                log.warn("cannot report the node's images node={} error=\"{}\"", options.name(), e.getMessage());
-            }
-            imagesFailed = true;
-            return shown.getImages();
-        }
     }
 
     /** Merges our capacity into the existing one, keeping extended resources that others have set. */
