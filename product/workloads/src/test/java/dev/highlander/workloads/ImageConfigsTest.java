@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Guarded workloads without a command. No agent runs. */
 class ImageConfigsTest {
@@ -114,18 +113,42 @@ class ImageConfigsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", ", command: [serve]"})
-    void anImageKeepsItsDigestWhenItMovesToAnInitContainerWhileItsRegistryIsDown(String command) throws Exception {
+    @CsvSource({"PROCESS, '', ''", "PROCESS, '', ', command: [serve]'", "SERVICE, ', replicas: 1', ''"})
+    void anImageKeepsItsDigestWhenItMovesToAnInitContainerWhileItsRegistryIsDown(WorkloadKind kind, String replicas,
+            String command) throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             lead(cluster);
-            cluster.apply(WorkloadKind.PROCESS, "web", SPEC.formatted(1, "first"));
+            cluster.apply(kind, "web", SPEC.formatted(1, "first") + replicas);
             await(cluster, "first");
 
             version = Optional.empty();
-            cluster.apply(WorkloadKind.PROCESS, "web",
-                    "image: '" + OTHER_REGISTRY + "app:1', args: [second], guard: {}" + command + COMMANDLESS_INIT);
+            cluster.apply(kind, "web", "image: '" + OTHER_REGISTRY + "app:1', args: [second], guard: {}" + replicas
+                    + command + COMMANDLESS_INIT);
             assertThat(await(cluster, "second").getSpec().getInitContainers().getLast().getImage())
                     .isEqualTo(pinned("a"));
+        }
+    }
+
+    @Test
+    void anImageThatMovesToTheMainContainerWaitsForItsRegistry() throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            lead(cluster);
+            cluster.apply(WorkloadKind.PROCESS, "web",
+                    "image: '" + OTHER_REGISTRY + "app:1', args: [first], guard: {}" + COMMANDLESS_INIT);
+            await(cluster, "first");
+
+            version = Optional.empty();
+            cluster.apply(WorkloadKind.PROCESS, "web", SPEC.formatted(1, "second"));
+            cluster.until("it is refused",
+                    () -> cluster.status("web").conditions().toString().contains("ImageUnreadable"));
+            assertThat(running(cluster, "first")).isPresent();
+
+            version = Optional.of("b");
+            cluster.until("it runs", () -> {
+                cluster.pass(Duration.ofSeconds(2));
+                return running(cluster, "second").isPresent();
+            });
+            assertRuns(await(cluster, "second"), "b");
         }
     }
 
