@@ -45,12 +45,21 @@ record DowngradeCheck(KubernetesApi api) {
      */
     ArrayNode admit(ManifestObject update) throws IOException {
         Owners owners = new Owners(api);
-        Optional<ManifestObject> otherPrimary = owners.primaryOf(update);
-        ManifestObject stored = owners.stored(update).or(() -> otherPrimary).orElse(null);
-        if (stored == null) {
-            return ManifestObject.JSON.createArrayNode();
-        }
-        ManifestObject primary = otherPrimary.orElse(stored);
+        Optional<ManifestObject> primaryOfStandbys = owners.primaryOf(update);
+        ManifestObject previous = owners.stored(update).or(() -> primaryOfStandbys).orElse(null);
+        return previous == null
+                ? ManifestObject.JSON.createArrayNode()
+                : annotationPatch(update, check(update, previous, primaryOfStandbys.orElse(previous)));
+    }
+
+    /**
+     * Returns the former images that the object has after the update.
+     *
+     * @param stored what the update replaces; for new standbys, their primary
+     * @param primary the same, unless that is a Deployment of standbys
+     */
+    private FormerImages check(ManifestObject update, ManifestObject stored, ManifestObject primary)
+            throws IOException {
         Set<String> allowed = PodContainers.split(primary.texts("/metadata/annotations").getOrDefault(ALLOW, "") + ","
                 + update.texts("/metadata/annotations").getOrDefault(ALLOW, ""));
         Map<String, String> pins = stored.isGuarded()
@@ -67,7 +76,7 @@ record DowngradeCheck(KubernetesApi api) {
             }
             checkUnpinning(update, pins);
         }
-        return annotationPatch(update, former);
+        return former;
     }
 
     /** The containers that give a pinned tag another digest. */

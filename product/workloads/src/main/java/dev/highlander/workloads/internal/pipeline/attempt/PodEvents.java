@@ -27,7 +27,6 @@ public record PodEvents(Pod pod, List<Event> events) {
     /** The reason that a container's exit is given here. */
     static final String PROBE_FAILED = "ProbeFailed";
 
-    /** A kubelet also reports a probe that has "errored", as when its container has just exited, but does not count it. */
     private static final String LIVENESS_FAILED = "Liveness probe failed";
     private static final String STARTUP_FAILED = "Startup probe failed";
     private static final Set<Integer> KILLED = Set.of(137, 143);
@@ -63,6 +62,7 @@ public record PodEvents(Pod pod, List<Event> events) {
         return latest(UNHEALTHY, _ -> true).map(PodEvents::message);
     }
 
+    /** Only failed probes count. A kubelet also reports one that has "errored", as when its container has just exited, but ignores that. */
     private boolean hasCaused(Event event, ContainerStateTerminated end) {
         boolean liveness = message(event).startsWith(LIVENESS_FAILED);
         String kind = liveness ? LIVENESS_FAILED : STARTUP_FAILED;
@@ -80,8 +80,8 @@ public record PodEvents(Pod pod, List<Event> events) {
     }
 
     /**
-     * A program that handles SIGTERM exits with a code of its own, even 0. So the events must show that the probe failed often enough, and either without
-     * a gap or up to the exit. Occasional failures must not turn a success into a failure, which would be retried.
+     * If SIGKILL or SIGTERM has ended the program, the number of failures decides. A program that handles SIGTERM exits with a code of its own, even 0. The
+     * probe must then also have failed without a gap or up to the exit, so that occasional failures do not turn a success into a failure.
      */
     private boolean reachedThreshold(Event event, String kind, Probe probe, ContainerStateTerminated end) {
         List<Event> alike = events.stream()
