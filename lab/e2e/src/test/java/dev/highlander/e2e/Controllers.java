@@ -39,6 +39,12 @@ record Controllers(Cluster cluster, String namespace, String workload, String te
         return this;
     }
 
+    /** Scales them to 0, and waits until their pods are gone. */
+    void stop() {
+        cluster.kubectl("scale --replicas=0 " + workload + " -n " + namespace);
+        await("no controller").until(() -> cluster.pods(namespace, "app").isEmpty());
+    }
+
     /** Their pods, without terminating ones. */
     List<Pod> pods() {
         String name = workload.substring(workload.indexOf('/') + 1);

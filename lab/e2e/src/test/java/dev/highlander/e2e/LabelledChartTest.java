@@ -78,7 +78,7 @@ class LabelledChartTest {
         Cluster.await("the leader has checked the nodes' images").until(
                 () -> cluster.kubectl("get statefulset app -o yaml -n " + release.namespace())
                         .contains("safe-to-unpin"));
-        stopControllers();
+        release.controllers().stop();
         step("label removed without a controller", app, 1, () -> upgrade("version: 1"));
         assertThat(cluster.kubectl("get pod app-0 -o yaml -n " + release.namespace()))
                 .doesNotContain("highlander-gate");
@@ -144,13 +144,9 @@ class LabelledChartTest {
         Cluster.await("a node reports the tag")
                 .until(() -> cluster.kubectl("get nodes -o yaml").contains(Testbed.VERSIONED_IMAGE + "stable"));
         Controllers controllers = release.controllers();
-        Supplier<String> inject = () -> Command.run(
-                manifest("twin", "StatefulSet", "serviceName: twin", "", "stable", new Witness(cluster)),
-                List.of("kubectl", "exec", "--stdin", "-n", controllers.namespace(), controllers.leader(), "--",
-                        "highlander", "inject", "--image", Release.IMAGE, "--registry-mirror",
-                        "localhost:5055=" + Cluster.NODE_ADDRESS + ":5055", "--plain-http",
-                        Cluster.NODE_ADDRESS + ":5055"))
-                .succeeded();
+        Supplier<String> inject = () -> VersionedRegistry.inject(controllers,
+                manifest("twin", "StatefulSet", "serviceName: twin", "", "stable", new Witness(cluster)), "--image",
+                Release.IMAGE);
         String first = inject.get();
         release.apply(first);
 
@@ -166,7 +162,7 @@ class LabelledChartTest {
         assertThatThrownBy(() -> release.apply(first)).hasMessageContaining("is the image of an earlier revision");
         controllers.assertNoCrashOrDenial();
 
-        stopControllers();
+        release.controllers().stop();
         assertThatThrownBy(() -> upgrade("version: stable")).hasMessageContaining("failed calling webhook");
         assertThatThrownBy(() -> release.apply(first)).hasMessageContaining("failed calling webhook");
         step("label removed", app, 2, () -> cluster.kubectl("patch statefulset/app -n " + release.namespace(), """
@@ -229,12 +225,6 @@ class LabelledChartTest {
     private List<String> webhookCalls() {
         return cluster.kubectl("get --raw /metrics").lines()
                 .filter(line -> line.startsWith("apiserver_admission_webhook_request_total")).toList();
-    }
-
-    private void stopControllers() {
-        Controllers controllers = release.controllers();
-        cluster.kubectl("scale --replicas=0 " + controllers.workload() + " -n " + controllers.namespace());
-        Cluster.await("no controller").until(() -> cluster.pods(controllers.namespace(), "app").isEmpty());
     }
 
     private void awaitWitnesses() {

@@ -15,6 +15,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** A registry in the cluster's network namespace that has {@link Testbed#VERSIONED_IMAGE} in every version. A stale entry point shows as the wrong version. */
 final class VersionedRegistry implements AutoCloseable {
@@ -42,6 +43,16 @@ final class VersionedRegistry implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         Thread.ofVirtual().name("registry").start(this::accept);
+    }
+
+    /** Runs {@code inject} in the leader's pod, where it can reach this registry. */
+    static String inject(Controllers controllers, String manifest, String... options) {
+        String address = Cluster.NODE_ADDRESS + ":" + PORT;
+        return Command.run(manifest, Stream.concat(
+                Stream.of("kubectl", "exec", "--stdin", "-n", controllers.namespace(), controllers.leader(), "--",
+                        "highlander", "inject", "--registry-mirror", "localhost:" + PORT + "=" + address,
+                        "--plain-http", address),
+                Stream.of(options)).toList()).succeeded();
     }
 
     /** While it is down, it responds to everything with 503. */

@@ -88,10 +88,7 @@ class InjectedWorkloadsTest {
     @Test
     void theStandbysDeploymentCountsForItsWorkloadAndNeverStandsInForIt() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
-            Deployment standby = new DeploymentBuilder(injected("web", Map.of(StandbyObject.LABEL, "true")))
-                    .editMetadata().withName("web-standby").endMetadata().editSpec().withReplicas(2).editSelector()
-                    .addToMatchLabels(StandbyObject.LABEL, "true").endSelector().endSpec().build();
-            cluster.client.resource(standby).create();
+            cluster.client.resource(standbys(2)).create();
             cluster.lead();
             await().untilAsserted(() -> assertThat(cluster.leader().injectedReports()).singleElement()
                     .satisfies(report -> assertThat(report.status().conditions().toString())
@@ -107,6 +104,24 @@ class InjectedWorkloadsTest {
 
             cluster.client.resource(web).patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"replicas\": 0}}");
             await().until(() -> cluster.leader().injectedReports().getFirst().status().phase() == Phase.Suspended);
+        }
+    }
+
+    @Test
+    void theLeaderStopsTheStandbysThatAMoveToTheLabelLeavesBehind() throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            cluster.client.resource(injected("web", Map.of())).create();
+            Deployment standbys = cluster.client.resource(standbys(1)).create();
+            cluster.lead();
+            cluster.until("the standby runs", () -> cluster.kubelet.running("standby").size() == 1);
+            cluster.idle();
+            assertThat(cluster.client.resource(standbys).require().getSpec().getReplicas()).isEqualTo(1);
+
+            Deployment labelled = plain("web");
+            labelled.getSpec().getTemplate().getMetadata().getLabels().put(InjectedMarks.GUARD, "true");
+            rollOut(cluster, labelled);
+            cluster.until("no standby is wanted",
+                    () -> cluster.client.resource(standbys).require().getSpec().getReplicas() == 0);
         }
     }
 
@@ -269,6 +284,14 @@ class InjectedWorkloadsTest {
 
     private static List<Pod> pods(WorkloadCluster cluster, String label, String value) {
         return cluster.client.pods().inNamespace("default").withLabel(label, value).list().getItems();
+    }
+
+    /** No gate holds their program back here, so it has another name than the holder's. */
+    private static Deployment standbys(int replicas) {
+        return new DeploymentBuilder(injected("web", Map.of(StandbyObject.LABEL, "true")))
+                .editMetadata().withName("web-standby").endMetadata().editSpec().withReplicas(replicas).editSelector()
+                .addToMatchLabels(StandbyObject.LABEL, "true").endSelector().editTemplate().editSpec()
+                .editFirstContainer().withArgs("standby").endContainer().endSpec().endTemplate().endSpec().build();
     }
 
     private static Deployment plain(String name) {

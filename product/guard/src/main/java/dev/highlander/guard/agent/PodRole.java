@@ -224,9 +224,8 @@ final class PodRole {
         } else if (mayHaveStandbys || claimWaits) {
             observer.follow(own, waiting(progress, claimWaits), edited);
         }
-        if (policy.isProven() && !files.isProven()) {
-            files.setProven();
-        }
+        // After a restart, the agent of a superseded standby must not take its revision for the last one that has served.
+        files.setProven(policy.isProven() && !standby.isSuperseded());
         unready = awaitsTolerance && held.isEmpty()
                 ? Optional.of(NO_HOLDER)
                 : own.isInStandbyObject()
@@ -240,14 +239,14 @@ final class PodRole {
             servedEpoch = held.epoch;
             policy.served(time.since(held.since));
         }
-        boolean stopped = standby.isExcluded();
+        boolean stopped = standby.mustStop();
         if (stopped || inbound.isConfirmed(own, held.epoch)) {
             // A pause does not keep a program running against its user's deletion.
             Optional<LeaseRecord> record = lease.read()
                     .filter(read -> read.epoch() == held.epoch && (stopped || !PausePolicy.isPaused(read)));
             if (record.isPresent() && new HandOverRequest(record.get(), LeaseRecord.ANYBODY).writeTo(lease)) {
                 log.accept(stopped
-                        ? "stopping the program, because its workload is deleted or scaled to 0"
+                        ? "stopping the program, because its workload is deleted, scaled to 0 or guarded by the label"
                         : "handing over, because connections to this pod are dropped and those to a standby are not");
             }
         }

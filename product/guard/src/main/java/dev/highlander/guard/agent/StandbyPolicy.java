@@ -12,9 +12,10 @@ import java.util.OptionalLong;
  * <ol>
  * <li>Never while the primary is gone or has no replicas.
  * <li>At once if it has the primary's template, and that has served. It is not ready before, so that the rollout keeps an old standby.
- * <li>With another template, only to bring the old revision back: at once when the new one has failed, and otherwise after leaving the lease to it for a
- * while. Never after the new one has served.
- * <li>At once if the primary has lost its guard, as no unguarded pod is scheduled while this one exists.
+ * <li>With another template, only if its own revision is the last one that it has seen serve. Any other revision may be older than the program's data.
+ * It then takes over at once if the new revision has failed, and otherwise after leaving the lease to that one for a while. It does not wait for a
+ * primary that has lost its guard, as no unguarded pod is scheduled while this one exists.
+ * <li>Never after the primary has moved to the label, which has no standbys and may have pinned a newer image.
  * </ol>
  */
 final class StandbyPolicy {
@@ -27,7 +28,7 @@ final class StandbyPolicy {
     private OptionalLong deferringSince = OptionalLong.empty();
 
     private enum Standing {
-        CURRENT, OUTDATED, UNGUARDED, STOPPED
+        CURRENT, OUTDATED, LABELLED, UNGUARDED, STOPPED
     }
 
     StandbyPolicy(TimeSource time) {
@@ -36,14 +37,13 @@ final class StandbyPolicy {
 
     /** Takes note of the primary, for a pod of this revision. */
     synchronized void observe(Primary primary, String revision) {
-        standing = primary.stopped()
-                ? Standing.STOPPED
-                : !primary.guarded()
-                        ? Standing.UNGUARDED
-                        : primary.edited() || !primary.revision().equals(revision)
-                                ? Standing.OUTDATED
-                                : Standing.CURRENT;
-        superseded &= standing != Standing.CURRENT;
+        standing = primary.stopped() ? Standing.STOPPED : switch (primary.guard()) {
+            case INJECTED ->
+                primary.edited() || !primary.revision().equals(revision) ? Standing.OUTDATED : Standing.CURRENT;
+            case LABEL -> Standing.LABELLED;
+            case NONE -> Standing.UNGUARDED;
+        };
+        superseded = standing == Standing.LABELLED || (superseded && standing != Standing.CURRENT);
     }
 
     /** A pod holds the lease, this one or another. */
@@ -52,9 +52,19 @@ final class StandbyPolicy {
         deferringSince = OptionalLong.empty();
     }
 
-    /** Whether it must not run the program, however long nobody else does. */
-    synchronized boolean isExcluded() {
-        return standing == Standing.STOPPED || (superseded && standing == Standing.OUTDATED);
+    /** Whether a later revision may have changed the program's data. */
+    synchronized boolean isSuperseded() {
+        return superseded;
+    }
+
+    /** Whether it must stop the program if it runs it. */
+    synchronized boolean mustStop() {
+        return standing == Standing.STOPPED || superseded;
+    }
+
+    /** Whether it must not start the program, however long nobody else does; {@code proven} is whether its revision has served. */
+    synchronized boolean isExcluded(boolean proven) {
+        return mustStop() || (!proven && standing != Standing.CURRENT);
     }
 
     /**
@@ -64,7 +74,7 @@ final class StandbyPolicy {
      * @param holderFailed whether the lease is free for another reason than a planned stop
      */
     synchronized boolean mayTake(boolean proven, boolean holderFailed) {
-        if (isExcluded()) {
+        if (isExcluded(proven)) {
             deferringSince = OptionalLong.empty();
             return false;
         }
@@ -81,9 +91,13 @@ final class StandbyPolicy {
             return Optional.of(
                     "this standby is idle, because its workload is deleted, scaled to 0 or has no standbys any more");
         }
-        if (isExcluded()) {
+        if (standing == Standing.LABELLED) {
+            return Optional.of("this standby is idle, because its workload is guarded by the label now; delete the"
+                    + " Deployment of the standbys");
+        }
+        if (isExcluded(proven)) {
             return Optional.of("this standby does not take over, because its workload was changed without it; apply the"
-                    + " output of `highlander inject` again");
+                    + " output of `highlander inject` again, or delete the Deployment of the standbys");
         }
         return Optional.of("this standby's revision has not served yet").filter(_ -> !proven);
     }

@@ -7,6 +7,7 @@ import dev.highlander.guard.gate.GateStatus;
 import dev.highlander.guard.gate.GateStatus.Liveness;
 import dev.highlander.guard.gate.GateStatus.State;
 import dev.highlander.guard.gate.Grant;
+import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
@@ -30,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the agent of the pod {@code own} makes of the pods and the Lease that the API server shows. */
 class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
     private static final String TAINT = "DeletionByTaintManager";
+    private static final String LABELLED = "\"metadata\": {\"labels\": {\"highlander.plexobject.io/guard\": \"true\"}}";
+    private static final String UNGUARDED = "\"metadata\": {\"labels\": {\"app\": \"web\"}}";
 
     private final Pod own = new Pod("own");
     private final Pod holder = new Pod("holder");
@@ -37,6 +40,8 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
     private final OwnPod ownPod = new OwnPod(this, this, "default", "own", "own", this);
     private LeaseRecord stored = new LeaseRecord("1",
             Map.of(Field.HOLDER, "holder", Field.EPOCH, "7", Field.ACQUIRED, "2027-01-01T00:01:00Z"));
+    /** The pod templates of the Deployments, by name. */
+    private final Map<String, String> templates = new HashMap<>();
     private boolean mainWaits = true;
     private boolean rejectsLabels;
     private Runnable beforeWrite = () -> {};
@@ -47,8 +52,7 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
         files = new ProbeFiles(folder, folder);
-        role = new PodRole(Map.of("GUARD_LABELS_HOLDER", "true"), ownPod, new PodRole.Apis(this, this), this, this,
-                files, new InboundCheck((_, _) -> true), this, _ -> {});
+        role = newRole(Map.of("GUARD_LABELS_HOLDER", "true"));
     }
 
     @ParameterizedTest
@@ -164,6 +168,82 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
         assertThat(files.unready()).isEmpty();
     }
 
+    @Test
+    void aStandbyWhoseRevisionItHasNotSeenServeNeitherAsksNorTakesOver() throws IOException {
+        startStandby("old", "new");
+        holder.labelled = false;
+        holder.probe = "started";
+        assertThat(asksWithin(Duration.ofMinutes(25))).isFalse();
+        assertThat(takesOver()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestartedStandbyBringsItsRevisionBackOnlyIfTheNewOneHasNotServed(boolean served) throws IOException {
+        startServingStandby();
+        holder.labelled = served;
+        startStandby("old", "new");
+        assertThat(asksWithin(Duration.ofSeconds(5))).isFalse();
+
+        holder.labelled = false;
+        startStandby("old", "new");
+        assertThat(takesOver()).isEqualTo(!served);
+    }
+
+    @Test
+    void aStandbyStaysIdleAfterItsWorkloadHasMovedToTheLabelAlsoIfThatIsRemoved() throws IOException {
+        startServingStandby();
+        templates.put("web", UNGUARDED);
+        assertThat(takesOver()).isTrue();
+
+        templates.put("web", LABELLED);
+        assertThat(takesOver()).isFalse();
+        assertThat(files.unready()).hasValueSatisfying(why -> assertThat(why).contains("guarded by the label"));
+        templates.put("web", UNGUARDED);
+        assertThat(takesOver()).isFalse();
+    }
+
+    @Test
+    void aStandbyThatRunsTheProgramStopsItForALabelledPod() throws IOException {
+        startServingStandby();
+        stored = stored.with(Field.HOLDER, "own");
+        role.acquired(7);
+        assertThat(asksWithin(Duration.ofMinutes(1))).isFalse();
+        templates.put("web", LABELLED);
+        assertThat(asksWithin(Duration.ofSeconds(5))).isTrue();
+    }
+
+    private PodRole newRole(Map<String, String> environment) throws IOException {
+        return new PodRole(environment, ownPod, new PodRole.Apis(this, this), this, this, files,
+                new InboundCheck((_, _) -> true), this, _ -> {});
+    }
+
+    private void startServingStandby() throws IOException {
+        startStandby("old", "old");
+        assertThat(asksWithin(Duration.ofSeconds(5))).isFalse();
+        assertThat(takesOver()).isTrue();
+    }
+
+    /** Starts the agent of {@code own} as a standby of the Deployment {@code web}, to which the holder belongs. */
+    private void startStandby(String revision, String primaryRevision) throws IOException {
+        String template = """
+                "metadata": {"annotations": {"%s": "%s"}}, "spec": {"initContainers": [{"name": "highlander-guard"}]}""";
+        templates.put("web", template.formatted(StandbyObject.REVISION, primaryRevision));
+        templates.put("web-standby", template.formatted(StandbyObject.REVISION, revision));
+        own.standby = true;
+        own.revision = revision;
+        holder.revision = primaryRevision;
+        role = newRole(Map.of("GUARD_LABELS_HOLDER", "true", "GUARD_PRIMARY", "deployments/web"));
+    }
+
+    /** Whether it would take the lease of a failed holder within a minute. */
+    private boolean takesOver() throws IOException {
+        boolean _ = asksWithin(Duration.ofSeconds(5));
+        boolean atOnce = role.isEligible(stored, false);
+        now = now.plusMinutes(1);
+        return atOnce || role.isEligible(stored, false);
+    }
+
     private void holderTurnsUnready() throws IOException {
         assertThat(asksWithin(Duration.ofMinutes(1))).isFalse();
         holder.containersReady = "False";
@@ -183,7 +263,11 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
 
     @Override
     public Response send(String method, String path, String body) {
-        Pod pod = pods.get(path.replaceAll(".*/|\\?.*", ""));
+        String name = path.replaceAll(".*/|\\?.*", "");
+        if (templates.containsKey(name)) {
+            return new Response(200, "{\"spec\": {\"template\": {" + templates.get(name) + "}}}");
+        }
+        Pod pod = pods.get(name);
         if (pod == null) {
             return new Response(404, "");
         }
@@ -236,6 +320,8 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
         private String readyReason = "";
         private String phase = "Running";
         private String unreachableFrom = "";
+        private boolean standby;
+        private String revision = "";
         private int restarts;
         private String deletion = "";
         private String disruption = "";
@@ -252,7 +338,8 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
 
         String json() {
             return """
-                    {"metadata": {%s "name": "%s", "uid": "%s", "labels": {"%s": "%s"}, "annotations": {"%s": "%s"}},
+                    {"metadata": {%s "name": "%s", "uid": "%s",
+                      "labels": {"%s": "%s", "%s": "%s"}, "annotations": {"%s": "%s", "%s": "%s"}},
                      "spec": {
                       "initContainers": [{"name": "highlander-guard", "env": [
                         {"name": "GUARD_LABELS_HOLDER", "value": "true"}, {"name": "GUARD_START_MILLIS", "value": "30000"}]}],
@@ -262,6 +349,7 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
                       {"type": "ContainersReady", "status": "%s"}, {"type": "Ready", "status": "%s", "reason": "%s"},
                       {"type": "DisruptionTarget", "status": "%s", "reason": "%s"}]}}"""
                     .formatted(deletion, name, name, PodLayout.ROLE_LABEL, labelled ? PodLayout.HOLDER : "",
+                            StandbyObject.LABEL, standby ? "true" : "", StandbyObject.REVISION, revision,
                             InboundCheck.ANNOTATION, unreachableFrom, PodLayout.TOOLS.program(), probe, phase, restarts,
                             containersReady, ready, readyReason, disruption.isEmpty() ? "False" : "True", disruption);
         }

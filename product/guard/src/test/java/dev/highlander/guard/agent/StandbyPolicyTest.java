@@ -2,6 +2,7 @@ package dev.highlander.guard.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.guard.internal.pod.StandbyObject.Guard;
 import dev.highlander.guard.internal.pod.StandbyObject.Primary;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
@@ -17,33 +18,37 @@ class StandbyPolicyTest implements TimeSource {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # stopped, guarded, revision, edited, proven, holder failed, at once, after a minute
-            false, true,  one, false, true,  false, true,  true
-            false, true,  one, false, false, true,  false, true
-            false, true,  two, false, true,  false, false, true
-            false, true,  two, false, true,  true,  true,  true
-            false, true,  one, true,  true,  false, false, true
-            false, false, '',  true,  true,  false, true,  true
-            true,  false, '',  false, true,  true,  false, false
+            # stopped, guard, revision, edited, proven, holder failed, at once, after a minute
+            false, INJECTED, one, false, true,  false, true,  true
+            false, INJECTED, one, false, false, true,  false, true
+            false, INJECTED, two, false, true,  false, false, true
+            false, INJECTED, two, false, true,  true,  true,  true
+            false, INJECTED, two, false, false, true,  false, false
+            false, INJECTED, one, true,  true,  false, false, true
+            false, INJECTED, one, true,  false, true,  false, false
+            false, NONE,     '',  true,  true,  false, true,  true
+            false, NONE,     '',  true,  false, true,  false, false
+            false, LABEL,    '',  true,  true,  true,  false, false
+            true,  NONE,     '',  false, true,  true,  false, false
             """)
-    void whenAStandbyTakesAFreeLease(boolean stopped, boolean guarded, String revision, boolean edited, boolean proven,
+    void whenAStandbyTakesAFreeLease(boolean stopped, Guard guard, String revision, boolean edited, boolean proven,
             boolean holderFailed, boolean atOnce, boolean later) {
-        policy.observe(new Primary(stopped, guarded, revision, edited), OWN);
+        policy.observe(new Primary(stopped, guard, revision, edited), OWN);
         assertThat(policy.mayTake(proven, holderFailed)).isEqualTo(atOnce);
         now = Duration.ofMinutes(1);
         assertThat(policy.mayTake(proven, holderFailed)).isEqualTo(later);
-        assertThat(policy.whyUnready(proven).isPresent()).isEqualTo(stopped || !proven);
+        assertThat(policy.whyUnready(proven).isPresent()).isEqualTo(!later || !proven);
     }
 
     @Test
     void anOldRevisionNeverComesBackAfterTheNewOneHasServedUnlessTheChangeIsUndone() {
-        policy.observe(new Primary(false, true, OWN, true), OWN);
+        policy.observe(new Primary(false, Guard.INJECTED, OWN, true), OWN);
         policy.observeHolder(true);
         now = Duration.ofHours(1);
         assertThat(policy.mayTake(true, true)).isFalse();
         assertThat(policy.whyUnready(true)).get().asString().contains("apply");
 
-        policy.observe(new Primary(false, true, OWN, false), OWN);
+        policy.observe(new Primary(false, Guard.INJECTED, OWN, false), OWN);
         assertThat(policy.mayTake(true, false)).isTrue();
     }
 

@@ -1,6 +1,7 @@
 package dev.highlander.guard.internal.pod;
 
 import dev.highlander.guard.internal.api.WatchCache;
+import dev.highlander.guard.internal.rollout.BlockedRollout;
 import dev.highlander.guard.lease.Json;
 import dev.highlander.guard.lease.KubernetesApi;
 import java.io.IOException;
@@ -27,11 +28,15 @@ public final class StandbyObject {
      * The primary as it is now.
      *
      * @param stopped whether it is gone or has no replicas, or its manifest no longer has standbys
-     * @param guarded whether its pods are
      * @param edited whether its pods' spec differs from that of the standby object
      */
-    public record Primary(boolean stopped, boolean guarded, String revision, boolean edited) {
-        static final Primary STOPPED = new Primary(true, false, "", false);
+    public record Primary(boolean stopped, Guard guard, String revision, boolean edited) {
+        static final Primary STOPPED = new Primary(true, Guard.NONE, "", false);
+    }
+
+    /** How the primary's pods get their guard. */
+    public enum Guard {
+        INJECTED, LABEL, NONE
     }
 
     /** For a primary such as {@code deployments/NAME}. */
@@ -48,13 +53,20 @@ public final class StandbyObject {
                 || "0".equals(primary.get("/spec/replicas"))) {
             return Primary.STOPPED;
         }
-        Map<String, String> spec = podSpec(primary);
-        return new Primary(false,
-                spec.entrySet().stream()
-                        .anyMatch(field -> field.getKey().matches(POD_SPEC + "initContainers/[0-9]+/name")
-                                && field.getValue().equals("highlander-guard")),
-                primary.getOrDefault("/spec/template/metadata/annotations/" + REVISION.replace("/", "~1"), ""),
-                !spec.equals(podSpec(get(api, standbyPath))));
+        return new Primary(false, guardOf(primary), templateMetadata(primary, "annotations", REVISION),
+                !podSpec(primary).equals(podSpec(get(api, standbyPath))));
+    }
+
+    private static Guard guardOf(Map<String, String> object) {
+        if (object.entrySet().stream().anyMatch(field -> field.getKey().matches(POD_SPEC + "initContainers/[0-9]+/name")
+                && field.getValue().equals("highlander-guard"))) {
+            return Guard.INJECTED;
+        }
+        return templateMetadata(object, "labels", BlockedRollout.GUARD).equals("true") ? Guard.LABEL : Guard.NONE;
+    }
+
+    private static String templateMetadata(Map<String, String> object, String field, String key) {
+        return object.getOrDefault("/spec/template/metadata/" + field + "/" + key.replace("/", "~1"), "");
     }
 
     private static Map<String, String> get(KubernetesApi api, String path) throws IOException {

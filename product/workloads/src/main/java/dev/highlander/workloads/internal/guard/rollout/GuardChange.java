@@ -11,6 +11,7 @@ import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
+import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
@@ -18,6 +19,7 @@ import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.cache.PagedList;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
+import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -35,6 +37,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  * <li>An unguarded object loses its standbys: its standby object is scaled to 0, and replicas that an agent of version 0.3.0 has added, each of which
  * would run the program, are taken back. Its Services no longer select the holder.
+ * <li>The standby object of a labelled object is scaled to 0 too. An agent of 0.5.0 or earlier would take over there, with its old image.
  * <li>The old pod of a {@link BlockedRollout} is stopped.
  * <li>When the guarded pods are gone, the unguarded one that they have kept from being scheduled is replaced. The scheduler would take up to five minutes
  * to try it again.
@@ -59,6 +62,10 @@ record GuardChange(LeaderApi leader) {
                             .forEach(leader.api()::delete);
                 }
             }
+            if (subject != null && mayStopPods && InjectedMarks.hasGuardLabel(subject.object())
+                    && hasLeftOverStandby(target)) {
+                stopStandbys(name);
+            }
             if (mayStopPods && name.type() == Deployment.class && !target.hasVanished()) {
                 stopBlockers(name);
             }
@@ -74,6 +81,16 @@ record GuardChange(LeaderApi leader) {
         }
     }
 
+    /**
+     * Whether a pod of the standby object runs although the object is labelled. A pod that has not started does not count: in a move from the label to
+     * {@code inject}, Helm creates the standbys a moment before it changes the object.
+     */
+    static boolean hasLeftOverStandby(GuardTarget target) {
+        return target.injected().flatMap(GuardTarget.Injected::object).filter(InjectedMarks::hasGuardLabel).isPresent()
+                && target.pods().stream().filter(InjectedWorkload::isStandby).map(PodFacts::new)
+                        .anyMatch(pod -> pod.phase().equals("Running") && !pod.ending());
+    }
+
     private void removeStandbys(ObjectName name, Subject subject, boolean mayStopPods) {
         if (subject.replicas() > 1) {
             if (subject.object().getMetadata().getManagedFields().stream()
@@ -85,15 +102,19 @@ record GuardChange(LeaderApi leader) {
         if (!mayStopPods) {
             return;
         }
-        leader.reader().get(Deployment.class, name.namespace(), name.name() + StandbyObject.SUFFIX)
-                .filter(standbys -> InjectedWorkload.isStandby(standbys) && standbys.getSpec().getReplicas() > 0)
-                .ifPresent(standbys -> scale(standbys, 0));
+        stopStandbys(name);
         for (Service service : PagedList.filter(leader.reader().client().services().inNamespace(name.namespace()),
                 (Service each) -> selectsHolderOf(each, subject))) {
             ObjectNode patch = JsonNodeFactory.instance.objectNode();
             patch.withObject("/spec/selector").putNull(PodLayout.ROLE_LABEL);
             leader.api().patch(service, patch);
         }
+    }
+
+    private void stopStandbys(ObjectName name) {
+        leader.reader().get(Deployment.class, name.namespace(), name.name() + StandbyObject.SUFFIX)
+                .filter(standbys -> InjectedWorkload.isStandby(standbys) && standbys.getSpec().getReplicas() > 0)
+                .ifPresent(standbys -> scale(standbys, 0));
     }
 
     private void stopBlockers(ObjectName name) throws IOException {
@@ -110,7 +131,7 @@ record GuardChange(LeaderApi leader) {
 
     private void scale(HasMetadata object, int replicas) {
         leader.api().scale(object, replicas, StandbyScaler.MANAGER);
-        log.info("scaled down, because the guard was removed object=\"{}\" replicas={}", ObjectName.of(object),
+        log.info("scaled down, because the injected guard was removed object=\"{}\" replicas={}", ObjectName.of(object),
                 replicas);
     }
 

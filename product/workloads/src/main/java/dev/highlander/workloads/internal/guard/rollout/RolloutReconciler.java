@@ -73,7 +73,8 @@ public final class RolloutReconciler {
             wereGuarded.add(key);
         }
         boolean blocked = !target.pods().isEmpty() && target.pods().stream().allMatch(NodeFit::isUnschedulable);
-        boolean changesGuard = wereGuarded.contains(key) && (!cached.guarded() || blocked);
+        boolean changesGuard = wereGuarded.contains(key)
+                && (!cached.guarded() || blocked || GuardChange.hasLeftOverStandby(target));
         boolean finished = !changesGuard || (change.proceed(name, target, guard) && target.hasVanished());
         if (finished && target.hasVanished()) {
             wereGuarded.remove(key);
