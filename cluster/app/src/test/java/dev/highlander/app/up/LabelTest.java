@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -41,8 +42,10 @@ class LabelTest {
                 assertThat(starts()).contains("db-0 guarded", "db-1 guarded");
             });
             assertThat(world.workload("default/db/detail").at("/timeline/verdict").asText()).isEqualTo("no-overlap");
-            assertThat(kubectl.resource(stored).require().getMetadata())
-                    .as("what an operator or a GitOps tool compares")
+            ObjectMeta live = kubectl.resource(stored).require().getMetadata();
+            // The leader adds it if creating a pod takes more than two seconds.
+            live.getAnnotations().remove("highlander.plexobject.io/retry");
+            assertThat(live).as("what an operator or a GitOps tool compares")
                     .usingRecursiveComparison().comparingOnlyFields("generation", "labels", "annotations")
                     .isEqualTo(stored.getMetadata());
             assertThatThrownBy(() -> kubectl.resource(set("yes")).serverSideApply())
