@@ -8,6 +8,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.highlander.ownership.raft.election.PromptElections;
 import dev.highlander.ownership.time.SystemTime;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,13 @@ class PromptElectionsTest {
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();
         logger.addAppender(logged);
-        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
+        try (SystemTime time = new SystemTime("test-time");
+                TestGroup group = new TestGroup(folder, time, 3, List.of("default"))) {
+            // A short timeout would start a second election while a slow disk stores the votes of the first.
+            group.electionTimeout(Duration.ofSeconds(8));
+            for (RaftMember member : group.members()) {
+                group.start(member.id());
+            }
             RaftReplica first = group.leader();
             first.map().put("key", "value").toCompletableFuture().join();
             String gone = first.status().node();

@@ -33,6 +33,7 @@ final class TestGroup implements AutoCloseable {
     private final List<RaftMember> members = new ArrayList<>();
     private int known;
     private int reads = CommandCodec.VERSION;
+    private Duration electionTimeout = Duration.ofMillis(600);
     private @Nullable Discovery discovery;
     private final Map<String, RaftNode> nodes = new LinkedHashMap<>();
 
@@ -67,6 +68,11 @@ final class TestGroup implements AutoCloseable {
         reads = version;
     }
 
+    /** Sets the minimum election timeout of nodes that are started later. The maximum is twice that. */
+    void electionTimeout(Duration minimum) {
+        electionTimeout = minimum;
+    }
+
     /** Sets the discovery of nodes that are started later. */
     void findBy(Discovery found) {
         discovery = found;
@@ -86,7 +92,7 @@ final class TestGroup implements AutoCloseable {
         return builder.groups(groups).bind("127.0.0.1")
                 .dataDir(folder.resolve(id))
                 .tls(authority.files(folder.resolve("tls-" + id), id))
-                .electionTimeout(Duration.ofMillis(600), Duration.ofMillis(1_200)).patience(TIMEOUT);
+                .electionTimeout(electionTimeout, electionTimeout.multipliedBy(2)).patience(TIMEOUT);
     }
 
     TestAuthority authority() {
