@@ -287,9 +287,10 @@ class RaftRepairTest {
         return ((LeaseAnswer.Granted) answer).epoch().value();
     }
 
+    /** Moves can undo each other, and a member repeats its move only after its pending request has timed out. */
     private static void awaitAddresses(TestGroup group) throws Exception {
         List<String> expected = group.members().stream().map(RaftMember::address).toList();
-        TestGroup.await("the new addresses",
+        TestGroup.await("the new addresses", TestGroup.TIMEOUT.multipliedBy(3),
                 () -> group.leader().status().members().stream().map(RaftStatus.Peer::address).toList().equals(expected)
                         ? true
                         : null);

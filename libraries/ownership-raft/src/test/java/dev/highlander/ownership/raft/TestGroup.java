@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * A Raft group of in-process nodes, each with its own directory. Its timeouts are long, because test machines are slow.
  */
 final class TestGroup implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    /** Of the nodes' requests, and of a wait. */
+    static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
 
     private final List<String> groups;
@@ -180,8 +181,12 @@ final class TestGroup implements AutoCloseable {
 
     /** Polls until a value is present. */
     static <T> T await(String what, Callable<T> look) throws Exception {
+        return await(what, TIMEOUT, look);
+    }
+
+    static <T> T await(String what, Duration timeout, Callable<T> look) throws Exception {
         return Awaitility.await(what).pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO)
-                .pollInterval(LOOK_EVERY).atMost(TIMEOUT).until(look, Objects::nonNull);
+                .pollInterval(LOOK_EVERY).atMost(timeout).until(look, Objects::nonNull);
     }
 
     /** All at once, and Ratis first: a leader would wait for a successor that is closing too. */
