@@ -93,7 +93,7 @@ final class TestGroup implements AutoCloseable {
         return builder.groups(groups).bind("127.0.0.1")
                 .dataDir(folder.resolve(id))
                 .tls(authority.files(folder.resolve("tls-" + id), id))
-                .electionTimeout(electionTimeout, electionTimeout.multipliedBy(2)).patience(TIMEOUT);
+                .electionTimeout(electionTimeout, electionTimeout.multipliedBy(2)).requestTimeout(TIMEOUT);
     }
 
     TestAuthority authority() {
