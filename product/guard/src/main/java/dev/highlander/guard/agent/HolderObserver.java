@@ -74,7 +74,7 @@ final class HolderObserver {
             if (holder != null && holder.isEvictedByTaint()) {
                 ask(own, record, policy.observeEviction(
                         new Situation(paused,
-                                available && waiting != Waiting.NONE && !standby.isExcluded(policy.isProven()))));
+                                available && waiting != Waiting.NONE && standby.mayStart())));
             }
             return;
         }
@@ -85,7 +85,7 @@ final class HolderObserver {
         fallback = facts.outdated() ? name : fallback;
         standby.observeHolder(!facts.sameRevision() && facts.serves());
         Situation situation = new Situation(paused,
-                available && waiting == Waiting.AS_STANDBY && !standby.isExcluded(policy.isProven()));
+                available && waiting == Waiting.AS_STANDBY && standby.mayStart());
         Request request = policy.observe(facts, situation);
         ask(own, record, request);
         if (request == Request.NONE && situation.allowsRequest()) {

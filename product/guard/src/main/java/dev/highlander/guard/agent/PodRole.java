@@ -10,6 +10,7 @@ import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,6 +61,8 @@ final class PodRole {
     private Optional<Optional<String>> reported = Optional.empty();
     private boolean edited;
     private long servedEpoch;
+    /** The last epoch in which the Lease is known to have had the revision of this pod. */
+    private long recordedEpoch;
     private String stoppingGate = "";
     private long stoppingSince;
 
@@ -80,7 +83,7 @@ final class PodRole {
         this.gate = gate;
         this.files = files;
         this.policy = new TakeOverPolicy(files.isProven(), time);
-        this.standby = new StandbyPolicy(time);
+        this.standby = new StandbyPolicy(policy::isProven, time);
         this.standbyObject = Optional.ofNullable(environment.get(Variable.GUARD_PRIMARY.name())).map(
                 primary -> new StandbyObject(environment.getOrDefault(Variable.POD_NAMESPACE.name(), ""), primary));
         this.inbound = inbound;
@@ -124,8 +127,8 @@ final class PodRole {
         if (!own.isInStandbyObject()) {
             return true;
         }
-        standby.observe(standbyObject.get().read(apis.timed), own.revision());
-        return standby.mayTake(policy.isProven(), !freeByPlan);
+        return standby.mayTake(StandbyPolicy.Facts.of(own, standbyObject.get().read(apis.timed), Optional.of(record)),
+                !freeByPlan);
     }
 
     /** Whether an older pod waits to take the lease back if this one's program fails. */
@@ -216,7 +219,7 @@ final class PodRole {
             }
             edited = primary.edited();
             if (own.isInStandbyObject()) {
-                standby.observe(primary, own.revision());
+                standby.observe(StandbyPolicy.Facts.of(own, primary, lease.read()));
             }
         }
         if (held.isPresent()) {
@@ -224,12 +227,13 @@ final class PodRole {
         } else if (mayHaveStandbys || claimWaits) {
             observer.follow(own, waiting(progress, claimWaits), edited);
         }
-        // After a restart, the agent of a superseded standby must not take its revision for the last one that has served.
-        files.setProven(policy.isProven() && !standby.isSuperseded());
+        if (policy.isProven() && !files.isProven()) {
+            files.setProven();
+        }
         unready = awaitsTolerance && held.isEmpty()
                 ? Optional.of(NO_HOLDER)
                 : own.isInStandbyObject()
-                        ? standby.whyUnready(policy.isProven())
+                        ? standby.whyUnready()
                         : Optional.of(CANARY).filter(_ -> policy.isCanary());
         reportReadiness();
     }
@@ -238,6 +242,9 @@ final class PodRole {
         if (serves && servedEpoch != held.epoch) {
             servedEpoch = held.epoch;
             policy.served(time.since(held.since));
+        }
+        if (servedEpoch == held.epoch && recordedEpoch != held.epoch && recordRevision(own, held)) {
+            recordedEpoch = held.epoch;
         }
         boolean stopped = standby.mustStop();
         if (stopped || inbound.isConfirmed(own, held.epoch)) {
@@ -250,6 +257,19 @@ final class PodRole {
                         : "handing over, because connections to this pod are dropped and those to a standby are not");
             }
         }
+    }
+
+    /**
+     * Tells standbys that cannot watch this pod which revision has served. A pod without standbys clears the field, as old ones may be left.
+     * Returns false if the Lease has changed since it was read, so that the next update has to try again.
+     */
+    private boolean recordRevision(PodView own, Tenure held) throws IOException {
+        LeaseRecord record = lease.read().orElse(null);
+        if (record == null || record.epoch() < held.epoch || !record.get(Field.HOLDER).equals(own.name())) {
+            return false;
+        }
+        return record.get(Field.SERVED_REVISION).equals(own.servedRevision())
+                || lease.write(record.with(Field.SERVED_REVISION, own.servedRevision())).isPresent();
     }
 
     private Waiting waiting(Progress progress, boolean claimWaits) {

@@ -100,6 +100,19 @@ record PodView(Map<String, String> fields) {
         return annotation(StandbyObject.REVISION);
     }
 
+    /**
+     * What the Lease records when this pod serves; empty if {@link #revision} is. It includes the program's image, because {@code kubectl set image}
+     * keeps the revision. Other containers do not count, as a webhook may add different ones to each pod.
+     */
+    String servedRevision() {
+        return revision().isEmpty() ? "" : revision() + "," + mainImage();
+    }
+
+    /** Whether its main container has the image of a template with these images, which are by container name. */
+    boolean hasMainImageOf(Map<String, String> images) {
+        return main().filter(main -> mainImage().equals(images.get(field(main + "/name")))).isPresent();
+    }
+
     /** Kubernetes' hashes tell the templates of one object apart, but differ between two objects. */
     boolean hasSameRevision(PodView other) {
         return isInStandbyObject() == other.isInStandbyObject()
@@ -143,6 +156,10 @@ record PodView(Map<String, String> fields) {
                 .filter(container -> GateCommand.startsGate(PodLayout.TOOLS,
                         Stream.concat(items(container + "/command/"), items(container + "/args/")).toList()))
                 .findFirst();
+    }
+
+    private String mainImage() {
+        return main().map(main -> field(main + "/image")).orElse("");
     }
 
     private Stream<String> items(String list) {

@@ -51,11 +51,7 @@ record ProbeFiles(Path grantVolume, Path statusVolume) {
         return Files.exists(grantVolume.resolve("proven"));
     }
 
-    void setProven(boolean proven) throws IOException {
-        if (!proven) {
-            Files.deleteIfExists(grantVolume.resolve("proven"));
-        } else if (!isProven()) {
-            Files.writeString(grantVolume.resolve("proven"), "");
-        }
+    void setProven() throws IOException {
+        Files.writeString(grantVolume.resolve("proven"), "");
     }
 }

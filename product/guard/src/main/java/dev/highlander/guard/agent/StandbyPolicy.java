@@ -1,84 +1,110 @@
 package dev.highlander.guard.agent;
 
 import dev.highlander.guard.internal.pod.StandbyObject.Primary;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 
 /**
- * Decides when a pod of an injected workload's standby object may run the program. Safety does not depend on it. Thread-safe.
+ * Decides when a pod of an injected workload's standby object may run the program. Mutual exclusion does not depend on it. Thread-safe.
  *
  * <ol>
- * <li>Never while the primary is gone or has no replicas.
+ * <li>Never while the primary is gone, has no replicas, or has moved to the label, which has no standbys.
  * <li>At once if it has the primary's template, and that has served. It is not ready before, so that the rollout keeps an old standby.
- * <li>With another template, only if its own revision is the last one that it has seen serve. Any other revision may be older than the program's data.
- * It then takes over at once if the new revision has failed, and otherwise after leaving the lease to that one for a while. It does not wait for a
- * primary that has lost its guard, as no unguarded pod is scheduled while this one exists.
- * <li>Never after the primary has moved to the label, which has no standbys and may have pinned a newer image.
+ * <li>With another template or image, only if the Lease names its revision as the last that has served. Any other revision may be older than the program's
+ * data. It then takes over at once if the new revision has failed, and otherwise after leaving the lease to that one for a while.
+ * <li>It does not wait for a primary that has lost its guard, as no unguarded pod is scheduled while this one exists. An unguarded pod records no
+ * revision, so the standby must also have seen its own serve.
  * </ol>
  */
 final class StandbyPolicy {
     /** How long a free lease is left to the primary's pod, which may be starting. */
     private static final Duration DEFERRAL = Duration.ofSeconds(30);
 
+    private final BooleanSupplier proven;
     private final TimeSource time;
-    private Standing standing = Standing.CURRENT;
-    private boolean superseded;
+    /** A pod that is not in a standby object keeps this value. */
+    private Facts facts = new Facts(Standing.CURRENT, true, false);
+    /** Whether another template has been seen to serve. The Lease shows that neither after an edit that keeps the image, nor for an agent of 0.5.0. */
+    private boolean sawSuccessor;
     private OptionalLong deferringSince = OptionalLong.empty();
 
-    private enum Standing {
+    /** How the primary compares with the standby. */
+    enum Standing {
         CURRENT, OUTDATED, LABELLED, UNGUARDED, STOPPED
     }
 
-    StandbyPolicy(TimeSource time) {
+    /**
+     * What the API server shows.
+     *
+     * @param hasPrimarysImage false for an old pod after both objects were given a new image, although they are equal then
+     * @param servedLast whether the Lease names the pod's revision as the last that has served
+     */
+    record Facts(Standing standing, boolean hasPrimarysImage, boolean servedLast) {
+        static Facts of(PodView own, Primary primary, Optional<LeaseRecord> lease) {
+            Standing standing = primary.stopped() ? Standing.STOPPED : switch (primary.guard()) {
+                case INJECTED ->
+                    primary.edited() || !primary.revision().equals(own.revision())
+                            ? Standing.OUTDATED
+                            : Standing.CURRENT;
+                case LABEL -> Standing.LABELLED;
+                case NONE -> Standing.UNGUARDED;
+            };
+            return new Facts(standing, own.hasMainImageOf(primary.images()),
+                    lease.filter(record -> record.get(Field.SERVED_REVISION).equals(own.servedRevision())).isPresent());
+        }
+    }
+
+    /** {@code proven} tells whether the pod has seen its revision serve. */
+    StandbyPolicy(BooleanSupplier proven, TimeSource time) {
+        this.proven = proven;
         this.time = time;
     }
 
-    /** Takes note of the primary, for a pod of this revision. */
-    synchronized void observe(Primary primary, String revision) {
-        standing = primary.stopped() ? Standing.STOPPED : switch (primary.guard()) {
-            case INJECTED ->
-                primary.edited() || !primary.revision().equals(revision) ? Standing.OUTDATED : Standing.CURRENT;
-            case LABEL -> Standing.LABELLED;
-            case NONE -> Standing.UNGUARDED;
-        };
-        superseded = standing == Standing.LABELLED || (superseded && standing != Standing.CURRENT);
+    synchronized void observe(Facts observed) {
+        facts = observed;
+        sawSuccessor &= facts.standing != Standing.CURRENT;
     }
 
     /** A pod holds the lease, this one or another. */
     synchronized void observeHolder(boolean otherRevisionServes) {
-        superseded |= otherRevisionServes && standing == Standing.OUTDATED;
+        sawSuccessor |= otherRevisionServes && facts.standing == Standing.OUTDATED;
         deferringSince = OptionalLong.empty();
-    }
-
-    /** Whether a later revision may have changed the program's data. */
-    synchronized boolean isSuperseded() {
-        return superseded;
     }
 
     /** Whether it must stop the program if it runs it. */
     synchronized boolean mustStop() {
-        return standing == Standing.STOPPED || superseded;
+        return facts.standing == Standing.STOPPED || facts.standing == Standing.LABELLED;
     }
 
-    /** Whether it must not start the program, however long nobody else does; {@code proven} is whether its revision has served. */
-    synchronized boolean isExcluded(boolean proven) {
-        return mustStop() || (!proven && standing != Standing.CURRENT);
+    /** Whether it may start the program if no other pod does. */
+    synchronized boolean mayStart() {
+        return switch (facts.standing) {
+            case CURRENT -> facts.hasPrimarysImage || facts.servedLast;
+            case OUTDATED -> facts.servedLast && !sawSuccessor;
+            case UNGUARDED -> facts.servedLast && !sawSuccessor && proven.getAsBoolean();
+            case LABELLED, STOPPED -> false;
+        };
     }
 
     /**
-     * Whether it may take a free lease. Asked whenever it could.
+     * Whether it may take a free lease now. Asked whenever it could.
      *
-     * @param proven whether its revision has served
+     * @param observed from the version of the Lease that it would take
      * @param holderFailed whether the lease is free for another reason than a planned stop
      */
-    synchronized boolean mayTake(boolean proven, boolean holderFailed) {
-        if (isExcluded(proven)) {
+    synchronized boolean mayTake(Facts observed, boolean holderFailed) {
+        observe(observed);
+        if (!mayStart()) {
             deferringSince = OptionalLong.empty();
             return false;
         }
-        if (standing == Standing.UNGUARDED || (proven && (standing == Standing.CURRENT || holderFailed))) {
+        if (facts.standing == Standing.UNGUARDED
+                || (proven.getAsBoolean() && (facts.standing == Standing.CURRENT || holderFailed))) {
             return true;
         }
         deferringSince = OptionalLong.of(deferringSince.orElseGet(time::nanos));
@@ -86,19 +112,19 @@ final class StandbyPolicy {
     }
 
     /** Why the pod is not to count as ready while it waits. */
-    synchronized Optional<String> whyUnready(boolean proven) {
-        if (standing == Standing.STOPPED) {
+    synchronized Optional<String> whyUnready() {
+        if (facts.standing == Standing.STOPPED) {
             return Optional.of(
                     "this standby is idle, because its workload is deleted, scaled to 0 or has no standbys any more");
         }
-        if (standing == Standing.LABELLED) {
+        if (facts.standing == Standing.LABELLED) {
             return Optional.of("this standby is idle, because its workload is guarded by the label now; delete the"
                     + " Deployment of the standbys");
         }
-        if (isExcluded(proven)) {
+        if (!mayStart()) {
             return Optional.of("this standby does not take over, because its workload was changed without it; apply the"
                     + " output of `highlander inject` again, or delete the Deployment of the standbys");
         }
-        return Optional.of("this standby's revision has not served yet").filter(_ -> !proven);
+        return Optional.of("this standby's revision has not served yet").filter(_ -> !proven.getAsBoolean());
     }
 }

@@ -94,7 +94,9 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         /** A claim, and the hashes of the secrets with which its holder can release the lease through a witness. */
         RELEASE_HASHES,
         /** The last epoch whose holder a drill has stopped. Only reports read it; see {@link LeaseRecord#reportedCause}. */
-        DRILLED_EPOCH;
+        DRILLED_EPOCH,
+        /** The revision and image that have last become ready, separated by a comma, if the workload has a Deployment of standbys. Its holder writes it. */
+        SERVED_REVISION;
 
         private final String specName;
 

@@ -14,6 +14,7 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -169,7 +170,30 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
     }
 
     @Test
-    void aStandbyWhoseRevisionItHasNotSeenServeNeitherAsksNorTakesOver() throws IOException {
+    void aHolderRecordsItsRevisionOnlyOnceItServesAlsoAfterAConflict() throws IOException {
+        stored = stored.with(Field.HOLDER, "own").with(Field.SERVED_REVISION, "old,app:1");
+        own.revision = "new";
+        role.acquired(7);
+        assertThat(asksWithin(Duration.ofMinutes(1))).isFalse();
+        assertThat(stored.get(Field.SERVED_REVISION)).isEqualTo("old,app:1");
+
+        Files.writeString(files.statusVolume().resolve("ready"), "gate");
+        beforeWrite = () -> stored = new LeaseRecord("2", stored.fields());
+        assertThat(asksWithin(Duration.ofSeconds(10))).isFalse();
+        assertThat(stored.get(Field.SERVED_REVISION)).isEqualTo("new,app:1");
+    }
+
+    @Test
+    void aHolderWithoutStandbysClearsTheRevision() throws IOException {
+        stored = stored.with(Field.HOLDER, "own").with(Field.SERVED_REVISION, "old,app:1");
+        Files.writeString(files.statusVolume().resolve("ready"), "gate");
+        role.acquired(7);
+        assertThat(asksWithin(Duration.ofSeconds(5))).isFalse();
+        assertThat(stored.get(Field.SERVED_REVISION)).isEmpty();
+    }
+
+    @Test
+    void aStandbyWhoseRevisionHasNotServedLastNeitherAsksNorTakesOver() throws IOException {
         startStandby("old", "new");
         holder.labelled = false;
         holder.probe = "started";
@@ -177,17 +201,35 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
         assertThat(takesOver()).isFalse();
     }
 
+    /** The holder does not serve, so the standby has only the Lease to go by. */
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aRestartedStandbyBringsItsRevisionBackOnlyIfTheNewOneHasNotServed(boolean served) throws IOException {
+    @CsvSource(delimiter = '|', textBlock = """
+            # the primary's revision and image | the standby object's image | served last | takes over
+            new | app:1 | app:1 | old,app:1 | true
+            new | app:1 | app:1 | new,app:1 | false
+            new | app:1 | app:1 | ''        | false
+            old | app:2 | app:1 | old,app:1 | true
+            old | app:2 | app:1 | old,app:2 | false
+            old | app:2 | app:2 | old,app:1 | true
+            old | app:2 | app:2 | old,app:2 | false
+            old | app:1 | app:1 | new,app:2 | true
+            """)
+    void aStandbyThatHasMissedAnUpdateTakesOverOnlyIfTheUpdateHasNotServed(String revision, String image,
+            String standbyImage, String served, boolean takesOver) throws IOException {
         startServingStandby();
-        holder.labelled = served;
-        startStandby("old", "new");
-        assertThat(asksWithin(Duration.ofSeconds(5))).isFalse();
+        holder.labelled = false;
+        templates.put("web", injected(revision, image));
+        templates.put("web-standby", injected("old", standbyImage));
+        stored = stored.with(Field.SERVED_REVISION, served);
+        assertThat(takesOver()).isEqualTo(takesOver);
+    }
 
+    @Test
+    void aStandbyThatStartsDuringABrokenUpdateBringsItsRevisionBack() throws IOException {
+        stored = stored.with(Field.SERVED_REVISION, "old,app:1");
         holder.labelled = false;
         startStandby("old", "new");
-        assertThat(takesOver()).isEqualTo(!served);
+        assertThat(takesOver()).isTrue();
     }
 
     @Test
@@ -199,6 +241,7 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
         templates.put("web", LABELLED);
         assertThat(takesOver()).isFalse();
         assertThat(files.unready()).hasValueSatisfying(why -> assertThat(why).contains("guarded by the label"));
+        stored = stored.with(Field.SERVED_REVISION, "");
         templates.put("web", UNGUARDED);
         assertThat(takesOver()).isFalse();
     }
@@ -219,6 +262,7 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
     }
 
     private void startServingStandby() throws IOException {
+        stored = stored.with(Field.SERVED_REVISION, "old,app:1");
         startStandby("old", "old");
         assertThat(asksWithin(Duration.ofSeconds(5))).isFalse();
         assertThat(takesOver()).isTrue();
@@ -226,14 +270,19 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
 
     /** Starts the agent of {@code own} as a standby of the Deployment {@code web}, to which the holder belongs. */
     private void startStandby(String revision, String primaryRevision) throws IOException {
-        String template = """
-                "metadata": {"annotations": {"%s": "%s"}}, "spec": {"initContainers": [{"name": "highlander-guard"}]}""";
-        templates.put("web", template.formatted(StandbyObject.REVISION, primaryRevision));
-        templates.put("web-standby", template.formatted(StandbyObject.REVISION, revision));
+        templates.put("web", injected(primaryRevision, "app:1"));
+        templates.put("web-standby", injected(revision, "app:1"));
         own.standby = true;
         own.revision = revision;
         holder.revision = primaryRevision;
         role = newRole(Map.of("GUARD_LABELS_HOLDER", "true", "GUARD_PRIMARY", "deployments/web"));
+    }
+
+    private static String injected(String revision, String image) {
+        return """
+                "metadata": {"annotations": {"%s": "%s"}},
+                "spec": {"initContainers": [{"name": "highlander-guard"}], "containers": [{"name": "main", "image": "%s"}]}"""
+                .formatted(StandbyObject.REVISION, revision, image);
     }
 
     /** Whether it would take the lease of a failed holder within a minute. */
@@ -343,7 +392,7 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
                      "spec": {
                       "initContainers": [{"name": "highlander-guard", "env": [
                         {"name": "GUARD_LABELS_HOLDER", "value": "true"}, {"name": "GUARD_START_MILLIS", "value": "30000"}]}],
-                      "containers": [{"name": "logs"}, {"name": "main", "command": ["%s"],
+                      "containers": [{"name": "logs"}, {"name": "main", "image": "app:1", "command": ["%s"],
                         "readinessProbe": {"exec": {"command": ["gate", "probe", "status", "%s"]}}}]},
                      "status": {"phase": "%s", "containerStatuses": [{"name": "main", "restartCount": %d}], "conditions": [
                       {"type": "ContainersReady", "status": "%s"}, {"type": "Ready", "status": "%s", "reason": "%s"},

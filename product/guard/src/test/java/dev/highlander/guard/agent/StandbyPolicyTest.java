@@ -2,8 +2,8 @@ package dev.highlander.guard.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.guard.internal.pod.StandbyObject.Guard;
-import dev.highlander.guard.internal.pod.StandbyObject.Primary;
+import dev.highlander.guard.agent.StandbyPolicy.Facts;
+import dev.highlander.guard.agent.StandbyPolicy.Standing;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -11,45 +11,49 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StandbyPolicyTest implements TimeSource {
-    private static final String OWN = "one";
-
-    private final StandbyPolicy policy = new StandbyPolicy(this);
+    private final StandbyPolicy policy = new StandbyPolicy(() -> this.proven, this);
+    private boolean proven = true;
     private Duration now = Duration.ZERO;
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # stopped, guard, revision, edited, proven, holder failed, at once, after a minute
-            false, INJECTED, one, false, true,  false, true,  true
-            false, INJECTED, one, false, false, true,  false, true
-            false, INJECTED, two, false, true,  false, false, true
-            false, INJECTED, two, false, true,  true,  true,  true
-            false, INJECTED, two, false, false, true,  false, false
-            false, INJECTED, one, true,  true,  false, false, true
-            false, INJECTED, one, true,  false, true,  false, false
-            false, NONE,     '',  true,  true,  false, true,  true
-            false, NONE,     '',  true,  false, true,  false, false
-            false, LABEL,    '',  true,  true,  true,  false, false
-            true,  NONE,     '',  false, true,  true,  false, false
+            # standing, primary's image, served last, proven, holder failed, at once, after a minute
+            CURRENT,   true,  true,  true,  false, true,  true
+            CURRENT,   true,  false, true,  false, true,  true
+            CURRENT,   true,  false, false, true,  false, true
+            CURRENT,   false, true,  true,  false, true,  true
+            CURRENT,   false, false, true,  true,  false, false
+            OUTDATED,  false, true,  true,  false, false, true
+            OUTDATED,  false, true,  true,  true,  true,  true
+            OUTDATED,  false, true,  false, true,  false, true
+            OUTDATED,  false, false, true,  true,  false, false
+            OUTDATED,  true,  false, true,  true,  false, false
+            UNGUARDED, false, true,  true,  false, true,  true
+            UNGUARDED, false, true,  false, true,  false, false
+            UNGUARDED, false, false, true,  true,  false, false
+            LABELLED,  true,  true,  true,  true,  false, false
+            STOPPED,   true,  true,  true,  true,  false, false
             """)
-    void whenAStandbyTakesAFreeLease(boolean stopped, Guard guard, String revision, boolean edited, boolean proven,
+    void whenAStandbyTakesAFreeLease(Standing standing, boolean primarysImage, boolean servedLast, boolean seenServing,
             boolean holderFailed, boolean atOnce, boolean later) {
-        policy.observe(new Primary(stopped, guard, revision, edited), OWN);
-        assertThat(policy.mayTake(proven, holderFailed)).isEqualTo(atOnce);
+        proven = seenServing;
+        Facts facts = new Facts(standing, primarysImage, servedLast);
+        assertThat(policy.mayTake(facts, holderFailed)).isEqualTo(atOnce);
         now = Duration.ofMinutes(1);
-        assertThat(policy.mayTake(proven, holderFailed)).isEqualTo(later);
-        assertThat(policy.whyUnready(proven).isPresent()).isEqualTo(!later || !proven);
+        assertThat(policy.mayTake(facts, holderFailed)).isEqualTo(later);
+        assertThat(policy.whyUnready().isPresent()).isEqualTo(!later || !proven);
     }
 
     @Test
-    void anOldRevisionNeverComesBackAfterTheNewOneHasServedUnlessTheChangeIsUndone() {
-        policy.observe(new Primary(false, Guard.INJECTED, OWN, true), OWN);
+    void anEditThatKeepsTheImageExcludesAStandbyOnceItHasServedUnlessItIsUndone() {
+        Facts edited = new Facts(Standing.OUTDATED, true, true);
+        policy.observe(edited);
         policy.observeHolder(true);
         now = Duration.ofHours(1);
-        assertThat(policy.mayTake(true, true)).isFalse();
-        assertThat(policy.whyUnready(true)).get().asString().contains("apply");
+        assertThat(policy.mayTake(edited, true)).isFalse();
+        assertThat(policy.whyUnready()).get().asString().contains("apply");
 
-        policy.observe(new Primary(false, Guard.INJECTED, OWN, false), OWN);
-        assertThat(policy.mayTake(true, false)).isTrue();
+        assertThat(policy.mayTake(new Facts(Standing.CURRENT, true, true), false)).isTrue();
     }
 
     @Override

@@ -5,7 +5,6 @@ import dev.highlander.guard.internal.rollout.BlockedRollout;
 import dev.highlander.guard.lease.Json;
 import dev.highlander.guard.lease.KubernetesApi;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -19,7 +18,6 @@ public final class StandbyObject {
     public static final String LABEL = "highlander.plexobject.io/standby";
     /** The annotation of both pod templates with a digest of the primary's, as {@code inject} wrote it. */
     public static final String REVISION = "highlander.plexobject.io/revision";
-    private static final String POD_SPEC = "/spec/template/spec/";
 
     private final String path;
     private final String standbyPath;
@@ -28,10 +26,11 @@ public final class StandbyObject {
      * The primary as it is now.
      *
      * @param stopped whether it is gone or has no replicas, or its manifest no longer has standbys
+     * @param images by the names of their containers
      * @param edited whether its pods' spec differs from that of the standby object
      */
-    public record Primary(boolean stopped, Guard guard, String revision, boolean edited) {
-        static final Primary STOPPED = new Primary(true, Guard.NONE, "", false);
+    public record Primary(boolean stopped, Guard guard, String revision, Map<String, String> images, boolean edited) {
+        static final Primary STOPPED = new Primary(true, Guard.NONE, "", Map.of(), false);
     }
 
     /** How the primary's pods get their guard. */
@@ -53,30 +52,20 @@ public final class StandbyObject {
                 || "0".equals(primary.get("/spec/replicas"))) {
             return Primary.STOPPED;
         }
-        return new Primary(false, guardOf(primary), templateMetadata(primary, "annotations", REVISION),
-                !podSpec(primary).equals(podSpec(get(api, standbyPath))));
+        FlatTemplate template = new FlatTemplate(primary, "");
+        return new Primary(false, guardOf(template), template.annotation(REVISION), template.images(),
+                !template.spec().equals(new FlatTemplate(get(api, standbyPath), "").spec()));
     }
 
-    private static Guard guardOf(Map<String, String> object) {
-        if (object.entrySet().stream().anyMatch(field -> field.getKey().matches(POD_SPEC + "initContainers/[0-9]+/name")
-                && field.getValue().equals("highlander-guard"))) {
+    private static Guard guardOf(FlatTemplate template) {
+        if (template.hasAgent()) {
             return Guard.INJECTED;
         }
-        return templateMetadata(object, "labels", BlockedRollout.GUARD).equals("true") ? Guard.LABEL : Guard.NONE;
-    }
-
-    private static String templateMetadata(Map<String, String> object, String field, String key) {
-        return object.getOrDefault("/spec/template/metadata/" + field + "/" + key.replace("/", "~1"), "");
+        return template.label(BlockedRollout.GUARD).equals("true") ? Guard.LABEL : Guard.NONE;
     }
 
     private static Map<String, String> get(KubernetesApi api, String path) throws IOException {
         KubernetesApi.Response response = api.send("GET", path + WatchCache.CACHED, "");
         return response.status() == 404 || response.status() == 403 ? Map.of() : Json.flatten(response.succeeded());
-    }
-
-    private static Map<String, String> podSpec(Map<String, String> object) {
-        Map<String, String> spec = new HashMap<>(object);
-        spec.keySet().removeIf(pointer -> !pointer.startsWith(POD_SPEC));
-        return spec;
     }
 }

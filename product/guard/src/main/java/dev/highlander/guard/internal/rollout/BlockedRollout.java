@@ -1,5 +1,6 @@
 package dev.highlander.guard.internal.rollout;
 
+import dev.highlander.guard.internal.pod.FlatTemplate;
 import dev.highlander.guard.lease.Json;
 import dev.highlander.guard.lease.KubernetesApi;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The rollout of a Deployment that gains or loses its injected guard. Guarded and unguarded pods exclude each other, so a strategy that keeps the old pod
@@ -24,8 +24,6 @@ public final class BlockedRollout {
     public static final String INJECTED = "highlander.plexobject.io/injected";
     /** The label of a pod template whose pods are guarded at admission. */
     public static final String GUARD = "highlander.plexobject.io/guard";
-    private static final String TEMPLATE_LABELS = "/spec/template/metadata/labels/";
-    private static final String AGENT = "highlander-guard";
     private static final String DESIRED_REPLICAS = "/metadata/annotations/deployment.kubernetes.io~1desired-replicas";
     private static final String MATCH_LABELS = "/spec/selector/matchLabels/";
 
@@ -64,7 +62,7 @@ public final class BlockedRollout {
 
     /** Whether the present template is guarded. */
     public boolean isGuarded() {
-        return hasGuardedPods(deployment, "");
+        return hasGuardedPods(template());
     }
 
     /** A label selector that matches at least the Deployment's ReplicaSets and pods. */
@@ -110,7 +108,7 @@ public final class BlockedRollout {
                     .equals(deployment.get("/metadata/uid"))) {
                 continue;
             }
-            if (blocks(list, set)) {
+            if (blocks(new FlatTemplate(list, set))) {
                 missedScaling = replicas == 1 && number(list, set + DESIRED_REPLICAS) > 1;
                 blockers.add(new Blocker(list.getOrDefault(set + "/metadata/name", ""),
                         list.getOrDefault(set + "/metadata/resourceVersion", "")));
@@ -136,20 +134,16 @@ public final class BlockedRollout {
      * A template of version 0.2.0 has an agent but no label. Labelled pods exclude its pods as they do unguarded ones, and a controller keeps unguarded
      * pods waiting for them.
      */
-    private boolean blocks(Map<String, String> list, String set) {
-        return hasGuardedPods(list, set) != isGuarded()
-                || (!isGuarded() && !hasAgent(deployment, "") && hasAgent(list, set));
+    private boolean blocks(FlatTemplate set) {
+        return hasGuardedPods(set) != isGuarded() || (!isGuarded() && !template().hasAgent() && set.hasAgent());
     }
 
-    private static boolean hasGuardedPods(Map<String, String> fields, String object) {
-        return fields.containsKey(object + TEMPLATE_LABELS + INJECTED.replace("/", "~1"))
-                || "true".equals(fields.get(object + TEMPLATE_LABELS + GUARD.replace("/", "~1")));
+    private FlatTemplate template() {
+        return new FlatTemplate(deployment, "");
     }
 
-    private static boolean hasAgent(Map<String, String> fields, String object) {
-        String containers = object + "/spec/template/spec/initContainers/";
-        return IntStream.iterate(0, i -> fields.containsKey(containers + i + "/name"), i -> i + 1)
-                .anyMatch(i -> AGENT.equals(fields.get(containers + i + "/name")));
+    private static boolean hasGuardedPods(FlatTemplate template) {
+        return !template.label(INJECTED).isEmpty() || template.label(GUARD).equals("true");
     }
 
     private static long number(Map<String, String> fields, String pointer) {
