@@ -74,7 +74,7 @@ webhooks:
                 : now.imagePullPolicy != 'Always' && ![annotations[0][?'highlander.plexobject.io/safe-to-unpin'].orValue('')].exists(checked,
                   injected[0] ? checked.contains(old.image.split('@')[1]) : checked != '')))))))))
   # An old manifest whose primary is rejected above could still add standbys with its image. This fails open, so that
-  # an injected manifest can be installed or restored without a controller.
+  # an injected manifest can be installed without a controller. The last policy below covers a workload that exists.
   - name: standbys.guard.highlander.plexobject.io
     admissionReviewVersions: ["v1"]
     sideEffects: None
@@ -164,3 +164,52 @@ metadata:
 spec:
   policyName: label.highlander.plexobject.io
   validationActions: ["Deny"]
+---
+# While no controller responds, standbys with a pinned image are not added to a workload that has run, as their image may be older.
+# The parameter is the workload's timeline, which it owns. The workload itself would make the API server cache all Deployments and
+# StatefulSets, and that cache goes stale after a reinstall (kubernetes/kubernetes#130887).
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: standbys.label.highlander.plexobject.io
+spec:
+  # The CRD may be missing.
+  failurePolicy: Ignore
+  paramKind:
+    apiVersion: highlander.plexobject.io/v1
+    kind: WorkloadRecord
+  matchConstraints:
+    objectSelector:
+      matchLabels:
+        highlander.plexobject.io/standby: "true"
+    resourceRules:
+      - apiGroups: ["apps"]
+        apiVersions: ["v1"]
+        operations: ["CREATE"]
+        resources: ["deployments"]
+  matchConditions:
+    - name: workload-has-run
+      expression: >-
+        params != null && params.metadata.?ownerReferences.orValue([]).exists(owner,
+        owner.kind in ['Deployment', 'StatefulSet'] && owner.name + '-standby' == object.metadata.name)
+    - name: pinned
+      expression: object.spec.template.spec.containers.exists(c, c.image.contains('@'))
+  validations:
+    - expression: >-
+        object.metadata.?annotations[?'highlander.plexobject.io/image-checked'].hasValue()
+        || object.metadata.?annotations[?'highlander.plexobject.io/allow-digest'].orValue('') == 'any'
+      message: >-
+        no Highlander controller has checked whether these standbys have an older image than their workload; apply them again when a
+        controller runs, or give them the annotation highlander.plexobject.io/allow-digest=any
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: standbys.label.highlander.plexobject.io
+spec:
+  policyName: standbys.label.highlander.plexobject.io
+  validationActions: ["Deny"]
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow

@@ -8,6 +8,7 @@
 {{- $service := include "k8-highlander.webhookService" $group }}
 {{- $name := printf "%s.%s.highlander.plexobject.io" $service $.Release.Namespace }}
 {{- $names = append $names $name }}
+{{- $served := dict "matchLabels" (dict "kubernetes.io/metadata.name" $group.namespace) }}
 ---
 apiVersion: v1
 kind: Service
@@ -43,8 +44,12 @@ spec:
 {{- $unserved := dict "name" "namespaces.guard.highlander.plexobject.io" "failurePolicy" "Ignore" "timeoutSeconds" 5 "namespaceSelector" $elsewhere }}
 {{- $_ := set $object "webhooks" (append $object.webhooks (merge $unserved (deepCopy $webhook))) }}
 {{- end }}
-{{- $_ := set $webhook "namespaceSelector" (dict "matchLabels" (dict "kubernetes.io/metadata.name" $group.namespace)) }}
+{{- $_ := set $webhook "namespaceSelector" $served }}
 {{- end }}
+{{- end }}
+{{- if and ($object.spec).paramKind (not $.Values.allNamespaces) }}
+{{- /* This policy relies on a webhook's annotation, so it applies only where that webhook does. */}}
+{{- $_ := set $object.spec.matchConstraints "namespaceSelector" $served }}
 {{- end }}
 ---
 {{ toYaml $object }}

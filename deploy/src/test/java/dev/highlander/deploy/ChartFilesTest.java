@@ -96,7 +96,9 @@ class ChartFilesTest {
                     .extracting(object -> object.getMetadata().getName().replace(".highlander.plexobject.io", ""))
                     .containsExactlyInAnyOrder("epoch", "fence", "agent.guard", "token.guard", "renewal.guard",
                             "lease.guard", "packaged-k8-highlander.packaged.volumes",
-                            "packaged-k8-highlander-webhook.packaged", "packaged-k8-highlander.packaged.ca-bundle");
+                            "packaged-k8-highlander-webhook.packaged",
+                            "standbys.packaged-k8-highlander-webhook.packaged",
+                            "packaged-k8-highlander.packaged.ca-bundle");
             assertThat(release.manifest()).extracting(GenericKubernetesResource::getKind).contains("FlowSchema",
                     "PriorityLevelConfiguration");
             assertThat(cluster.client().apiextensions().v1().customResourceDefinitions().list().getItems())

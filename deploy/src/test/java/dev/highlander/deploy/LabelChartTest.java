@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.testkit.TestCluster;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The chart's objects for the guard's label, in our own API server. No pod runs there, so every call of a webhook fails. */
 @Tag("integration")
@@ -122,6 +125,45 @@ class LabelChartTest {
         admin.resource(set("db", former, injected, "image: 'db:1@sha256:b'")).update();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # namespace | has run | image | annotation | admitted
+            default | db    | db:1@sha256:a | ''                                             | false
+            default | other | db:1@sha256:a | ''                                             | true
+            default | db    | db:1          | ''                                             | true
+            default | db    | db:1@sha256:a | 'highlander.plexobject.io/allow-digest: any'   | true
+            default | db    | db:1@sha256:a | 'highlander.plexobject.io/image-checked: "true"' | true
+            system  | db    | db:1@sha256:a | ''                                             | true
+            """)
+    void pinnedStandbysNeedAControllerOnlyIfTheirWorkloadHasRunInAServedNamespace(String namespace, String hasRun,
+            String image, String annotation, boolean admitted) {
+        HelmRelease.installWithCrds(cluster, "k8-highlander", "system", Map.of());
+        HasMetadata owner = admin.resource(set(hasRun, "", "", "image: db").replace("default", namespace)).create();
+        admin.resource("""
+                apiVersion: highlander.plexobject.io/v1
+                kind: WorkloadRecord
+                metadata:
+                  name: timeline
+                  namespace: %s
+                  ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: %s, uid: %s}]
+                spec: {}
+                """.formatted(namespace, hasRun, owner.getMetadata().getUid())).create();
+
+        ThrowingCallable create = () -> admin.resource(standbys(namespace, annotation, image)).create();
+        if (admitted) {
+            assertThatCode(create).doesNotThrowAnyException();
+        } else {
+            assertThatThrownBy(create).hasMessageContaining("no Highlander controller has checked");
+        }
+    }
+
+    @Test
+    void standbysAreAdmittedWithoutTheCrds() {
+        HelmRelease.install(cluster, "k8-highlander", "system", Map.of());
+        assertThatCode(() -> admin.resource(standbys("default", "", "db:1@sha256:a")).create())
+                .doesNotThrowAnyException();
+    }
+
     @Test
     void theControllersMayChangeOnlyTheCaBundleAndAnUpgradeKeepsIt() {
         HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "system", Map.of());
@@ -156,6 +198,20 @@ class LabelChartTest {
     private @Nullable String priorityClass() {
         return admin.apps().deployments().inNamespace("system").withName("k8-highlander").require().getSpec()
                 .getTemplate().getSpec().getPriorityClassName();
+    }
+
+    private static String standbys(String namespace, String annotation, String image) {
+        return """
+                apiVersion: apps/v1
+                kind: Deployment
+                metadata: {name: db-standby, namespace: %s, labels: {highlander.plexobject.io/standby: "true"}, annotations: {%s}}
+                spec:
+                  selector: {matchLabels: {app: db}}
+                  template:
+                    metadata: {labels: {app: db}}
+                    spec: {containers: [{name: main, image: '%s'}]}
+                """
+                .formatted(namespace, annotation, image);
     }
 
     private static String set(String label, String annotation) {

@@ -34,6 +34,7 @@ class DowngradeTest extends LabelFixture {
     private static final String ALLOW = "/metadata/annotations/highlander.plexobject.io~1allow-digest";
     private static final String FORMER = "highlander.plexobject.io/former-images";
     private static final String CHECKED = "highlander.plexobject.io/safe-to-unpin";
+    private static final String STANDBYS_CHECKED = "highlander.plexobject.io/image-checked";
 
     DowngradeTest() throws InterruptedException {}
 
@@ -112,7 +113,8 @@ class DowngradeTest extends LabelFixture {
                 () -> cluster.client.resource(second.getLast().toString()).get() == null);
 
         assertThat(rejection(first.getLast())).contains("db:1@sha256:a is the image of an earlier revision");
-        assertThat(rejection(second.getLast())).isEmpty();
+        assertThat(patchedAnnotations(reviewImages(second.getLast())).path(STANDBYS_CHECKED).asText())
+                .isEqualTo("true");
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package dev.highlander.workloads.internal.guard.label;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.workloads.internal.guard.inject.ManifestException;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
@@ -29,13 +30,15 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>A manifest that is rejected could still add its standbys, so a new Deployment of standbys counts as an update of
- * its primary.
+ * its primary. While no controller responds, an admission policy rejects new standbys that lack {@link #CHECKED}.
  */
 record DowngradeCheck(KubernetesApi api) {
     /** Annotation of an object: the digests that it may return to and leave again, or {@link #ANY}. */
     static final String ALLOW = "highlander.plexobject.io/allow-digest";
     /** Turns the check off. The webhook's match conditions know this value too, so it needs no controller. */
     static final String ANY = "any";
+    /** Annotation of a Deployment of standbys that this check has admitted. */
+    private static final String CHECKED = "highlander.plexobject.io/image-checked";
 
     /**
      * Compares an update with the stored object.
@@ -47,9 +50,16 @@ record DowngradeCheck(KubernetesApi api) {
         Owners owners = new Owners(api);
         Optional<ManifestObject> primaryOfStandbys = owners.primaryOf(update);
         ManifestObject previous = owners.stored(update).or(() -> primaryOfStandbys).orElse(null);
-        return previous == null
-                ? ManifestObject.JSON.createArrayNode()
-                : annotationPatch(update, check(update, previous, primaryOfStandbys.orElse(previous)));
+        Map<String, String> annotations = update.texts("/metadata/annotations");
+        if (previous != null) {
+            check(update, previous, primaryOfStandbys.orElse(previous)).writeTo(annotations);
+            // The update may move a pin, so the leader's check no longer holds.
+            annotations.remove(UnpinPrecheck.ANNOTATION);
+        }
+        if (update.podLabels().containsKey(StandbyObject.LABEL)) {
+            annotations.put(CHECKED, "true");
+        }
+        return annotationPatch(update, annotations);
     }
 
     /**
@@ -155,11 +165,7 @@ record DowngradeCheck(KubernetesApi api) {
         }
     }
 
-    /** The update may move a pin, so the leader's {@link UnpinPrecheck} no longer holds. */
-    private static ArrayNode annotationPatch(ManifestObject update, FormerImages former) {
-        Map<String, String> annotations = update.texts("/metadata/annotations");
-        annotations.remove(UnpinPrecheck.ANNOTATION);
-        former.writeTo(annotations);
+    private static ArrayNode annotationPatch(ManifestObject update, Map<String, String> annotations) {
         ArrayNode patch = ManifestObject.JSON.createArrayNode();
         if (!annotations.equals(update.texts("/metadata/annotations"))) {
             patch.addObject().put("op", "add").put("path", "/metadata/annotations").putPOJO("value", annotations);
