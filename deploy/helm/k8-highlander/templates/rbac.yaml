@@ -127,7 +127,7 @@ rules:
   - apiGroups: ["batch"]
     resources: ["cronjobs/finalizers"]
     verbs: ["update"]
-  # To stop the old pod of an injected Deployment that gains or loses its guard.
+  # To stop the old pods of a Deployment that gains or loses its guard, or whose tag has moved.
   - apiGroups: ["apps"]
     resources: ["replicasets"]
     verbs: ["list"]

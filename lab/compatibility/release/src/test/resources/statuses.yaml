@@ -138,6 +138,7 @@ events:
     Replacing: ["a persistent set's unready pod that blocks an update, or its unbound claim, was deleted"]
     Restarting: ["pods are replaced because a ConfigMap has changed"]
     Restored: ["a change by somebody else was [undone](../controller/workloads.md#changes-by-others)", "change the workload instead of its objects"]
+    StandbysStopped: ["Warning: the [standbys](../guard/inject.md#standbys) of an injected object were scaled to 0, because they could start an older image", "apply the output of `highlander inject` again. Under the label, delete their Deployment"]
     Stopping: ["a pod or another object is being deleted; the message says why"]
     TokenOutdated: ["Warning: the cluster's signing key has changed, and the agent's [token](../guard/guard-operations.md#credentials) cannot be replaced", "delete the Secret that the message names"]
     TokenReissued: ["the agent's token was replaced after a change of the signing key"]

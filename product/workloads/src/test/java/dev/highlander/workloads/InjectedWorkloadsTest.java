@@ -108,24 +108,6 @@ class InjectedWorkloadsTest {
     }
 
     @Test
-    void theLeaderStopsTheStandbysThatAMoveToTheLabelLeavesBehind() throws Exception {
-        try (WorkloadCluster cluster = new WorkloadCluster()) {
-            cluster.client.resource(injected("web", Map.of())).create();
-            Deployment standbys = cluster.client.resource(standbys(1)).create();
-            cluster.lead();
-            cluster.until("the standby runs", () -> cluster.kubelet.running("standby").size() == 1);
-            cluster.idle();
-            assertThat(cluster.client.resource(standbys).require().getSpec().getReplicas()).isEqualTo(1);
-
-            Deployment labelled = plain("web");
-            labelled.getSpec().getTemplate().getMetadata().getLabels().put(InjectedMarks.GUARD, "true");
-            rollOut(cluster, labelled);
-            cluster.until("no standby is wanted",
-                    () -> cluster.client.resource(standbys).require().getSpec().getReplicas() == 0);
-        }
-    }
-
-    @Test
     void itsTimelineIsWrittenOnceOutlivesTheControllersAndGoesWithItsObject() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             Deployment web = cluster.client.resource(injected("web", Map.of())).create();
@@ -232,7 +214,7 @@ class InjectedWorkloadsTest {
     }
 
     /** A patch, because an update would conflict with the Deployment controller's writes of the status. */
-    private static void rollOut(WorkloadCluster cluster, Deployment next) {
+    static void rollOut(WorkloadCluster cluster, Deployment next) {
         cluster.client.resource(next).patch(PatchContext.of(PatchType.JSON),
                 cluster.client.getKubernetesSerialization().asJson(List.of(
                         Map.of("op", "add", "path", "/metadata/labels", "value", next.getMetadata().getLabels()),
@@ -287,14 +269,14 @@ class InjectedWorkloadsTest {
     }
 
     /** No gate holds their program back here, so it has another name than the holder's. */
-    private static Deployment standbys(int replicas) {
+    static Deployment standbys(int replicas) {
         return new DeploymentBuilder(injected("web", Map.of(StandbyObject.LABEL, "true")))
                 .editMetadata().withName("web-standby").endMetadata().editSpec().withReplicas(replicas).editSelector()
                 .addToMatchLabels(StandbyObject.LABEL, "true").endSelector().editTemplate().editSpec()
                 .editFirstContainer().withArgs("standby").endContainer().endSpec().endTemplate().endSpec().build();
     }
 
-    private static Deployment plain(String name) {
+    static Deployment plain(String name) {
         return new DeploymentBuilder().withNewMetadata().withName(name).withNamespace("default").endMetadata()
                 .withNewSpec().withNewSelector().addToMatchLabels("app", name).endSelector().withNewTemplate()
                 .withNewMetadata().addToLabels("app", name).endMetadata().withNewSpec().addNewContainer()

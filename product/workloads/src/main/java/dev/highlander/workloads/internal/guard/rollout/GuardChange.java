@@ -4,14 +4,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.internal.StandbyScaler;
-import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.internal.rollout.BlockedRollout;
 import dev.highlander.workloads.guard.ClientApi;
-import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
-import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
@@ -19,7 +16,6 @@ import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.cache.PagedList;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
-import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -37,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * <ol>
  * <li>An unguarded object loses its standbys: its standby object is scaled to 0, and replicas that an agent of version 0.3.0 has added, each of which
  * would run the program, are taken back. Its Services no longer select the holder.
- * <li>The standby object of a labelled object is scaled to 0 too. An agent of 0.5.0 or earlier would take over there, with its old image.
  * <li>The old pod of a {@link BlockedRollout} is stopped.
  * <li>When the guarded pods are gone, the unguarded one that they have kept from being scheduled is replaced. The scheduler would take up to five minutes
  * to try it again.
@@ -50,8 +45,7 @@ record GuardChange(LeaderApi leader) {
 
     /** Takes the steps that are due. Returns false after an error, which must not keep the object's barrier from being reconciled. */
     boolean proceed(ObjectName name, GuardTarget target, GuardReport guard) {
-        boolean mayStopPods = target.podsByLease().isEmpty()
-                || (guard.under(target.pause()).pause().isEmpty() && !guard.waitsForUnfencedVolume());
+        boolean mayStopPods = mayStopPods(target, guard);
         try {
             Subject subject = leader.reader().get(name).map(Subject::new).orElse(null);
             if (subject != null && subject.template() == Subject.Template.UNGUARDED) {
@@ -61,10 +55,6 @@ record GuardChange(LeaderApi leader) {
                             .list().getItems().stream().filter(pod -> NodeFit.isUnschedulable(pod) && subject.owns(pod))
                             .forEach(leader.api()::delete);
                 }
-            }
-            if (subject != null && mayStopPods && InjectedMarks.hasGuardLabel(subject.object())
-                    && hasLeftOverStandby(target)) {
-                stopStandbys(name);
             }
             if (mayStopPods && name.type() == Deployment.class && !target.hasVanished()) {
                 stopBlockers(name);
@@ -81,14 +71,9 @@ record GuardChange(LeaderApi leader) {
         }
     }
 
-    /**
-     * Whether a pod of the standby object runs although the object is labelled. A pod that has not started does not count: in a move from the label to
-     * {@code inject}, Helm creates the standbys a moment before it changes the object.
-     */
-    static boolean hasLeftOverStandby(GuardTarget target) {
-        return target.injected().flatMap(GuardTarget.Injected::object).filter(InjectedMarks::hasGuardLabel).isPresent()
-                && target.pods().stream().filter(InjectedWorkload::isStandby).map(PodFacts::new)
-                        .anyMatch(pod -> pod.phase().equals("Running") && !pod.ending());
+    static boolean mayStopPods(GuardTarget target, GuardReport guard) {
+        return target.podsByLease().isEmpty()
+                || (guard.under(target.pause()).pause().isEmpty() && !guard.waitsForUnfencedVolume());
     }
 
     private void removeStandbys(ObjectName name, Subject subject, boolean mayStopPods) {
@@ -102,19 +87,13 @@ record GuardChange(LeaderApi leader) {
         if (!mayStopPods) {
             return;
         }
-        stopStandbys(name);
+        new SupersededPods(leader).standbysOf(name).ifPresent(standbys -> scale(standbys, 0));
         for (Service service : PagedList.filter(leader.reader().client().services().inNamespace(name.namespace()),
                 (Service each) -> selectsHolderOf(each, subject))) {
             ObjectNode patch = JsonNodeFactory.instance.objectNode();
             patch.withObject("/spec/selector").putNull(PodLayout.ROLE_LABEL);
             leader.api().patch(service, patch);
         }
-    }
-
-    private void stopStandbys(ObjectName name) {
-        leader.reader().get(Deployment.class, name.namespace(), name.name() + StandbyObject.SUFFIX)
-                .filter(standbys -> InjectedWorkload.isStandby(standbys) && standbys.getSpec().getReplicas() > 0)
-                .ifPresent(standbys -> scale(standbys, 0));
     }
 
     private void stopBlockers(ObjectName name) throws IOException {

@@ -17,6 +17,7 @@ import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -35,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finishes the rollouts in which an injected object gains or loses its guard, and carries out what {@link RollbackPlanner} and {@link ProbeOwnership}
- * decide. The cache only says which object needs a look; decisions rest on direct reads. One for each term; thread-safe for different workloads.
+ * Finishes the rollouts in which an injected object gains or loses its guard, stops its {@link SupersededPods}, and carries out what
+ * {@link RollbackPlanner} and {@link ProbeOwnership} decide. The cache only says which object needs a look; decisions rest on direct reads. One for each term; thread-safe for different workloads.
  */
 public final class RolloutReconciler {
     private static final Logger log = LoggerFactory.getLogger(RolloutReconciler.class);
@@ -48,6 +49,7 @@ public final class RolloutReconciler {
     private final InjectedWorkloads workloads;
     private final GuardChange change;
     private final GuardRemovals removals;
+    private final SupersededPods superseded;
     /** The objects that have had a guarded template or pod in this term. After a rollback the cache may show nothing of them. */
     private final Set<WorkloadKey> wereGuarded = ConcurrentHashMap.newKeySet();
 
@@ -57,6 +59,7 @@ public final class RolloutReconciler {
         this.workloads = workloads;
         this.change = new GuardChange(leader);
         this.removals = new GuardRemovals(leader);
+        this.superseded = new SupersededPods(leader);
     }
 
     /** Returns when to reconcile again. {@code guard} is the workload's present report. */
@@ -73,8 +76,7 @@ public final class RolloutReconciler {
             wereGuarded.add(key);
         }
         boolean blocked = !target.pods().isEmpty() && target.pods().stream().allMatch(NodeFit::isUnschedulable);
-        boolean changesGuard = wereGuarded.contains(key)
-                && (!cached.guarded() || blocked || GuardChange.hasLeftOverStandby(target));
+        boolean changesGuard = wereGuarded.contains(key) && (!cached.guarded() || blocked);
         boolean finished = !changesGuard || (change.proceed(name, target, guard) && target.hasVanished());
         if (finished && target.hasVanished()) {
             wereGuarded.remove(key);
@@ -84,6 +86,9 @@ public final class RolloutReconciler {
                 .equals(Optional.of(Subject.Template.SAFE)) && !workloads.hasBarrier(key);
         Plan plan = needsNoBarrier ? DONE : plan(name);
         plan.steps().forEach(step -> apply(name, step));
+        if (GuardChange.mayStopPods(target, guard)) {
+            superseded.stop(new EventSubject(key, Optional.empty(), cached.object()), name, target.pods());
+        }
         return Stream.concat(plan.again().stream(), Stream.ofNullable(finished ? null : POLL))
                 .min(Comparator.naturalOrder());
     }

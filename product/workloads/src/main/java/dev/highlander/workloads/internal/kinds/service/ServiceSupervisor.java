@@ -14,6 +14,8 @@ import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
+import dev.highlander.workloads.internal.guard.rollout.SupersededPods;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -22,14 +24,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** A ReplicaSet creates the next pod as soon as the old one is told to stop. With one replica, the leader keeps it gated until the old one has ended. */
+/**
+ * A ReplicaSet creates the next pod as soon as the old one is told to stop. With one replica, the leader keeps it gated until the old one has ended.
+ * Guarded pods wait for the lease instead, and the leader only stops {@link SupersededPods}.
+ */
 public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
     @Override
     public Supervision supervise(Snapshot snapshot, HasMetadata main) {
         Deployment deployment = (Deployment) main;
+        if (GuardedPod.isGuarded(deployment.getSpec().getTemplate().getSpec())) {
+            if (!snapshot.paused()) {
+                new SupersededPods(leader).stop(snapshot.subject(), ObjectName.of(main), snapshot.observed().pods());
+            }
+            return Supervision.NONE;
+        }
         if (snapshot.observed().pods().stream().noneMatch(SchedulingGate::isWaiting)
-                || deployment.getSpec().getReplicas() == 0
-                || GuardedPod.isGuarded(deployment.getSpec().getTemplate().getSpec())) {
+                || deployment.getSpec().getReplicas() == 0) {
             return Supervision.NONE;
         }
         // The cache may not show a gate that was just opened, by this leader or the last.

@@ -22,7 +22,8 @@ public enum Reason implements Cause {
     HandedOver,
     HolderGone, ImagePruned, MissedSchedule, NodeLost,
     PodLost,
-    PodReplaced, RenewalFailed, Renewing, Replacing, Restored, Stopping, TokenOutdated, TokenReissued, Updated,
+    PodReplaced, RenewalFailed, Renewing, Replacing, Restored, StandbysStopped, Stopping, TokenOutdated, TokenReissued,
+    Updated,
     VolumeDetached;
 
     /** A fault with this reason. */

@@ -1,0 +1,116 @@
+package dev.highlander.workloads.internal.guard.rollout;
+
+import dev.highlander.guard.agent.PodLayout;
+import dev.highlander.guard.internal.StandbyScaler;
+import dev.highlander.guard.internal.pod.StandbyObject;
+import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
+import dev.highlander.workloads.internal.guard.pod.ImagePins;
+import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
+import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops waiting pods that could take over with an older version of an image than the program has run. It works with the agents of every release.
+ *
+ * <ol>
+ * <li>A rollout keeps an old standby until a new one is ready, which may take long. Once the holder serves with another digest of the same tag, the old
+ * ReplicaSet is scaled to 0.
+ * <li>An injected object can be changed without its Deployment of standbys. That is scaled to 0 once a later pod serves with another digest of the same
+ * tag, or is guarded by the label. Standbys that are younger than that pod stay, because a tool may change them before it changes the object.
+ * </ol>
+ */
+public record SupersededPods(LeaderApi leader) {
+    private static final Logger log = LoggerFactory.getLogger(SupersededPods.class);
+
+    /**
+     * Makes no request unless the cached pods show that something may be due.
+     *
+     * @param name the workload's Deployment or StatefulSet
+     */
+    public void stop(EventSubject events, ObjectName name, List<Pod> pods) {
+        List<Pod> live = pods.stream().filter(pod -> !pod.isMarkedForDeletion() && !new PodFacts(pod).ended()).toList();
+        if (live.stream().anyMatch(pod -> hasGuardLabel(pod) && hasEarlierStandby(live, pod))
+                && leader.reader().get(name).filter(InjectedMarks::hasGuardLabel).isPresent()) {
+            standbysOf(name).ifPresent(
+                    standbys -> scaleDown(events, standbys,
+                            "the label guards the workload now; delete that Deployment"));
+        }
+        live.stream().filter(SupersededPods::serves).findFirst().ifPresent(holder -> stopOtherVersions(events, name,
+                holder, live.stream().filter(pod -> differ(pod.getSpec(), holder.getSpec())).toList()));
+    }
+
+    private void stopOtherVersions(EventSubject events, ObjectName name, Pod holder, List<Pod> others) {
+        Subject object = others.isEmpty() ? null : leader.reader().get(name).map(Subject::new).orElse(null);
+        if (object == null) {
+            return;
+        }
+        PodSpec wanted = object.pod().getSpec();
+        Optional<Deployment> leftBehind = standbysOf(name)
+                .filter(standbys -> differ(standbys.getSpec().getTemplate().getSpec(), wanted));
+        if (leftBehind.isPresent() && hasEarlierStandby(others, holder)) {
+            scaleDown(events, leftBehind.get(), "another version of its image's tag has served; apply the output of"
+                    + " `highlander inject` again");
+        }
+        // Kubernetes would scale the present ReplicaSet of the standbys up again.
+        stopReplicaSets(object,
+                others.stream().filter(pod -> leftBehind.isEmpty() || !InjectedWorkload.isStandby(pod)).toList());
+    }
+
+    /** The pods may instead be the new ones, while an old holder still serves. So their templates are compared with the object's. */
+    private void stopReplicaSets(Subject object, List<Pod> pods) {
+        String namespace = object.object().getMetadata().getNamespace();
+        for (ReplicaSet set : leader.reader().client().apps().replicaSets().inNamespace(namespace)
+                .withLabelSelector(object.selector()).list().getItems()) {
+            if (set.getSpec().getReplicas() > 0 && differ(set.getSpec().getTemplate().getSpec(), object.pod().getSpec())
+                    && pods.stream().anyMatch(pod -> pod.hasOwnerReferenceFor(set))) {
+                leader.api().stopReplicaSet(namespace, set.getMetadata().getName(),
+                        set.getMetadata().getResourceVersion());
+                log.info("stopping old pods, because another version of their image's tag has served replicaSet=\"{}\"",
+                        ObjectName.of(set));
+            }
+        }
+    }
+
+    /** The Deployment of an object's standbys, unless it is scaled to 0. */
+    Optional<Deployment> standbysOf(ObjectName name) {
+        return leader.reader().get(Deployment.class, name.namespace(), name.name() + StandbyObject.SUFFIX)
+                .filter(standbys -> InjectedWorkload.isStandby(standbys) && standbys.getSpec().getReplicas() > 0);
+    }
+
+    private void scaleDown(EventSubject events, Deployment standbys, String reason) {
+        leader.api().scale(standbys, 0, StandbyScaler.MANAGER);
+        leader.events().warning(events, Reason.StandbysStopped,
+                "Deployment " + standbys.getMetadata().getName() + " was scaled to 0, because " + reason);
+    }
+
+    /** The API server writes these times in one format, so they sort as text. */
+    private static boolean hasEarlierStandby(List<Pod> pods, Pod later) {
+        return !InjectedWorkload.isStandby(later) && pods.stream().anyMatch(pod -> InjectedWorkload.isStandby(pod)
+                && pod.getMetadata().getCreationTimestamp().compareTo(later.getMetadata().getCreationTimestamp()) <= 0);
+    }
+
+    private static boolean hasGuardLabel(Pod pod) {
+        return new PodFacts(pod).label(InjectedMarks.GUARD).equals("true");
+    }
+
+    private static boolean serves(Pod pod) {
+        PodFacts facts = new PodFacts(pod);
+        return facts.label(PodLayout.ROLE_LABEL).equals(PodLayout.HOLDER) && facts.ready();
+    }
+
+    /** Whether they may run different versions of one tag. */
+    private static boolean differ(PodSpec one, PodSpec other) {
+        return ImagePins.hasMoved(one, other) || ImagePins.hasMoved(other, one);
+    }
+}
