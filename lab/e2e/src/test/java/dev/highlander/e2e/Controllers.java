@@ -45,6 +45,12 @@ record Controllers(Cluster cluster, String namespace, String workload, String te
         await("no controller").until(() -> cluster.pods(namespace, "app").isEmpty());
     }
 
+    /** Scales them up again, and waits until one leads. */
+    void start(int replicas) {
+        cluster.kubectl("scale --replicas=" + replicas + " " + workload + " -n " + namespace);
+        awaitReady();
+    }
+
     /** Their pods, without terminating ones. */
     List<Pod> pods() {
         String name = workload.substring(workload.indexOf('/') + 1);

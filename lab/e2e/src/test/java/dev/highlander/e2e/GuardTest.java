@@ -61,9 +61,9 @@ class GuardTest {
         String holder = guard(namespace, "holder");
         List<String> frozen = List.of(
                 Files.readString(Path.of(System.getProperty("e2e.cluster"), "kubelet.pid")).strip(),
-                agentProcess(namespace, holder));
+                NodeProcesses.agentOf(cluster, namespace, holder));
 
-        signal("STOP", frozen);
+        NodeProcesses.signal("STOP", frozen);
         long beatsAtExpiry;
         try {
             await("the expiry").atMost(Duration.ofSeconds(30)).until(() -> !cluster
@@ -72,7 +72,7 @@ class GuardTest {
                     .isBlank());
             beatsAtExpiry = witness.beatsOfTheFirst();
         } finally {
-            signal("CONT", frozen);
+            NodeProcesses.signal("CONT", frozen);
         }
         await("a holder and a new standby").until(() -> witness.starts() >= 2 && !guard(namespace, "holder").isEmpty()
                 && guard(namespace, "standbys").equals("1"));
@@ -135,16 +135,6 @@ class GuardTest {
         }, epoch -> epoch > above);
     }
 
-    /** The JVM, which is a child of the watchdog. */
-    private String agentProcess(String namespace, String pod) {
-        String id = cluster.client().pods().inNamespace(namespace).withName(pod).require().getStatus()
-                .getInitContainerStatuses().stream()
-                .filter(container -> container.getName().equals("highlander-guard")).findFirst().orElseThrow()
-                .getContainerID();
-        return Long.toString(
-                cluster.firstProcess(Cluster.NODE, id).orElseThrow().children().findFirst().orElseThrow().pid());
-    }
-
     private String guard(String namespace, String field) {
         return cluster.kubectl("get wlp frozen -o jsonpath={.status.guard." + field + "} -n " + namespace);
     }
@@ -162,9 +152,5 @@ class GuardTest {
                 metadata: {name: %s, labels: {highlander.plexobject.io/tenant: %s}}
                 spec: {image: 'busybox:1.36', gracePeriod: 2s, %s}
                 """.formatted(kind, name, controllers.tenant(), spec));
-    }
-
-    private static void signal(String name, List<String> processes) {
-        processes.forEach(pid -> Command.run("", List.of("bash", "-c", "kill -" + name + " " + pid)).succeeded());
     }
 }

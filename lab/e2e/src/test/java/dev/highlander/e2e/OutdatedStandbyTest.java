@@ -17,12 +17,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A standby has version 1 of a tag that has moved. Version 2 has run and is down now, and no controller runs. */
+/** A tag has moved from version 1 to version 2, which has served. No standby may bring version 1 back, also while no controller runs. */
 @ExtendWith(EndToEnd.class)
 class OutdatedStandbyTest {
     private static final String IMAGE_0_5_0 = "k8-highlander:released-945ba73a";
     private static final String STANDBY = "highlander.plexobject.io/standby";
     private static final String LABEL = "highlander.plexobject.io/guard: 'true'";
+    private static final String VERSION_2_FITS = "version-2: fits";
     /** Longer than a standby leaves a free lease to its primary. */
     private static final Duration TAKE_OVER = Duration.ofSeconds(45);
 
@@ -37,57 +38,116 @@ class OutdatedStandbyTest {
         registry = new VersionedRegistry(cluster);
         release = Release.installWithRegistry(cluster, "outdated");
         witness = new Witness(cluster);
+        cluster.kubectl("label nodes --all --overwrite version-2=fits");
     }
 
     @AfterEach
     void close() {
         registry.close();
+        cluster.kubectl("label nodes --all version-2-");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {Release.IMAGE, IMAGE_0_5_0})
     void aStandbyThatIsLeftBehindInAMoveToTheLabelDoesNotTakeOver(String agent) throws IOException {
-        release.apply(inject(manifest("", ""), "--image", agent, "--standbys", "1"));
-        await("a holder and a standby")
-                .until(() -> pods("app=web").stream().filter(Readiness::isPodReady).count() == 2);
+        release.apply(inject(deployment(""), "--image", agent, "--standbys", "1"));
+        awaitReadyPods(2);
 
         registry.setStable(2);
-        release.apply(manifest(LABEL, ""));
+        release.apply(deployment(LABEL));
         awaitServing(2);
-        release.controllers().assertNoCrashOrDenial();
-        release.controllers().stop();
+        stopControllers();
+        stopVersion2("app=web,!" + STANDBY);
+        assertOnlyVersion2Follows();
+    }
+
+    /** The agent of 0.5.0 would take over, so its standby must not be created. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOldManifestAddsNoStandbyWhileNoControllerRuns(boolean labelled) throws IOException {
+        String old = inject(deployment(""), "--image", IMAGE_0_5_0, "--standbys", "1");
+        release.apply(inject(deployment(""), "--image", IMAGE_0_5_0));
+        awaitServing(1);
+        registry.setStable(2);
+        release.apply(labelled ? deployment(LABEL) : inject(deployment(""), "--image", IMAGE_0_5_0));
+        awaitServing(2);
+        String fresh = inject(deployment(""), "--image", IMAGE_0_5_0, "--standbys", "1");
+
+        stopControllers();
+        assertThatThrownBy(() -> release.apply(old)).hasMessageContaining("failed calling webhook")
+                .hasMessageContaining("no Highlander controller has checked");
+        assertThat(cluster.kubectl("get deployments -o name -n " + release.namespace())).doesNotContain("web-standby");
+
+        release.controllers().start(1);
+        await("a controller admits the standbys of version 2").ignoreExceptions()
+                .untilAsserted(() -> release.apply(fresh));
+        awaitReadyPods(2);
+        awaitServing(2);
+        assertThat(versions()).isSorted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Deployment", "StatefulSet"})
+    void aStandbyThatHasMissedTheUpdateDoesNotTakeOver(String kind) throws IOException {
+        release.apply(inject(manifest(kind, "", ""), "--image", Release.IMAGE, "--standbys", "1"));
+        awaitReadyPods(2);
+        registry.setStable(2);
+        String update = inject(manifest(kind, "", VERSION_2_FITS), "--image", Release.IMAGE, "--standbys", "1");
+        stopControllers();
+
+        List<String> agent = List
+                .of(NodeProcesses.agentOf(cluster, release.namespace(), Cluster.name(pods(STANDBY).getFirst())));
+        NodeProcesses.signal("STOP", agent);
+        try {
+            cluster.kubectl(
+                    "annotate " + kind + "/web highlander.plexobject.io/allow-digest=any -n " + release.namespace());
+            Command.run(update, List.of("kubectl", "apply", "-f", "-", "-n", release.namespace(), "-l", "!" + STANDBY))
+                    .succeeded();
+            awaitServing(2);
+            stopVersion2("app=web,!" + STANDBY);
+        } finally {
+            NodeProcesses.signal("CONT", agent);
+        }
         assertOnlyVersion2Follows();
     }
 
     @Test
-    void aStandbyThatARejectedManifestHasCreatedDoesNotTakeOver() throws IOException {
-        String old = inject(manifest("", ""), "--image", Release.IMAGE, "--standbys", "1");
-        release.apply(inject(manifest("", ""), "--image", Release.IMAGE));
-        awaitServing(1);
+    void anOldPodThatAStalledRolloutHasKeptDoesNotTakeOver() throws IOException {
+        release.apply(declared("", ""));
+        awaitReadyPods(3);
         registry.setStable(2);
-        cluster.kubectl("label nodes --all version-2=fits");
-        release.apply(inject(manifest("", "version-2: fits"), "--image", Release.IMAGE));
+        // Only one pod with this port fits on the node, so the rollout replaces two of the three.
+        release.apply(declared(VERSION_2_FITS, "{containerPort: 8001, hostPort: 18001}"));
         awaitServing(2);
+        await("the rollout stalls")
+                .until(() -> pods("app=web").stream().anyMatch(pod -> pod.getSpec().getNodeName() == null));
 
-        release.controllers().stop();
-        cluster.kubectl("label nodes --all version-2-");
-        deletePrimaryPod();
-        assertThatThrownBy(() -> release.apply(old)).hasMessageContaining("failed calling webhook");
-        await("the standby has started")
-                .until(() -> pods(STANDBY).stream().anyMatch(pod -> pod.getStatus().getPhase().equals("Running")));
+        stopControllers();
+        stopVersion2("version-2");
         assertOnlyVersion2Follows();
     }
 
     private void assertOnlyVersion2Follows() throws IOException {
-        deletePrimaryPod();
         await("no older version starts").during(TAKE_OVER).failFast(() -> assertThat(versions()).isSorted())
                 .until(() -> versions().getLast().equals("2"));
         System.out.println("versions " + versions());
         assertThat(witness.overlaps()).isZero();
     }
 
-    private void deletePrimaryPod() {
-        cluster.kubectl("delete pods -l app=web,!" + STANDBY + " -n " + release.namespace());
+    private void stopControllers() {
+        release.controllers().assertNoCrashOrDenial();
+        release.controllers().stop();
+    }
+
+    /** Deletes its pods, which get no replacement: it would find no node, or need a controller. */
+    private void stopVersion2(String selector) {
+        cluster.kubectl("label nodes --all version-2-");
+        cluster.kubectl("delete pods -l " + selector + " -n " + release.namespace());
+    }
+
+    private void awaitReadyPods(int count) {
+        await(count + " ready pods")
+                .until(() -> pods("app=web").stream().filter(Readiness::isPodReady).count() == count);
     }
 
     private void awaitServing(long version) {
@@ -107,7 +167,11 @@ class OutdatedStandbyTest {
         return VersionedRegistry.inject(release.controllers(), manifest, options);
     }
 
-    private String manifest(String label, String nodeSelector) {
+    private String deployment(String label) {
+        return manifest("Deployment", label, "");
+    }
+
+    private String manifest(String kind, String label, String nodeSelector) {
         return """
                 apiVersion: v1
                 kind: Service
@@ -115,10 +179,10 @@ class OutdatedStandbyTest {
                 spec: {selector: {app: web}, ports: [{port: 8000}]}
                 ---
                 apiVersion: apps/v1
-                kind: Deployment
+                kind: %s
                 metadata: {name: web}
                 spec:
-                  strategy: {type: Recreate}
+                  %s
                   selector: {matchLabels: {app: web}}
                   template:
                     metadata:
@@ -130,11 +194,38 @@ class OutdatedStandbyTest {
                       containers:
                         - name: main
                           image: %sstable
-                          args: [sh, -c, 'eval "$0"; echo $VERSION | tee -a /witness/versions >/tmp/index.html; exec httpd -f -p 8000 -h /tmp', %s]
+                          args: %s
                           volumeMounts: [%s]
                           readinessProbe: {httpGet: {port: 8000}, periodSeconds: 1, timeoutSeconds: 5}
+                """.formatted(kind, kind.equals("Deployment") ? "strategy: {type: Recreate}" : "serviceName: web",
+                label,
+                nodeSelector, witness.volume(), Testbed.VERSIONED_IMAGE, arguments(), witness.mount());
+    }
+
+    /** The node selector is also a label of its pods. */
+    private String declared(String nodeSelector, String ports) {
+        return """
+                apiVersion: highlander.plexobject.io/v1
+                kind: WorkloadService
+                metadata: {name: web, labels: {highlander.plexobject.io/tenant: %s}}
+                spec:
+                  image: %sstable
+                  args: %s
+                  replicas: 1
+                  gracePeriod: 2s
+                  guard: {standbys: 2}
+                  healthCheckPath: /
+                  ports: [{name: http, containerPort: 8000, servicePort: 8000}]
+                  template:
+                    metadata: {labels: {%4$s}}
+                    spec: {nodeSelector: {%4$s}, volumes: [%5$s], containers: [{name: main, ports: [%6$s], volumeMounts: [%7$s]}]}
                 """
-                .formatted(label, nodeSelector, witness.volume(), Testbed.VERSIONED_IMAGE, witness.command(),
+                .formatted(release.name(), Testbed.VERSIONED_IMAGE, arguments(), nodeSelector, witness.volume(), ports,
                         witness.mount());
+    }
+
+    private String arguments() {
+        return "[sh, -c, 'eval \"$0\"; echo $VERSION | tee -a /witness/versions >/tmp/index.html; exec httpd -f -p 8000 -h /tmp', "
+                + witness.command() + "]";
     }
 }
