@@ -13,6 +13,8 @@ import io.fabric8.kubernetes.api.model.ContainerImage;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,18 +116,24 @@ class ImageConfigsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PROCESS, '', ''", "PROCESS, '', ', command: [serve]'", "SERVICE, ', replicas: 1', ''"})
-    void anImageKeepsItsDigestWhenItMovesToAnInitContainerWhileItsRegistryIsDown(WorkloadKind kind, String replicas,
+    @CsvSource(delimiter = '|', textBlock = """
+            PROCESS    | suspend: false | ''
+            PROCESS    | suspend: false | ', command: [serve]'
+            SERVICE    | replicas: 1    | ''
+            PERSISTENT | replicas: 1, persistentVolumes: [{name: data, mountPath: /data, size: 1Gi}] | ''
+            CRON_JOB   | schedule: "1 * * * *" | ''
+            """)
+    void anImageKeepsItsDigestWhenItMovesToAnInitContainerWhileItsRegistryIsDown(WorkloadKind kind, String fields,
             String command) throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             lead(cluster);
-            cluster.apply(kind, "web", SPEC.formatted(1, "first") + replicas);
-            await(cluster, "first");
+            cluster.apply(kind, "web", SPEC.formatted(1, "first") + ", " + fields);
+            assertThat(awaitTemplate(cluster, "first").getContainers().getFirst().getImage()).isEqualTo(pinned("a"));
 
             version = Optional.empty();
-            cluster.apply(kind, "web", "image: '" + OTHER_REGISTRY + "app:1', args: [second], guard: {}" + replicas
+            cluster.apply(kind, "web", "image: '" + OTHER_REGISTRY + "app:1', args: [second], guard: {}, " + fields
                     + command + COMMANDLESS_INIT);
-            assertThat(await(cluster, "second").getSpec().getInitContainers().getLast().getImage())
+            assertThat(awaitTemplate(cluster, "second").getInitContainers().getLast().getImage())
                     .isEqualTo(pinned("a"));
         }
     }
@@ -309,6 +318,17 @@ class ImageConfigsTest {
     private static Pod await(WorkloadCluster cluster, String argument) {
         cluster.until(argument + " runs", () -> running(cluster, argument).isPresent());
         return running(cluster, argument).orElseThrow();
+    }
+
+    /** The spec of the pod or the CronJob that has this argument. */
+    private static PodSpec awaitTemplate(WorkloadCluster cluster, String argument) {
+        Supplier<Optional<PodSpec>> found = () -> Stream
+                .concat(cluster.all(Pod.class).stream(), cluster.all(CronJob.class).stream())
+                .flatMap(object -> PodTemplates.of(object).stream())
+                .filter(template -> PodTemplates.main(template).getArgs().contains(argument))
+                .map(PodTemplateSpec::getSpec).findFirst();
+        cluster.until(argument + " is applied", () -> found.get().isPresent());
+        return found.get().orElseThrow();
     }
 
     /** The pod that has this argument, and may be scheduled. */
