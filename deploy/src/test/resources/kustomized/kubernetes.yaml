@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 82964782a3ed3363acdf9a1b6e37f004b8d7002b88c9a13279844c94cc6e6de9
+# 5ac7d31b900b6751405bf2e90f7345628f0cd00812378623dcd140130d7b16b1
 apiVersion: v1
 kind: Namespace
 metadata:
