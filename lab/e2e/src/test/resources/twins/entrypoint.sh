@@ -22,7 +22,8 @@ until mkdir /witness/$number 2>/dev/null; do number=$((number + 1)); done
 record=/witness/$number
 echo "$POD_UID" >$record/pod
 echo "$given" >$record/given
-descriptors | cat >>$record/given
+# A subshell, because a pipeline or a redirection here would open descriptors in the shell that is being inspected.
+(descriptors >>$record/given)
 if saved; then echo saved; else echo "not saved"; fi >$record/data
 if [ -e /cache/file ]; then echo kept; else echo empty; fi >$record/cache
 touch /cache/file
