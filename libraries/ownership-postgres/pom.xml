@@ -41,6 +41,7 @@
       <version>${checker-qual.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- Only the tests use it. It stays in this scope for applications that rely on getting it from here. -->
     <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>

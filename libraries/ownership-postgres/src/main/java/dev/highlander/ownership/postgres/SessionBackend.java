@@ -1,32 +1,24 @@
 package dev.highlander.ownership.postgres;
 
-import com.zaxxer.hikari.HikariConfig;
-import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.internal.StoreConnections;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.postgres.internal.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/** A store's own connections: a pool for steps, a session that listens and shows that this process lives, and watches on other sessions. */
-final class SessionBackend implements Backend, SessionKeeper.Observer {
-    private static final int HIKARI_SHORTEST = 250;
-    private static final Duration LONGEST_HOLD = Duration.ofMinutes(10);
-
+/** A store's own connections: some for lease requests, a session that listens and shows that this process lives, and watches on other sessions. */
+final class SessionBackend implements Backend, Backend.Channel, SessionKeeper.Observer {
     private final Database database;
     private final Subscriptions subscriptions;
     private final Status status;
-    private final TimeSource time;
-    private final HikariDataSource pool;
+    private final StoreConnections connections;
     private final SessionKeeper sessions;
     private final SessionWatch watch;
     private final SeenEpochs seen = new SeenEpochs();
@@ -35,8 +27,8 @@ final class SessionBackend implements Backend, SessionKeeper.Observer {
         this.database = database;
         this.subscriptions = subscriptions;
         this.status = status;
-        this.time = time;
-        pool = pool(database);
+        connections = new StoreConnections(() -> database.connect(Map.of()), database.config().connections(),
+                database.config().answerTimeout(), Connection.TRANSACTION_READ_COMMITTED);
         sessions = new SessionKeeper(database, schema, time, this);
         watch = new SessionWatch(database, subscriptions::wake);
     }
@@ -48,7 +40,24 @@ final class SessionBackend implements Backend, SessionKeeper.Observer {
 
     @Override
     public Channel channel() {
-        return new HeldConnection();
+        return this;
+    }
+
+    @Override
+    public <T> T use(StoreConnections.Work<T> work) throws SQLException {
+        return connections.use(work);
+    }
+
+    @Override
+    public List<LeaseCall.Found> call(Connection connection, List<LeaseRequest> steps, Duration timeout, String check)
+            throws SQLException {
+        return new LeaseCall(database, check).carryOut(connection, steps, timeout,
+                new LeaseCall.Caller(sessions.current(timeout.dividedBy(2)), seen));
+    }
+
+    @Override
+    public boolean holdsConnection() {
+        return connections.hasIdle();
     }
 
     @Override
@@ -78,7 +87,7 @@ final class SessionBackend implements Backend, SessionKeeper.Observer {
         watch.close();
         sessions.close();
         // Waits for connections to end, which this method doesn't.
-        LibraryThreads.named("lease-pool-close").start(pool::close);
+        LibraryThreads.named("lease-connections-close").start(connections::close);
     }
 
     @Override
@@ -108,88 +117,5 @@ final class SessionBackend implements Backend, SessionKeeper.Observer {
     @Override
     public void refused(String reason) {
         status.failed(reason);
-    }
-
-    /** The pool of connections that carry out steps; asks for the first one when it is needed. */
-    private static HikariDataSource pool(Database database) {
-        PostgresLeaseStoreConfig config = database.config();
-        HikariConfig pool = new HikariConfig();
-        pool.setPoolName("highlander-leases");
-        pool.setDataSource(database.source(Map.of(), config.answerTimeout()));
-        pool.setMaximumPoolSize(config.connections());
-        pool.setMinimumIdle(0);
-        pool.setInitializationFailTimeout(-1);
-        long timeout = Math.max(HIKARI_SHORTEST, config.answerTimeout().toMillis());
-        pool.setConnectionTimeout(timeout);
-        pool.setValidationTimeout(timeout);
-        // Each step sees what those before it have committed, also after having waited for a row.
-        pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
-        return new HikariDataSource(pool);
-    }
-
-    /**
-     * Keeps its connection from call to call, because a pool tests each connection that it gives out after a pause, which would be a
-     * second round trip for each renewal.
-     */
-    private final class HeldConnection implements Channel {
-        private @Nullable Connection held;
-        private long heldSince;
-
-        @Override
-        public <T> T use(StoreConnections.Work<T> work) throws SQLException {
-            try {
-                return work.apply(connection());
-            } catch (SQLException e) {
-                // A read-only server may be an old primary; the next connection looks for the new one.
-                if (SqlErrors.isConnectionFailure(e) || "25006".equals(e.getSQLState())) {
-                    letGo(true);
-                }
-                throw e;
-            }
-        }
-
-        @Override
-        public List<LeaseCall.Found> call(Connection connection, List<LeaseRequest> steps, Duration timeout,
-                String check) throws SQLException {
-            return new LeaseCall(database, check).carryOut(connection, steps, timeout,
-                    new LeaseCall.Caller(sessions.current(timeout.dividedBy(2)), seen));
-        }
-
-        @Override
-        public boolean holdsConnection() {
-            return held != null;
-        }
-
-        private Connection connection() throws SQLException {
-            if (held != null && time.since(heldSince).compareTo(LONGEST_HOLD) > 0) {
-                letGo(false);
-            }
-            Connection connection = held;
-            if (connection == null) {
-                connection = pool.getConnection();
-                held = connection;
-                heldSince = time.nanos();
-            }
-            return connection;
-        }
-
-        private void letGo(boolean broken) {
-            Connection connection = held;
-            held = null;
-            if (connection == null) {
-                return;
-            }
-            if (broken) {
-                pool.evictConnection(connection);
-                // Idle ones went the same way, and the pool would spend a timeout on each to find that out.
-                pool.getHikariPoolMXBean().softEvictConnections();
-                return;
-            }
-            try {
-                connection.close();
-            } catch (SQLException e) {
-                pool.evictConnection(connection);
-            }
-        }
     }
 }

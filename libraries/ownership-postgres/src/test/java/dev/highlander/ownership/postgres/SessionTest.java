@@ -79,9 +79,10 @@ class SessionTest {
                 Elector waiting = elector(store, "waiting", ttl)) {
             awaitWatched(database);
             holder.signal("STOP");
+            // Before the read, so that a slow response does not shorten the measured wait.
+            long start = System.nanoTime();
             // Whatever was renewed last before it stood still lasts this long at least.
             Duration left = Server.call(store.read(LeaseName.of(LEASE))).remaining();
-            long start = System.nanoTime();
 
             assertThat(waiting.await(ofSeconds(20))).isPresent();
 

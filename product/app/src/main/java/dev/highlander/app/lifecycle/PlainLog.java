@@ -26,8 +26,6 @@ public final class PlainLog extends ContextAwareBase implements Configurator {
     private static final Map<String, Level> LEVELS = Map.of(
             "org.eclipse.jetty", Level.WARN,
             "io.fabric8", Level.WARN,
-            // A broken connection is told by the store that uses the pool, once and in a line.
-            "com.zaxxer.hikari", Level.ERROR,
             // It tells every try of every informer; our own wiring tells once that the API server is lost, and once that it is back.
             "io.fabric8.kubernetes.client.informers", Level.ERROR,
             // It warns, with a stack, of closing a port-forward that the other side has closed; the command reports why.
