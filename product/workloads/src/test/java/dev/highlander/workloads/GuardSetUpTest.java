@@ -10,6 +10,7 @@ import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReviewBuilder;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -46,7 +47,7 @@ class GuardSetUpTest {
     }
 
     @Test
-    void anAgentMayPatchOnlyThePodsOfItsWorkload() throws Exception {
+    void anAgentMayReadOnlyTheDeploymentAndPatchOnlyThePodsOfItsWorkload() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             cluster.apply(WorkloadKind.SERVICE, "web", RUN.formatted("a") + "replicas: 1, guard: {standbys: 1}");
             cluster.lead();
@@ -54,10 +55,14 @@ class GuardSetUpTest {
             await().atMost(Duration.ofMinutes(1)).until(() -> cluster.all(Pod.class).stream()
                     .filter(pod -> pod.getSpec().getSchedulingGates().isEmpty()).count() == 2);
 
-            assertThat(
-                    cluster.all(Role.class).stream().filter(role -> role.getMetadata().getName().startsWith("guard."))
-                            .flatMap(role -> Stream.ofNullable(role.getRules()).flatMap(List::stream))
-                            .filter(rule -> rule.getResources().contains("pods") && rule.getVerbs().contains("patch")))
+            List<PolicyRule> rules = cluster.all(Role.class).stream()
+                    .filter(role -> role.getMetadata().getName().startsWith("guard."))
+                    .flatMap(role -> Stream.ofNullable(role.getRules()).flatMap(List::stream)).toList();
+            assertThat(rules).filteredOn(rule -> rule.getResources().contains("deployments")).singleElement()
+                    .extracting(PolicyRule::getResourceNames, PolicyRule::getVerbs).containsExactly(
+                            List.of(cluster.all(Deployment.class).getFirst().getMetadata().getName()), List.of("get"));
+            assertThat(rules)
+                    .filteredOn(rule -> rule.getResources().contains("pods") && rule.getVerbs().contains("patch"))
                     .singleElement().extracting(PolicyRule::getResourceNames)
                     .isEqualTo(
                             cluster.all(Pod.class).stream().map(pod -> pod.getMetadata().getName()).sorted().toList());

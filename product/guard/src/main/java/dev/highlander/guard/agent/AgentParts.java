@@ -90,8 +90,7 @@ final class AgentParts {
         PodGates.Settings settings = gateSettings(environment, duration);
         this.containers = settings.containers();
         this.labelsHolder = isSet(environment, Variable.GUARD_LABELS_HOLDER);
-        this.hasStandbys = labelsHolder || isSet(environment, Variable.GUARD_STANDBYS)
-                || (shared.isPresent() && settings.containers().size() == 1);
+        this.hasStandbys = role.hasStandbys() || (shared.isPresent() && settings.containers().size() == 1);
         this.gates = new PodGates(settings, host::gate, host.memory("claim"), host::newClaim,
                 () -> shared.isPresent() || isAnotherPod(lease.previousHolder()), time);
         // The shared store gives an epoch only with a new claim.

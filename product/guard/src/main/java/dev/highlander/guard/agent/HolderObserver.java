@@ -35,6 +35,7 @@ final class HolderObserver {
 
     /** Which of the pod's gates waits for the lease. */
     enum Waiting {
+        /** None, or the pod must not start the program. */
         NONE,
         /** That of an init container or a sidecar, or any in a Job's pod. Such a pod only replaces a holder that has been evicted. */
         AS_REPLACEMENT,

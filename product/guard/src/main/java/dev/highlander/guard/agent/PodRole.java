@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 
 /**
  * What a pod does beside holding or awaiting the lease. As the holder it labels itself once its program is ready. Otherwise its {@link HolderObserver}
- * follows the holder. It takes a free lease only as the {@link PausePolicy}, the {@link TakeOverPolicy} and the {@link StandbyPolicy} allow.
- * Call {@link #label} and {@link #update} from one thread; {@link #reportReadiness} and {@link #isCanary} are thread-safe, and the other methods are the
+ * follows the holder. It takes a free lease only as the {@link PausePolicy}, the {@link TakeOverPolicy}, the {@link StandbyPolicy} and the
+ * {@link OutdatedPodCheck} allow. Call {@link #label} and {@link #update} from one thread; {@link #reportReadiness} and {@link #isCanary} are thread-safe, and the other methods are the
  * agent's.
  */
 final class PodRole {
@@ -40,12 +40,14 @@ final class PodRole {
     private final TakeOverPolicy policy;
     private final StandbyPolicy standby;
     private final Optional<StandbyObject> standbyObject;
+    private final OutdatedPodCheck outdatedCheck;
     private final InboundCheck inbound;
     private final HolderObserver observer;
     private final TimeSource time;
     private final Consumer<String> log;
     private final boolean labelsHolder;
     private final boolean hasReadinessProbe;
+    private final boolean hasStandbys;
     private final boolean mayHaveStandbys;
     private final Duration kubeletTimeout;
 
@@ -84,14 +86,17 @@ final class PodRole {
         this.files = files;
         this.policy = new TakeOverPolicy(files.isProven(), time);
         this.standby = new StandbyPolicy(policy::isProven, time);
-        this.standbyObject = Optional.ofNullable(environment.get(Variable.GUARD_PRIMARY.name())).map(
-                primary -> new StandbyObject(environment.getOrDefault(Variable.POD_NAMESPACE.name(), ""), primary));
+        String namespace = environment.getOrDefault(Variable.POD_NAMESPACE.name(), "");
+        this.standbyObject = Optional.ofNullable(environment.get(Variable.GUARD_PRIMARY.name()))
+                .map(primary -> new StandbyObject(namespace, primary));
+        this.outdatedCheck = new OutdatedPodCheck(namespace, log);
         this.inbound = inbound;
         this.observer = new HolderObserver(pod, lease, policy, standby, inbound, time, log);
         this.time = time;
         this.log = log;
         this.labelsHolder = Boolean.parseBoolean(environment.get(Variable.GUARD_LABELS_HOLDER.name()));
         this.hasReadinessProbe = labelsHolder && environment.containsKey(Variable.GUARD_START_MILLIS.name());
+        this.hasStandbys = labelsHolder || Boolean.parseBoolean(environment.get(Variable.GUARD_STANDBYS.name()));
         this.mayHaveStandbys = !environment.containsKey(Variable.GUARD_JOB.name());
         this.kubeletTimeout = Duration
                 .ofMillis(Long.parseLong(environment.getOrDefault(Variable.GUARD_HAND_OVER_MILLIS.name(), "0")));
@@ -120,15 +125,21 @@ final class PodRole {
         if ((keptFor.isPresent() && !pod.isPeerGone(keptFor.get())) || policy.defers() || !pod.isEligible()) {
             return false;
         }
-        if (standbyObject.isEmpty()) {
+        if (!hasStandbys) {
             return true;
         }
         PodView own = self.isPresent() ? self.orElseThrow() : pod.read(apis.timed);
-        if (!own.isInStandbyObject()) {
-            return true;
+        if (standbyObject.isEmpty() || !own.isInStandbyObject()) {
+            return !outdatedCheck.isOutdated(own, record, apis.timed);
         }
-        return standby.mayTake(StandbyPolicy.Facts.of(own, standbyObject.get().read(apis.timed), Optional.of(record)),
+        return standby.takesLeaseNow(
+                StandbyPolicy.Facts.of(own, standbyObject.get().read(apis.timed), Optional.of(record)),
                 !freeByPlan);
+    }
+
+    /** Whether its workload's spec asks for standbys. */
+    boolean hasStandbys() {
+        return hasStandbys;
     }
 
     /** Whether an older pod waits to take the lease back if this one's program fails. */
@@ -222,20 +233,27 @@ final class PodRole {
                 standby.observe(StandbyPolicy.Facts.of(own, primary, lease.read()));
             }
         }
+        boolean outdated = held.isEmpty() && isOutdated(own);
         if (held.isPresent()) {
             lead(own, held.get(), progress == Progress.SETTLED && (labelsHolder || own.isReady()));
         } else if (mayHaveStandbys || claimWaits) {
-            observer.follow(own, waiting(progress, claimWaits), edited);
+            observer.follow(own, outdated ? Waiting.NONE : waiting(progress, claimWaits), edited);
         }
         if (policy.isProven() && !files.isProven()) {
             files.setProven();
         }
+        // An outdated pod stays ready, or its StatefulSet would neither update nor replace the ordinals above it.
         unready = awaitsTolerance && held.isEmpty()
                 ? Optional.of(NO_HOLDER)
                 : own.isInStandbyObject()
                         ? standby.whyUnready()
-                        : Optional.of(CANARY).filter(_ -> policy.isCanary());
+                        : Optional.of(CANARY).filter(_ -> policy.isCanary() && !outdated);
         reportReadiness();
+    }
+
+    private boolean isOutdated(PodView own) throws IOException {
+        Optional<LeaseRecord> record = hasStandbys ? lease.read() : Optional.empty();
+        return record.isPresent() && outdatedCheck.isOutdated(own, record.get(), apis.usual);
     }
 
     private void lead(PodView own, Tenure held, boolean serves) throws IOException {

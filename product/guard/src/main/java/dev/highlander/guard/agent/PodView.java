@@ -95,22 +95,39 @@ record PodView(Map<String, String> fields) {
         return !label(StandbyObject.LABEL).isEmpty();
     }
 
-    /** Empty unless its workload has a standby object. */
+    /** Its Deployment or StatefulSet, such as {@code deployments/NAME}. */
+    Optional<String> owner() {
+        String hash = "-" + label("pod-template-hash");
+        return entry("/metadata/ownerReferences/", "/kind", "ReplicaSet").map(set -> field(set + "/name"))
+                .filter(set -> set.endsWith(hash))
+                .map(set -> "deployments/" + set.substring(0, set.length() - hash.length()))
+                .or(() -> entry("/metadata/ownerReferences/", "/kind", "StatefulSet")
+                        .map(set -> "statefulsets/" + field(set + "/name")));
+    }
+
+    /** Empty unless it was injected with standbys. */
     String revision() {
         return annotation(StandbyObject.REVISION);
     }
 
     /**
-     * What the Lease records when this pod serves; empty if {@link #revision} is. It includes the program's image, because {@code kubectl set image}
-     * keeps the revision. Other containers do not count, as a webhook may add different ones to each pod.
+     * What the Lease records when this pod serves; empty without standbys. It includes the program's image, because {@code kubectl set image}
+     * keeps the revision. Other containers do not count, as a webhook may add different ones to each pod. A process's pod gives its
+     * creation time as its revision.
      */
     String servedRevision() {
-        return revision().isEmpty() ? "" : revision() + "," + mainImage();
+        if (has(Variable.GUARD_LABELS_HOLDER)) {
+            return revision() + "," + mainImage();
+        }
+        return has(Variable.GUARD_STANDBYS) ? created() + "," + mainImage() : "";
     }
 
-    /** Whether its main container has the image of a template with these images, which are by container name. */
-    boolean hasMainImageOf(Map<String, String> images) {
-        return main().filter(main -> mainImage().equals(images.get(field(main + "/name")))).isPresent();
+    String mainName() {
+        return main().map(main -> field(main + "/name")).orElse("");
+    }
+
+    String mainImage() {
+        return main().map(main -> field(main + "/image")).orElse("");
     }
 
     /** Kubernetes' hashes tell the templates of one object apart, but differ between two objects. */
@@ -158,16 +175,12 @@ record PodView(Map<String, String> fields) {
                 .findFirst();
     }
 
-    private String mainImage() {
-        return main().map(main -> field(main + "/image")).orElse("");
-    }
-
     private Stream<String> items(String list) {
         return IntStream.iterate(0, i -> fields.containsKey(list + i), i -> i + 1).mapToObj(i -> field(list + i));
     }
 
     private Optional<String> mainStatus() {
-        return main().flatMap(main -> entry("/status/containerStatuses/", "/name", field(main + "/name")));
+        return entry("/status/containerStatuses/", "/name", mainName());
     }
 
     private String condition(String type, String key) {

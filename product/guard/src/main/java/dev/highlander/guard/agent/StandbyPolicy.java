@@ -41,10 +41,10 @@ final class StandbyPolicy {
     /**
      * What the API server shows.
      *
-     * @param hasPrimarysImage false for an old pod after both objects were given a new image, although they are equal then
+     * @param sameImage whether the pod has the primary's image. An old pod does not after both objects were given a new one, although they are equal then
      * @param servedLast whether the Lease names the pod's revision as the last that has served
      */
-    record Facts(Standing standing, boolean hasPrimarysImage, boolean servedLast) {
+    record Facts(Standing standing, boolean sameImage, boolean servedLast) {
         static Facts of(PodView own, Primary primary, Optional<LeaseRecord> lease) {
             Standing standing = primary.stopped() ? Standing.STOPPED : switch (primary.guard()) {
                 case INJECTED ->
@@ -54,7 +54,7 @@ final class StandbyPolicy {
                 case LABEL -> Standing.LABELLED;
                 case NONE -> Standing.UNGUARDED;
             };
-            return new Facts(standing, own.hasMainImageOf(primary.images()),
+            return new Facts(standing, own.mainImage().equals(primary.images().get(own.mainName())),
                     lease.filter(record -> record.get(Field.SERVED_REVISION).equals(own.servedRevision())).isPresent());
         }
     }
@@ -84,7 +84,7 @@ final class StandbyPolicy {
     /** Whether it may start the program if no other pod does. */
     synchronized boolean mayStart() {
         return switch (facts.standing) {
-            case CURRENT -> facts.hasPrimarysImage || facts.servedLast;
+            case CURRENT -> facts.sameImage || facts.servedLast;
             case OUTDATED -> facts.servedLast && !sawSuccessor;
             case UNGUARDED -> facts.servedLast && !sawSuccessor && proven.getAsBoolean();
             case LABELLED, STOPPED -> false;
@@ -97,7 +97,7 @@ final class StandbyPolicy {
      * @param observed from the version of the Lease that it would take
      * @param holderFailed whether the lease is free for another reason than a planned stop
      */
-    synchronized boolean mayTake(Facts observed, boolean holderFailed) {
+    synchronized boolean takesLeaseNow(Facts observed, boolean holderFailed) {
         observe(observed);
         if (!mayStart()) {
             deferringSince = OptionalLong.empty();

@@ -95,7 +95,7 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         RELEASE_HASHES,
         /** The last epoch whose holder a drill has stopped. Only reports read it; see {@link LeaseRecord#reportedCause}. */
         DRILLED_EPOCH,
-        /** The revision and image that have last become ready, separated by a comma, if the workload has a Deployment of standbys. Its holder writes it. */
+        /** The revision and image that have last become ready, separated by a comma, if the workload has standbys. The revision is a digest of an injected template, or when a process's pod was created. */
         SERVED_REVISION;
 
         private final String specName;

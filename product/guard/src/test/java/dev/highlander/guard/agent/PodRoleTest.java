@@ -18,7 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +36,8 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
     private static final String TAINT = "DeletionByTaintManager";
     private static final String LABELLED = "\"metadata\": {\"labels\": {\"highlander.plexobject.io/guard\": \"true\"}}";
     private static final String UNGUARDED = "\"metadata\": {\"labels\": {\"app\": \"web\"}}";
+    private static final String REPLICA_SET = "{\"kind\": \"ReplicaSet\", \"name\": \"web-old\"}";
+    private static final String STATEFUL_SET = "{\"kind\": \"StatefulSet\", \"name\": \"web\"}";
 
     private final Pod own = new Pod("own");
     private final Pod holder = new Pod("holder");
@@ -41,8 +45,9 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
     private final OwnPod ownPod = new OwnPod(this, this, "default", "own", "own", this);
     private LeaseRecord stored = new LeaseRecord("1",
             Map.of(Field.HOLDER, "holder", Field.EPOCH, "7", Field.ACQUIRED, "2027-01-01T00:01:00Z"));
-    /** The pod templates of the Deployments, by name. */
+    /** The pod templates of the Deployments and StatefulSets, by name. */
     private final Map<String, String> templates = new HashMap<>();
+    private final List<String> logged = new ArrayList<>();
     private boolean mainWaits = true;
     private boolean rejectsLabels;
     private Runnable beforeWrite = () -> {};
@@ -183,13 +188,91 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
         assertThat(stored.get(Field.SERVED_REVISION)).isEqualTo("new,app:1");
     }
 
-    @Test
-    void aHolderWithoutStandbysClearsTheRevision() throws IOException {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            GUARD_LABELS_HOLDER | ,app:1
+            GUARD_STANDBYS      | 2027-01-01T00:00:00Z,app:1
+            NO_STANDBYS         | ''
+            """)
+    void aDeclaredHolderRecordsItsImageOnlyIfItHasStandbys(String variable, String recorded) throws IOException {
         stored = stored.with(Field.HOLDER, "own").with(Field.SERVED_REVISION, "old,app:1");
+        own.variable = variable;
         Files.writeString(files.statusVolume().resolve("ready"), "gate");
         role.acquired(7);
         assertThat(asksWithin(Duration.ofSeconds(5))).isFalse();
-        assertThat(stored.get(Field.SERVED_REVISION)).isEmpty();
+        assertThat(stored.get(Field.SERVED_REVISION)).isEqualTo(recorded);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # the pod's image | the template's revision and image | served last | takes over
+            app@1        | new | app@2 | new,app@2 | false
+            app@1        | new | app@3 | new,app@2 | false
+            app@1        | new | app   | new,app   | false
+            app:1        | new | app:2 | new,app:2 | false
+            app@1        | old | app@2 | old,app@2 | false
+            app@1        | new | app@2 | ''        | false
+            # a broken update, and an edit that keeps the image
+            app@1        | new | app@2 | old,app@1 | true
+            app@1        | new | app@1 | new,app@1 | true
+            # an update or an undo, also with a webhook that rewrites or pins the image
+            app@1        | old | app@1 | new,app@2 | true
+            app@1        | old | app@1 | ''        | true
+            mirror/app@1 | old | app@1 | new,app@2 | true
+            app:1@1      | old | app:1 | new,app:2 | true
+            """)
+    void aReplicaTakesOverOnlyWithThePresentTemplateOrTheImageThatHasServedLast(String ownImage, String revision,
+            String image, String served, boolean takesOver) throws IOException {
+        own.image = ownImage;
+        own.revision = "old";
+        templates.put("web", injected(revision, image));
+        stored = stored.with(Field.SERVED_REVISION, served);
+        for (String owner : List.of(REPLICA_SET, STATEFUL_SET)) {
+            own.owner = owner;
+            assertThat(takesOver()).as(owner).isEqualTo(takesOver);
+        }
+    }
+
+    @Test
+    void thePodOfADeclaredServiceIsOutdatedByAnotherProgramUnlessItsDeploymentCannotBeRead() throws IOException {
+        own.owner = REPLICA_SET;
+        own.revision = "old";
+        stored = stored.with(Field.SERVED_REVISION, ",app:2");
+        templates.put("web", injected("old", "app:2").replace("\"annotations\": {",
+                "\"annotations\": {\"highlander.plexobject.io/program\": \"2\", "));
+        assertThat(takesOver()).isFalse();
+        templates.remove("web");
+        assertThat(takesOver()).isTrue();
+    }
+
+    @Test
+    void anOrdinalThatIsRecreatedBelowThePartitionIsNoCanaryAndStaysReady() throws IOException {
+        own.owner = STATEFUL_SET;
+        own.revision = "old";
+        holder.revision = "new";
+        templates.put("web", injected("new", "app:2"));
+        stored = stored.with(Field.SERVED_REVISION, "new,app:2");
+        assertThat(asksWithin(Duration.ofMinutes(25))).isFalse();
+        assertThat(files.unready()).isEmpty();
+        assertThat(logged).singleElement().asString().contains("does not take over", "image=app:1 served=app:2");
+
+        templates.put("web", injected("old", "app:1"));
+        assertThat(asksWithin(Duration.ofSeconds(5))).as("after an undo").isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2027-01-01T00:00:01Z,app:2 | false
+            2027-01-01T00:00:01Z,app:1 | true
+            2026-12-31T23:59:59Z,app:0 | true
+            ''                         | true
+            """)
+    void thePodOfAProcessDoesNotTakeOverAfterAYoungerOneHasServedAnotherImage(String served, boolean takesOver)
+            throws IOException {
+        own.variable = "GUARD_STANDBYS";
+        role = newRole(Map.of("GUARD_STANDBYS", "true"));
+        stored = stored.with(Field.SERVED_REVISION, served);
+        assertThat(takesOver()).isEqualTo(takesOver);
     }
 
     @Test
@@ -258,7 +341,7 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
 
     private PodRole newRole(Map<String, String> environment) throws IOException {
         return new PodRole(environment, ownPod, new PodRole.Apis(this, this), this, this, files,
-                new InboundCheck((_, _) -> true), this, _ -> {});
+                new InboundCheck((_, _) -> true), this, logged::add);
     }
 
     private void startServingStandby() throws IOException {
@@ -371,6 +454,9 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
         private String unreachableFrom = "";
         private boolean standby;
         private String revision = "";
+        private String owner = "";
+        private String image = "app:1";
+        private String variable = "GUARD_LABELS_HOLDER";
         private int restarts;
         private String deletion = "";
         private String disruption = "";
@@ -387,19 +473,22 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
 
         String json() {
             return """
-                    {"metadata": {%s "name": "%s", "uid": "%s",
-                      "labels": {"%s": "%s", "%s": "%s"}, "annotations": {"%s": "%s", "%s": "%s"}},
+                    {"metadata": {%s "name": "%s", "uid": "%s", "creationTimestamp": "2027-01-01T00:00:00Z", "ownerReferences": [%s],
+                      "labels": {"pod-template-hash": "%s", "%s": "%s", "%s": "%s"}, "annotations": {"%s": "%s", "%s": "%s"}},
                      "spec": {
                       "initContainers": [{"name": "highlander-guard", "env": [
-                        {"name": "GUARD_LABELS_HOLDER", "value": "true"}, {"name": "GUARD_START_MILLIS", "value": "30000"}]}],
-                      "containers": [{"name": "logs"}, {"name": "main", "image": "app:1", "command": ["%s"],
+                        {"name": "%s", "value": "true"}, {"name": "GUARD_START_MILLIS", "value": "30000"},
+                        {"name": "GUARD_HAND_OVER_MILLIS", "value": "30000"}]}],
+                      "containers": [{"name": "logs"}, {"name": "main", "image": "%s", "command": ["%s"],
                         "readinessProbe": {"exec": {"command": ["gate", "probe", "status", "%s"]}}}]},
                      "status": {"phase": "%s", "containerStatuses": [{"name": "main", "restartCount": %d}], "conditions": [
                       {"type": "ContainersReady", "status": "%s"}, {"type": "Ready", "status": "%s", "reason": "%s"},
                       {"type": "DisruptionTarget", "status": "%s", "reason": "%s"}]}}"""
-                    .formatted(deletion, name, name, PodLayout.ROLE_LABEL, labelled ? PodLayout.HOLDER : "",
+                    .formatted(deletion, name, name, owner, revision, PodLayout.ROLE_LABEL,
+                            labelled ? PodLayout.HOLDER : "",
                             StandbyObject.LABEL, standby ? "true" : "", StandbyObject.REVISION, revision,
-                            InboundCheck.ANNOTATION, unreachableFrom, PodLayout.TOOLS.program(), probe, phase, restarts,
+                            InboundCheck.ANNOTATION, unreachableFrom, variable, image, PodLayout.TOOLS.program(), probe,
+                            phase, restarts,
                             containersReady, ready, readyReason, disruption.isEmpty() ? "False" : "True", disruption);
         }
     }

@@ -34,13 +34,13 @@ class StandbyPolicyTest implements TimeSource {
             LABELLED,  true,  true,  true,  true,  false, false
             STOPPED,   true,  true,  true,  true,  false, false
             """)
-    void whenAStandbyTakesAFreeLease(Standing standing, boolean primarysImage, boolean servedLast, boolean seenServing,
+    void whenAStandbyTakesAFreeLease(Standing standing, boolean sameImage, boolean servedLast, boolean seenServing,
             boolean holderFailed, boolean atOnce, boolean later) {
         proven = seenServing;
-        Facts facts = new Facts(standing, primarysImage, servedLast);
-        assertThat(policy.mayTake(facts, holderFailed)).isEqualTo(atOnce);
+        Facts facts = new Facts(standing, sameImage, servedLast);
+        assertThat(policy.takesLeaseNow(facts, holderFailed)).isEqualTo(atOnce);
         now = Duration.ofMinutes(1);
-        assertThat(policy.mayTake(facts, holderFailed)).isEqualTo(later);
+        assertThat(policy.takesLeaseNow(facts, holderFailed)).isEqualTo(later);
         assertThat(policy.whyUnready().isPresent()).isEqualTo(!later || !proven);
     }
 
@@ -50,10 +50,10 @@ class StandbyPolicyTest implements TimeSource {
         policy.observe(edited);
         policy.observeHolder(true);
         now = Duration.ofHours(1);
-        assertThat(policy.mayTake(edited, true)).isFalse();
+        assertThat(policy.takesLeaseNow(edited, true)).isFalse();
         assertThat(policy.whyUnready()).get().asString().contains("apply");
 
-        assertThat(policy.mayTake(new Facts(Standing.CURRENT, true, true), false)).isTrue();
+        assertThat(policy.takesLeaseNow(new Facts(Standing.CURRENT, true, true), false)).isTrue();
     }
 
     @Override

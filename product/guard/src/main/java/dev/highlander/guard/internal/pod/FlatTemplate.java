@@ -1,17 +1,29 @@
 package dev.highlander.guard.internal.pod;
 
+import dev.highlander.guard.lease.Json;
+import dev.highlander.guard.lease.KubernetesApi;
+import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The pod template of a Deployment, ReplicaSet or StatefulSet that {@link dev.highlander.guard.lease.Json} has flattened.
+ * The pod template of a Deployment, ReplicaSet or StatefulSet that {@link Json} has flattened.
  *
  * @param object the JSON pointer of that object; empty unless it is an item of a list
  */
 public record FlatTemplate(Map<String, String> fields, String object) {
     private static final String AGENT = "highlander-guard";
+
+    /** Reads the object at a path. Empty if it is missing, or the agent may not read it. */
+    public static Optional<FlatTemplate> read(KubernetesApi api, String path) throws IOException {
+        KubernetesApi.Response response = api.send("GET", path, "");
+        return response.status() == 404 || response.status() == 403
+                ? Optional.empty()
+                : Optional.of(new FlatTemplate(Json.flatten(response.succeeded()), ""));
+    }
 
     /** Empty if it is missing. */
     public String label(String key) {

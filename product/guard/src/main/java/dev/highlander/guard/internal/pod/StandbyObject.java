@@ -2,7 +2,6 @@ package dev.highlander.guard.internal.pod;
 
 import dev.highlander.guard.internal.api.WatchCache;
 import dev.highlander.guard.internal.rollout.BlockedRollout;
-import dev.highlander.guard.lease.Json;
 import dev.highlander.guard.lease.KubernetesApi;
 import java.io.IOException;
 import java.util.Map;
@@ -16,7 +15,7 @@ public final class StandbyObject {
     public static final String SUFFIX = "-standby";
     /** With the value {@code true} on the object, in its selector and on its pods. */
     public static final String LABEL = "highlander.plexobject.io/standby";
-    /** The annotation of both pod templates with a digest of the primary's, as {@code inject} wrote it. */
+    /** The annotation with a digest of the template that {@code inject} wrote for an object with standbys. A standby object has its primary's. */
     public static final String REVISION = "highlander.plexobject.io/revision";
 
     private final String path;
@@ -47,14 +46,14 @@ public final class StandbyObject {
 
     /** Reads both from the API server's cache. A 403 counts as a missing object, so check that the agent may still read its pod before you act on that. */
     public Primary read(KubernetesApi api) throws IOException {
-        Map<String, String> primary = get(api, path);
-        if (primary.isEmpty() || primary.containsKey("/metadata/deletionTimestamp")
-                || "0".equals(primary.get("/spec/replicas"))) {
+        FlatTemplate primary = FlatTemplate.read(api, path + WatchCache.CACHED).orElse(null);
+        if (primary == null || primary.fields().containsKey("/metadata/deletionTimestamp")
+                || "0".equals(primary.fields().get("/spec/replicas"))) {
             return Primary.STOPPED;
         }
-        FlatTemplate template = new FlatTemplate(primary, "");
-        return new Primary(false, guardOf(template), template.annotation(REVISION), template.images(),
-                !template.spec().equals(new FlatTemplate(get(api, standbyPath), "").spec()));
+        boolean edited = FlatTemplate.read(api, standbyPath + WatchCache.CACHED)
+                .filter(standbys -> standbys.spec().equals(primary.spec())).isEmpty();
+        return new Primary(false, guardOf(primary), primary.annotation(REVISION), primary.images(), edited);
     }
 
     private static Guard guardOf(FlatTemplate template) {
@@ -62,10 +61,5 @@ public final class StandbyObject {
             return Guard.INJECTED;
         }
         return template.label(BlockedRollout.GUARD).equals("true") ? Guard.LABEL : Guard.NONE;
-    }
-
-    private static Map<String, String> get(KubernetesApi api, String path) throws IOException {
-        KubernetesApi.Response response = api.send("GET", path + WatchCache.CACHED, "");
-        return response.status() == 404 || response.status() == 403 ? Map.of() : Json.flatten(response.succeeded());
     }
 }

@@ -180,10 +180,11 @@ public final class Injector {
         }
         if (shape.standbys() > 0) {
             HolderServices.selectHolder(object, all, warnings);
+            Standbys.allowReading(object, hasStandbyObject,
+                    objects.stream().filter(right -> right.is("Role")).findFirst().orElseThrow());
         }
         if (hasStandbyObject) {
             GuardTemplate.setVariable(pod, Variable.GUARD_PRIMARY, Standbys.primary(object));
-            Standbys.allowReading(object, objects.stream().filter(right -> right.is("Role")).findFirst().orElseThrow());
         }
         if (shape.keepsOldPod() && options.antiAffinity()) {
             objects.addAll(objects(AdoptionJob.of(object.name(), pod, sharedMetadata(object))));
@@ -191,8 +192,10 @@ public final class Injector {
         object.setPodSpec(pod);
         mark(target);
         objects.add(object);
-        if (hasStandbyObject) {
+        if (shape.standbys() > 0) {
             Standbys.markRevision(object);
+        }
+        if (hasStandbyObject) {
             objects.add(Standbys.of(object, object.replicas() == 0 ? 0 : shape.standbys(), all));
         }
         Original.record(before, object);

@@ -53,11 +53,13 @@ final class Standbys {
                 && object.name().equals(primary.name() + StandbyObject.SUFFIX);
     }
 
-    /** Lets the agent's Role read both objects. */
-    static void allowReading(ManifestObject object, ManifestObject role) {
+    /** Lets the agent's Role read the object, and its standby object if it has one. */
+    static void allowReading(ManifestObject object, boolean hasStandbyObject, ManifestObject role) {
         ArrayNode rules = role.tree().withArrayProperty("rules");
         addRule(rules, resource(object), object.name());
-        addRule(rules, "deployments", object.name() + StandbyObject.SUFFIX);
+        if (hasStandbyObject) {
+            addRule(rules, "deployments", object.name() + StandbyObject.SUFFIX);
+        }
     }
 
     /** Writes a digest of the guarded object's finished template into it. */

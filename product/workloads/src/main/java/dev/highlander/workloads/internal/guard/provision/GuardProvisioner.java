@@ -30,6 +30,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.rbac.Role;
+import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.List;
@@ -220,7 +221,17 @@ public final class GuardProvisioner {
     }
 
     private static List<HasMetadata> rights(Snapshot snapshot, GuardSettings settings, HasMetadata owner) {
-        return GuardRights.of(settings, ordinals(snapshot), false, ownedBy(snapshot, owner));
+        return GuardRights.of(settings, ordinals(snapshot), false, ownedBy(snapshot, owner)).stream()
+                .map(right -> right instanceof Role role && settings.readyStandbys()
+                        ? withDeploymentRule(role, snapshot.rendering().orElseThrow().names().getFirst().name())
+                        : right)
+                .toList();
+    }
+
+    /** A standby compares itself with the present template before it starts another image than the last that has served. */
+    private static Role withDeploymentRule(Role role, String deployment) {
+        return new RoleBuilder(role).addNewRule().withApiGroups("apps").withResources("deployments")
+                .withResourceNames(deployment).withVerbs("get").endRule().build();
     }
 
     private static ObjectMeta ownedBy(Snapshot snapshot, HasMetadata owner) {

@@ -204,7 +204,8 @@ class WholePodTest {
     void replicasThatAreKeptStayStandbysUnderTheirOwnNames() {
         manifests.keepReplicas = true;
         assertThat(manifests.inject(workload("StatefulSet", "web", "replicas: 2, serviceName: peers,", "") + SERVICE))
-                .contains("replicas: 2", "GUARD_LABELS_HOLDER").doesNotContain("web-standby", "deployments/scale");
+                .contains("replicas: 2", "GUARD_LABELS_HOLDER", StandbyObject.REVISION, "statefulsets")
+                .doesNotContain("web-standby", "deployments/scale");
         assertThat(manifests.warnings).isEmpty();
     }
 
