@@ -132,7 +132,7 @@ events:
     NotServed: ["Warning: [no controller serves](../controller/controller.md#which-custom-resources-it-serves) this custom resource", "label it, or move it, as the message says"]
     Drill: ["a guarded pod was removed because `highlander drill` let its lease expire"]
     PodLost: ["Warning: a guarded pod of a lost node was removed, so that it is replaced", "check that node"]
-    PodReplaced: ["Warning: a pod was deleted, because another pod has held the lease since its init containers ran, or because it cannot pull an image that has been replaced"]
+    PodReplaced: ["Warning: a pod was deleted, because another pod has held the lease since its init containers ran, because it cannot pull an image that has been replaced, or because it is a standby with an older image than the holder"]
     RenewalFailed: ["Warning: the guard stopped the program, because it could not renew the lease in time", "check the API server, and the workload's [protection](#protection-of-a-guarded-workload)"]
     Renewing: ["an object is recreated, because an immutable field has changed"]
     Replacing: ["a persistent set's unready pod that blocks an update, or its unbound claim, was deleted"]

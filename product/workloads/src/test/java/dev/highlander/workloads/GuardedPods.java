@@ -1,5 +1,10 @@
 package dev.highlander.workloads;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.GuardShape;
@@ -10,7 +15,9 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -77,5 +84,17 @@ public final class GuardedPods {
     /** A copy whose containers all run, and which is ready. */
     public static Pod running(Pod pod) {
         return in(pod, "Running", Map.of());
+    }
+
+    /** Writes the Lease as the pod's agent would when it takes it. */
+    static RemoteLeaseObject hold(KubernetesClient client, Pod pod, Duration duration) throws IOException {
+        RemoteLeaseObject lease = new RemoteLeaseObject(new ClientApi(client, Duration.ofMinutes(1)), "default",
+                GuardedPod.lease(pod).orElseThrow());
+        assertThat(lease.write(lease.read().orElse(LeaseRecord.fresh())
+                .with(LeaseRecord.Field.HOLDER, pod.getMetadata().getName())
+                .with(LeaseRecord.Field.POD_UID, pod.getMetadata().getUid())
+                .with(LeaseRecord.Field.NODE, pod.getSpec().getNodeName()).with(LeaseRecord.Field.RELEASED, "")
+                .lasting(duration))).isPresent();
+        return lease;
     }
 }

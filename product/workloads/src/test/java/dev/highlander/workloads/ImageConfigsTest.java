@@ -2,17 +2,20 @@ package dev.highlander.workloads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerImage;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -92,6 +95,31 @@ class ImageConfigsTest {
             awaitImages(cluster, pinned("b"));
             cluster.until("it has warned",
                     () -> cluster.all(Event.class).stream().anyMatch(event -> event.getReason().equals("ImagePruned")));
+        }
+    }
+
+    @Test
+    void aStandbyWithAPrunedDigestIsReplacedOnceTheNewDigestRuns() throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            lead(cluster);
+            cluster.apply(WorkloadKind.PROCESS, "web", SPEC.formatted(1, "first").replace("{}", "{standbys: 1}"));
+            awaitMainImages(cluster, "a", "a");
+            cluster.kubelet.prune(pinned("a"));
+            version = Optional.of("b");
+            // The tag is read again only while no pod can take over, as when the standby's node is away.
+            cluster.client.resource(cluster.all(Pod.class).getFirst())
+                    .editStatus(pod -> new PodBuilder(pod).editStatus()
+                            .editMatchingCondition(condition -> condition.getType().equals("Ready")).withStatus("False")
+                            .endCondition().endStatus().build());
+            cluster.client.resource(cluster.all(Pod.class).getLast()).delete();
+            awaitMainImages(cluster, "a", "b");
+            cluster.idle();
+            assertThat(cluster.all(Pod.class).getFirst()).satisfies(pod -> assertRuns(pod, "a"));
+
+            RemoteLeaseObject _ = GuardedPods.hold(cluster.client, cluster.all(Pod.class).getLast(),
+                    Duration.ofHours(1));
+            awaitMainImages(cluster, "b", "b");
+            cluster.kubelet.overlaps().clear(); // without agents, a standby counts as a second copy
         }
     }
 
@@ -306,6 +334,16 @@ class ImageConfigsTest {
             return running(cluster, "first").filter(
                     pod -> PodContainers.all(pod.getSpec()).filter(each -> each.getImage().equals(image)).count() == 2)
                     .isPresent();
+        });
+    }
+
+    /** In the order of the pods' names. */
+    private static void awaitMainImages(WorkloadCluster cluster, String... versions) {
+        cluster.until("the pods run " + List.of(versions), () -> {
+            cluster.pass(Duration.ofSeconds(2));
+            return cluster.all(Pod.class).stream().filter(pod -> new PodFacts(pod).running())
+                    .map(pod -> pod.getSpec().getContainers().getFirst().getImage()).toList()
+                    .equals(Stream.of(versions).map(ImageConfigsTest::pinned).toList());
         });
     }
 

@@ -37,14 +37,15 @@ class SupersededPodsTest {
         cluster.close();
     }
 
-    @Test
-    void aStalledRolloutOfADeclaredServiceLosesItsOldPodOnceTheMovedTagHasServed() {
+    @ParameterizedTest
+    @ValueSource(strings = {"web:1@sha256:b", "web:2"})
+    void aStalledRolloutOfADeclaredServiceLosesItsOldPodOnceAnotherImageHasServed(String image) {
         String spec = "image: '%s', command: [serve], args: [%s], replicas: 1, updateStrategy: RollingUpdate, guard: {}";
         cluster.lead();
         cluster.apply(WorkloadKind.SERVICE, "web", spec.formatted(OLD, "old"));
         Pod old = awaitPod("old");
         stallRollouts(cluster.all(Deployment.class).getFirst());
-        cluster.apply(WorkloadKind.SERVICE, "web", spec.formatted(MOVED, "new"));
+        cluster.apply(WorkloadKind.SERVICE, "web", spec.formatted(image, "new"));
         Pod next = awaitPod("new");
 
         setServing(old, true);
@@ -90,6 +91,7 @@ class SupersededPodsTest {
         setServing(next, true);
         cluster.idle();
         assertThat(replicas(standbys)).isEqualTo(replicas);
+        assertThat(cluster.kubelet.started("standby")).hasSize(1);
     }
 
     @Test

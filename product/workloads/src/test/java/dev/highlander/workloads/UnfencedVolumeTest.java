@@ -10,8 +10,6 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.CustomResources;
-import dev.highlander.workloads.guard.ClientApi;
-import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.guard.storage.LateWrites;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -74,7 +72,7 @@ class UnfencedVolumeTest {
                 + " containers: [{name: main, image: db, command: [run]}]";
         Pod holder = GuardedPods.in(GuardedPods.of("old", "gone", spec), "Running",
                 Map.of("main", GuardedPods.RUNNING));
-        RemoteLeaseObject lease = hold(holder);
+        RemoteLeaseObject lease = GuardedPods.hold(cluster.client, holder, LEASE);
         assertThatThrownBy(() -> Switchover.request(cluster.client,
                 List.of(holder, GuardedPods.running(GuardedPods.of("standby", "node", spec))), Optional.empty()))
                 .hasMessageContainingAll("node is silent", "volume data is unfenced");
@@ -89,7 +87,7 @@ class UnfencedVolumeTest {
         cluster.until("the status warns", () -> report(kind).status().guard().warnings().toString().contains(warning));
         Pod pod = cluster.all(Pod.class).getFirst();
         cluster.pass(Duration.ofSeconds(1));
-        RemoteLeaseObject _ = hold(pod);
+        RemoteLeaseObject _ = GuardedPods.hold(cluster.client, pod, LEASE);
         cluster.until("it holds", () -> !report(kind).status().guard().holder().isEmpty());
 
         cluster.pass(LEASE);
@@ -111,17 +109,6 @@ class UnfencedVolumeTest {
         cluster.pass(Duration.ofSeconds(5));
         await().until(() -> cluster.all(Pod.class).stream()
                 .noneMatch(pod -> pod.getMetadata().getUid().equals(lost.getMetadata().getUid())));
-    }
-
-    private RemoteLeaseObject hold(Pod pod) throws IOException {
-        RemoteLeaseObject lease = new RemoteLeaseObject(new ClientApi(cluster.client, Duration.ofMinutes(1)), "default",
-                GuardedPod.lease(pod).orElseThrow());
-        assertThat(lease.write(lease.read().orElse(LeaseRecord.fresh())
-                .with(LeaseRecord.Field.HOLDER, pod.getMetadata().getName())
-                .with(LeaseRecord.Field.POD_UID, pod.getMetadata().getUid())
-                .with(LeaseRecord.Field.NODE, pod.getSpec().getNodeName()).with(LeaseRecord.Field.RELEASED, "")
-                .lasting(LEASE))).isPresent();
-        return lease;
     }
 
     private WorkloadReport report(WorkloadKind kind) {

@@ -87,7 +87,7 @@ record GuardChange(LeaderApi leader) {
         if (!mayStopPods) {
             return;
         }
-        new SupersededPods(leader).standbysOf(name).ifPresent(standbys -> scale(standbys, 0));
+        subject.standbys(leader.reader()).ifPresent(standbys -> scale(standbys, 0));
         for (Service service : PagedList.filter(leader.reader().client().services().inNamespace(name.namespace()),
                 (Service each) -> selectsHolderOf(each, subject))) {
             ObjectNode patch = JsonNodeFactory.instance.objectNode();

@@ -1,10 +1,13 @@
 package dev.highlander.workloads.internal.guard.rollout;
 
 import dev.highlander.guard.internal.StandbyScaler;
+import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
+import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.render.PodTemplates;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
@@ -58,6 +61,13 @@ record Subject(HasMetadata object) {
 
     int replicas() {
         return InjectedWorkload.replicas(Optional.of(object));
+    }
+
+    /** Reads the Deployment of its standbys. Empty if that is scaled to 0. */
+    Optional<Deployment> standbys(ApiReader reader) {
+        ObjectName name = ObjectName.of(object);
+        return reader.get(Deployment.class, name.namespace(), name.name() + StandbyObject.SUFFIX)
+                .filter(standbys -> InjectedWorkload.isStandby(standbys) && standbys.getSpec().getReplicas() > 0);
     }
 
     /** Whether Kubernetes has acted on its present spec. */

@@ -2,7 +2,6 @@ package dev.highlander.workloads.internal.guard.rollout;
 
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.internal.StandbyScaler;
-import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
@@ -10,9 +9,11 @@ import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
+import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import java.util.List;
@@ -21,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops waiting pods that could take over with an older version of an image than the program has run. It works with the agents of every release.
+ * Stops waiting pods that could take over with an older version of an image than the program has run. The agent of 0.5.0 or earlier would, and
+ * a later one would stay idle and count as a standby.
  *
  * <ol>
- * <li>A rollout keeps an old standby until a new one is ready, which may take long. Once the holder serves with another digest of the same tag, the old
- * ReplicaSet is scaled to 0.
+ * <li>A rollout keeps an old standby until a new one is ready, which may take long. Once the holder serves with another image, the old ReplicaSet
+ * is scaled to 0.
  * <li>An injected object can be changed without its Deployment of standbys. That is scaled to 0 once a later pod serves with another digest of the same
  * tag, or is guarded by the label. Standbys that are younger than that pod stay, because a tool may change them before it changes the object.
  * </ol>
@@ -40,14 +42,14 @@ public record SupersededPods(LeaderApi leader) {
      */
     public void stop(EventSubject events, ObjectName name, List<Pod> pods) {
         List<Pod> live = pods.stream().filter(pod -> !pod.isMarkedForDeletion() && !new PodFacts(pod).ended()).toList();
-        if (live.stream().anyMatch(pod -> hasGuardLabel(pod) && hasEarlierStandby(live, pod))
-                && leader.reader().get(name).filter(InjectedMarks::hasGuardLabel).isPresent()) {
-            standbysOf(name).ifPresent(
-                    standbys -> scaleDown(events, standbys,
+        if (live.stream().anyMatch(pod -> hasGuardLabel(pod) && hasEarlierStandby(live, pod))) {
+            leader.reader().get(name).filter(InjectedMarks::hasGuardLabel)
+                    .flatMap(object -> new Subject(object).standbys(leader.reader()))
+                    .ifPresent(standbys -> scaleDown(events, standbys,
                             "the label guards the workload now; delete that Deployment"));
         }
         live.stream().filter(SupersededPods::serves).findFirst().ifPresent(holder -> stopOtherVersions(events, name,
-                holder, live.stream().filter(pod -> differ(pod.getSpec(), holder.getSpec())).toList()));
+                holder, live.stream().filter(pod -> hasOtherVersion(template(pod), template(holder))).toList()));
     }
 
     private void stopOtherVersions(EventSubject events, ObjectName name, Pod holder, List<Pod> others) {
@@ -55,37 +57,40 @@ public record SupersededPods(LeaderApi leader) {
         if (object == null) {
             return;
         }
-        PodSpec wanted = object.pod().getSpec();
-        Optional<Deployment> leftBehind = standbysOf(name)
-                .filter(standbys -> differ(standbys.getSpec().getTemplate().getSpec(), wanted));
-        if (leftBehind.isPresent() && hasEarlierStandby(others, holder)) {
+        // The others may also be the new pods, while an old holder serves.
+        List<Pod> old = others.stream().filter(pod -> hasOtherVersion(template(pod), object.pod())).toList();
+        if (old.isEmpty()) {
+            return;
+        }
+        Optional<Deployment> leftBehind = object.standbys(leader.reader())
+                .filter(standbys -> hasOtherVersion(template(standbys), object.pod()));
+        if (leftBehind.filter(standbys -> hasOtherDigest(template(standbys), object.pod())).isPresent()
+                && hasEarlierStandby(old, holder)) {
             scaleDown(events, leftBehind.get(), "another version of its image's tag has served; apply the output of"
                     + " `highlander inject` again");
         }
         // Kubernetes would scale the present ReplicaSet of the standbys up again.
         stopReplicaSets(object,
-                others.stream().filter(pod -> leftBehind.isEmpty() || !InjectedWorkload.isStandby(pod)).toList());
+                old.stream().filter(pod -> leftBehind.isEmpty() || !InjectedWorkload.isStandby(pod)).toList());
     }
 
-    /** The pods may instead be the new ones, while an old holder still serves. So their templates are compared with the object's. */
+    /** A webhook may have rewritten the pods' images, so their ReplicaSets' templates are compared with the object's too. */
     private void stopReplicaSets(Subject object, List<Pod> pods) {
+        if (pods.isEmpty()) {
+            return;
+        }
         String namespace = object.object().getMetadata().getNamespace();
         for (ReplicaSet set : leader.reader().client().apps().replicaSets().inNamespace(namespace)
                 .withLabelSelector(object.selector()).list().getItems()) {
-            if (set.getSpec().getReplicas() > 0 && differ(set.getSpec().getTemplate().getSpec(), object.pod().getSpec())
+            if (set.getSpec().getReplicas() > 0
+                    && hasOtherVersion(set.getSpec().getTemplate(), object.pod())
                     && pods.stream().anyMatch(pod -> pod.hasOwnerReferenceFor(set))) {
                 leader.api().stopReplicaSet(namespace, set.getMetadata().getName(),
                         set.getMetadata().getResourceVersion());
-                log.info("stopping old pods, because another version of their image's tag has served replicaSet=\"{}\"",
+                log.info("stopping old pods, because another image has served replicaSet=\"{}\"",
                         ObjectName.of(set));
             }
         }
-    }
-
-    /** The Deployment of an object's standbys, unless it is scaled to 0. */
-    Optional<Deployment> standbysOf(ObjectName name) {
-        return leader.reader().get(Deployment.class, name.namespace(), name.name() + StandbyObject.SUFFIX)
-                .filter(standbys -> InjectedWorkload.isStandby(standbys) && standbys.getSpec().getReplicas() > 0);
     }
 
     private void scaleDown(EventSubject events, Deployment standbys, String reason) {
@@ -109,8 +114,17 @@ public record SupersededPods(LeaderApi leader) {
         return facts.label(PodLayout.ROLE_LABEL).equals(PodLayout.HOLDER) && facts.ready();
     }
 
-    /** Whether they may run different versions of one tag. */
-    private static boolean differ(PodSpec one, PodSpec other) {
-        return ImagePins.hasMoved(one, other) || ImagePins.hasMoved(other, one);
+    private static PodTemplateSpec template(HasMetadata object) {
+        return PodTemplates.of(object).orElseThrow();
+    }
+
+    private static boolean hasOtherVersion(PodTemplateSpec one, PodTemplateSpec other) {
+        return !PodTemplates.main(one).getImage().equals(PodTemplates.main(other).getImage())
+                || hasOtherDigest(one, other);
+    }
+
+    /** Whether they may run different versions of one tag. One of them may be unpinned. */
+    private static boolean hasOtherDigest(PodTemplateSpec one, PodTemplateSpec other) {
+        return ImagePins.hasMoved(one.getSpec(), other.getSpec()) || ImagePins.hasMoved(other.getSpec(), one.getSpec());
     }
 }
