@@ -9,12 +9,15 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A tag has moved from version 1 to version 2, which has served. No standby may bring version 1 back, also while no controller runs. */
@@ -127,6 +130,78 @@ class OutdatedStandbyTest {
         assertOnlyVersion2Follows();
     }
 
+    /** The next pod of version 2 stays at its scheduling gate, so the rollout keeps a pod of version 1. */
+    @Test
+    void anOldPodOfADeclaredServiceDoesNotTakeOverIfTheUpdateServesWithoutAController() throws IOException {
+        release.apply(declared("", ""));
+        awaitReadyPods(3);
+        awaitServing(1);
+        Path delay = Files.createFile(witness.directory().resolve("delay"));
+        registry.setStable(2);
+        release.apply(declared(VERSION_2_FITS, ""));
+        awaitStarted("2");
+        stopControllers();
+        Files.delete(delay);
+        awaitServing(2);
+
+        stopVersion2("version-2");
+        assertOnlyVersion2Follows();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Deployment  | minReadySeconds: 500                            | {"spec": {"minReadySeconds": 0}}
+            StatefulSet | updateStrategy: {rollingUpdate: {partition: 2}} | {"spec": {"updateStrategy": {"rollingUpdate": {"partition": 0}}}}
+            """)
+    void aReplicaThatTheUpdateHasNotReachedDoesNotTakeOverAndLetsItFinish(String kind, String stall, String resume)
+            throws IOException {
+        String[] options = {"--image", Release.IMAGE, "--standbys", "2", "--keep-replicas"};
+        String object = kind + "/web -n " + release.namespace();
+        release.apply(inject(manifest(kind, "", "", ""), options));
+        awaitReadyPods(3);
+        registry.setStable(2);
+        String update = inject(manifest(kind, stall, VERSION_2_FITS, VERSION_2_FITS), options);
+        stopControllers();
+        cluster.kubectl("annotate " + object + " highlander.plexobject.io/allow-digest=any");
+        release.apply(update);
+        awaitServing(2);
+
+        // It is created again with version 1, and is then younger than the holder.
+        cluster.client().resource(pods("app=web,!version-2").getFirst()).withTimeout(1, TimeUnit.MINUTES).delete();
+        awaitReadyPods(3);
+        stopVersion2("version-2");
+        assertOnlyVersion2Follows();
+
+        cluster.kubectl("label nodes --all version-2=fits");
+        cluster.kubectl("patch " + object + " --type merge -p", resume);
+        await("the update finishes").until(() -> pods("app=web,!version-2").isEmpty());
+        awaitServing(2);
+        assertThat(versions()).isSorted();
+    }
+
+    /** The leader replaces the standby first, and is stopped before it can replace the holder. */
+    @Test
+    void theOldPodOfAProcessDoesNotTakeOverInAnUpdateThatNoControllerFinishes() throws IOException {
+        release.apply(process(""));
+        awaitReadyPods(2);
+        awaitStarted("1");
+        cluster.kubectl("label nodes --all version-2-");
+        registry.setStable(2);
+        release.apply(process(VERSION_2_FITS));
+        await("a standby of version 2").until(() -> !pods("version-2").isEmpty());
+        stopControllers();
+        cluster.kubectl("label nodes --all version-2=fits");
+        awaitReadyPods(2);
+
+        cluster.kubectl("annotate lease/guard.process.web guard.highlander.plexobject.io/switchover=* -n "
+                + release.namespace());
+        awaitStarted("2");
+        await("version 2 runs for a while").during(Duration.ofSeconds(10))
+                .until(() -> versions().getLast().equals("2"));
+        stopVersion2("version-2");
+        assertOnlyVersion2Follows();
+    }
+
     private void assertOnlyVersion2Follows() throws IOException {
         await("no older version starts").during(TAKE_OVER).failFast(() -> assertThat(versions()).isSorted())
                 .until(() -> versions().getLast().equals("2"));
@@ -155,6 +230,10 @@ class OutdatedStandbyTest {
         await("version " + version + " serves").until(() -> web.request().orElse(0) == version);
     }
 
+    private void awaitStarted(String version) {
+        await("version " + version + " starts").ignoreExceptions().until(() -> versions().contains(version));
+    }
+
     private List<String> versions() throws IOException {
         return Files.readAllLines(witness.directory().resolve("versions"));
     }
@@ -172,6 +251,10 @@ class OutdatedStandbyTest {
     }
 
     private String manifest(String kind, String label, String nodeSelector) {
+        return manifest(kind, kind.equals("Deployment") ? "strategy: {type: Recreate}" : "", label, nodeSelector);
+    }
+
+    private String manifest(String kind, String field, String label, String nodeSelector) {
         return """
                 apiVersion: v1
                 kind: Service
@@ -182,6 +265,7 @@ class OutdatedStandbyTest {
                 kind: %s
                 metadata: {name: web}
                 spec:
+                  %s
                   %s
                   selector: {matchLabels: {app: web}}
                   template:
@@ -197,8 +281,7 @@ class OutdatedStandbyTest {
                           args: %s
                           volumeMounts: [%s]
                           readinessProbe: {httpGet: {port: 8000}, periodSeconds: 1, timeoutSeconds: 5}
-                """.formatted(kind, kind.equals("Deployment") ? "strategy: {type: Recreate}" : "serviceName: web",
-                label,
+                """.formatted(kind, kind.equals("Deployment") ? "" : "serviceName: web", field, label,
                 nodeSelector, witness.volume(), Testbed.VERSIONED_IMAGE, arguments(), witness.mount());
     }
 
@@ -224,8 +307,28 @@ class OutdatedStandbyTest {
                         witness.mount());
     }
 
+    private String process(String nodeSelector) {
+        return """
+                apiVersion: highlander.plexobject.io/v1
+                kind: WorkloadProcess
+                metadata: {name: web, labels: {highlander.plexobject.io/tenant: %s}}
+                spec:
+                  image: %sstable
+                  args: %s
+                  restartPolicy: Always
+                  gracePeriod: 2s
+                  guard: {standbys: 1}
+                  template:
+                    metadata: {labels: {%4$s}}
+                    spec: {nodeSelector: {%4$s}, volumes: [%5$s], containers: [{name: main, volumeMounts: [%6$s]}]}
+                """.formatted(release.name(), Testbed.VERSIONED_IMAGE, arguments(), nodeSelector, witness.volume(),
+                witness.mount());
+    }
+
+    /** The program does not serve while the file {@code delay} exists. */
     private String arguments() {
-        return "[sh, -c, 'eval \"$0\"; echo $VERSION | tee -a /witness/versions >/tmp/index.html; exec httpd -f -p 8000 -h /tmp', "
+        return "[sh, -c, 'eval \"$0\"; echo $VERSION | tee -a /witness/versions >/tmp/index.html;"
+                + " while [ -e /witness/delay ]; do sleep 1; done; exec httpd -f -p 8000 -h /tmp', "
                 + witness.command() + "]";
     }
 }
