@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 /**
  * What a pod does beside holding or awaiting the lease. As the holder it labels itself once its program is ready. Otherwise its {@link HolderObserver}
  * follows the holder. It takes a free lease only as the {@link PausePolicy}, the {@link TakeOverPolicy}, the {@link StandbyPolicy} and the
- * {@link OutdatedPodCheck} allow. Call {@link #label} and {@link #update} from one thread; {@link #reportReadiness} and {@link #isCanary} are thread-safe, and the other methods are the
- * agent's.
+ * {@link OutdatedPodCheck} allow. Call {@link #label} and {@link #update} from one thread; {@link #reportReadiness} and {@link #isCanary} are
+ * thread-safe, and the other methods are the agent's.
  */
 final class PodRole {
     /** How long a program without a readiness probe must run before its revision counts as working. */

@@ -54,7 +54,7 @@ record DowngradeCheck(KubernetesApi api) {
         if (previous != null) {
             check(update, previous, primaryOfStandbys.orElse(previous)).writeTo(annotations);
             // The update may move a pin, so the leader's check no longer holds.
-            annotations.remove(UnpinPrecheck.ANNOTATION);
+            annotations.remove(SafeToUnpinAnnotator.ANNOTATION);
         }
         if (update.podLabels().containsKey(StandbyObject.LABEL)) {
             annotations.put(CHECKED, "true");

@@ -105,7 +105,7 @@ record LabelImages(LeaderApi leader, Resolver resolver, LabelRecords records, Ma
         if (now.isEmpty()) {
             return false;
         }
-        UnpinPrecheck.revoke(leader, subject.main().orElseThrow());
+        SafeToUnpinAnnotator.revoke(leader, subject.main().orElseThrow());
         if (!records.update(known, stored -> stored.moved(image, now.get()))) {
             return false;
         }

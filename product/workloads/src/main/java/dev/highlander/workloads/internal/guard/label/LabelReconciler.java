@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * <li>It keeps the agent's rights present: after each change, while an agent does not reach its Lease, and once a minute.
  * <li>It keeps the {@link LabelImages} of the stored template, and drops hints that have not come true.
  * <li>It has a missing pod created by a {@link CreationRetry}.
- * <li>It runs the {@link UnpinPrecheck}, for injected objects too.
+ * <li>It runs the {@link SafeToUnpinAnnotator}, for injected objects too.
  * <li>It deletes the record and the rights a while after the last guarded pod and the label are gone.
  * </ol>
  */
@@ -87,7 +87,7 @@ public final class LabelReconciler implements AutoCloseable {
         final UnchangedTimer warning = new UnchangedTimer(time);
         final UnchangedTimer hints = new UnchangedTimer(time);
         final CreationRetry creation = new CreationRetry(leader, time);
-        final UnpinPrecheck precheck = new UnpinPrecheck(leader, new NodeImages(api), time);
+        final SafeToUnpinAnnotator safeToUnpin = new SafeToUnpinAnnotator(leader, new NodeImages(api), time);
         final Step unpinning = new Step();
         final Step rights = new Step();
         final Step images = new Step();
@@ -177,7 +177,7 @@ public final class LabelReconciler implements AutoCloseable {
         }
         if (workload != null && workload.object().isPresent()) {
             return Outcome.again(
-                    precheckUnpinning(new EventSubject(key, Optional.empty(), workload.object()), Resolutions.NONE,
+                    annotateSafeToUnpin(new EventSubject(key, Optional.empty(), workload.object()), Resolutions.NONE,
                             state));
         }
         if (workload == null && record != null) {
@@ -226,7 +226,7 @@ public final class LabelReconciler implements AutoCloseable {
                 () -> provideRights(owner, workload.pods(), record, upgraded));
         next = shorter(next, state.images.run(inputs, RESYNC, subject, "its entry points cannot be stored",
                 () -> images.store(workload.pods())));
-        next = shorter(next, precheckUnpinning(subject, known, state));
+        next = shorter(next, annotateSafeToUnpin(subject, known, state));
         GuardTarget target = workloads.target(workload.key());
         Optional<Pod> stuck = target.pods().stream().filter(pod -> !ImagePins.unpullable(pod).isEmpty()
                 && target.blockingOrdinal(pod, _ -> false).isEmpty()).findFirst();
@@ -246,12 +246,12 @@ public final class LabelReconciler implements AutoCloseable {
     }
 
     /** Returns when it is due again. */
-    private static Duration precheckUnpinning(EventSubject subject, Resolutions known, State state) {
+    private static Duration annotateSafeToUnpin(EventSubject subject, Resolutions known, State state) {
         HasMetadata object = subject.main().orElseThrow();
         List<Object> inputs = List.of(String.valueOf(object.getMetadata().getGeneration()),
-                new MarkedObject(object).annotation(UnpinPrecheck.ANNOTATION), known.withHints(List.of()));
+                new MarkedObject(object).annotation(SafeToUnpinAnnotator.ANNOTATION), known.withHints(List.of()));
         return state.unpinning.run(inputs, RESYNC, subject, "its images cannot be compared with the nodes'", () -> {
-            state.precheck.run(object, known);
+            state.safeToUnpin.run(object, known);
             return true;
         });
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * annotates an object whose pins are safe to remove. The API server then skips the webhook for that removal. The result
  * holds until a pin moves, because a node that pulls the tag later gets no older image. For one workload and one thread.
  */
-final class UnpinPrecheck {
+final class SafeToUnpinAnnotator {
     /** Its value is the digests that were checked. Whoever lets a pin move removes it first. */
     static final String ANNOTATION = "highlander.plexobject.io/safe-to-unpin";
     /** A kubelet reports a pulled image up to 40 s later. */
@@ -33,7 +33,7 @@ final class UnpinPrecheck {
     private final UnchangedTimer unchecked;
     private Duration due = REPORT_DELAY;
 
-    UnpinPrecheck(LeaderApi leader, NodeImages nodes, TimeSource time) {
+    SafeToUnpinAnnotator(LeaderApi leader, NodeImages nodes, TimeSource time) {
         this.leader = leader;
         this.nodes = nodes;
         this.unchecked = new UnchangedTimer(time);
