@@ -159,6 +159,7 @@ class OutdatedStandbyTest {
         String object = kind + "/web -n " + release.namespace();
         release.apply(inject(manifest(kind, "", "", ""), options));
         awaitReadyPods(3);
+        awaitServing(1);
         registry.setStable(2);
         String update = inject(manifest(kind, stall, VERSION_2_FITS, VERSION_2_FITS), options);
         stopControllers();
@@ -183,7 +184,7 @@ class OutdatedStandbyTest {
     @Test
     void theOldPodOfAProcessDoesNotTakeOverInAnUpdateThatNoControllerFinishes() throws IOException {
         release.apply(process(""));
-        awaitReadyPods(2);
+        awaitRunningPods(2);
         awaitStarted("1");
         cluster.kubectl("label nodes --all version-2-");
         registry.setStable(2);
@@ -191,7 +192,7 @@ class OutdatedStandbyTest {
         await("a standby of version 2").until(() -> !pods("version-2").isEmpty());
         stopControllers();
         cluster.kubectl("label nodes --all version-2=fits");
-        awaitReadyPods(2);
+        awaitRunningPods(2);
 
         cluster.kubectl("annotate lease/guard.process.web guard.highlander.plexobject.io/switchover=* -n "
                 + release.namespace());
@@ -223,6 +224,12 @@ class OutdatedStandbyTest {
     private void awaitReadyPods(int count) {
         await(count + " ready pods")
                 .until(() -> pods("app=web").stream().filter(Readiness::isPodReady).count() == count);
+    }
+
+    /** The standby of a process is never ready. */
+    private void awaitRunningPods(int count) {
+        await(count + " running pods").until(() -> pods("app=web").stream()
+                .filter(pod -> pod.getStatus().getPhase().equals("Running")).count() == count);
     }
 
     private void awaitServing(long version) {
