@@ -400,7 +400,7 @@ spec:
                     highlander.plexobject.io/controls: "default"
       containers:
         - name: controller
-          image: "k8-highlander:0.6.0-SNAPSHOT"
+          image: "k8-highlander:0.7.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           args: ["controller"]
           env:
