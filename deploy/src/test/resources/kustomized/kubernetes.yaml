@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 5ac7d31b900b6751405bf2e90f7345628f0cd00812378623dcd140130d7b16b1
+# 176ea2835bcf3c073f101f13d88bbcfa3b95802252ae29c368be89c4d353c3df
 apiVersion: v1
 kind: Namespace
 metadata:

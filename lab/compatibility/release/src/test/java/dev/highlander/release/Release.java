@@ -12,9 +12,10 @@ enum Release {
     V0_2_0("e93d3935969014c69557372be505c3ab50e29857"),
     V0_3_0("5f4ff3f0f9d0fb66dc5856a781139334fbad60de"),
     V0_4_0("f16b66e4b9259bfe613f6587d1666b510d09f952"),
-    V0_5_0("945ba73ac798bb68e94334f1519ebe44f2b6647f");
+    V0_5_0("945ba73ac798bb68e94334f1519ebe44f2b6647f"),
+    V0_6_0("91dee41a4338fb9205fbe14f91f8f6abf64954d7");
 
-    static final Release LATEST = V0_5_0;
+    static final Release LATEST = V0_6_0;
 
     private final String commit;
 

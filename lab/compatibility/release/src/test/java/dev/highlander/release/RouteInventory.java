@@ -36,7 +36,8 @@ final class RouteInventory {
             "GET /api/events", "GET /api/workloads/sample/sample/detail", "POST /api/workloads/sample/switchover",
             "GET /api/timeline/sample", "POST /api/workloads/sample/pause", "POST /api/workloads/sample/unpause",
             "POST /api/pause", "POST /api/unpause", "GET /api/expected-outage/sample",
-            "POST /api/workloads/sample/cancel",
+            "POST /api/workloads/sample/cancel", "POST /api/workloads/sample/stop", "GET /api/logs/sample?run=sample",
+            "GET /api/runs/sample",
             "POST /api/workloads/sample/backfill?from=2026-01-01T00:00:00Z&to=2026-01-02T00:00:00Z&force=true");
 
     private RouteInventory() {}

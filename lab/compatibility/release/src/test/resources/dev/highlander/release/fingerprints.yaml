@@ -79,6 +79,7 @@ workloads:
       successfulJobsHistoryLimit: 5
       failedJobsHistoryLimit: 4
     - {<<: *command, name: catching-up, schedule: "@hourly", catchUpPolicy: All, guard: *guard}
+    - {<<: *least, name: grouped, schedule: "@hourly", concurrencyGroup: database, jitter: 5m, script: {strict: true, commands: ["a | b"]}}
   services:
     - {<<: *least, name: least-service, replicas: 1}
     - {<<: *command, name: command-service, replicas: 1, suspend: true}
