@@ -45,6 +45,10 @@ spec:
                     - image
                 - required:
                     - template
+                - required:
+                    - command
+                - required:
+                    - script
               required:
                 - schedule
               properties:
@@ -52,7 +56,8 @@ spec:
                   type: string
                   pattern: ^[^\s]+$
                   maxLength: 1024
-                  description: Image of the main container.
+                  description: 'Image of the main container. A process or cron job without one is a host program: a plain
+                    process of a machine that runs `highlander up`.'
                 script:
                   type: object
                   required:
@@ -3601,6 +3606,23 @@ spec:
                   type: boolean
                   description: Whether its pods are replaced when a ConfigMap that they use changes; false by default. Cron
                     runs always see the current content.
+                user:
+                  type: string
+                  pattern: ^[A-Za-z_][-A-Za-z0-9_.@]*$
+                  maxLength: 256
+                  description: The account that a host program runs as; that of `highlander up` by default.
+                envFile:
+                  type: string
+                  pattern: ^/[^:\x00]*$
+                  maxLength: 1024
+                  description: A file of a host program's variables, in the syntax of systemd's EnvironmentFile. It is read
+                    at each start, and `env` overrides it.
+                workingDir:
+                  type: string
+                  pattern: ^/[^:\x00]*$
+                  maxLength: 1024
+                  description: The directory in which the program starts; by default the image's, or the home of a host program's
+                    account.
                 schedule:
                   type: string
                   pattern: ^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|@every ([0-9.]+(ns|us|µs|ms|s|m|h))+|[^\s]+([
@@ -3634,8 +3656,8 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: How often a failed or interrupted attempt is retried; 6 by default. With 0, the program starts
-                    once.
+                  description: How often a failed or interrupted attempt is retried; 6 by default, and 0 for a host program.
+                    With 0, the program starts once.
                 successfulJobsHistoryLimit:
                   type: integer
                   format: int32

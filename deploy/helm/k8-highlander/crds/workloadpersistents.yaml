@@ -52,7 +52,8 @@ spec:
                   type: string
                   pattern: ^[^\s]+$
                   maxLength: 1024
-                  description: Image of the main container.
+                  description: 'Image of the main container. A process or cron job without one is a host program: a plain
+                    process of a machine that runs `highlander up`.'
                 script:
                   type: object
                   required:
@@ -3602,6 +3603,23 @@ spec:
                   type: boolean
                   description: Whether its pods are replaced when a ConfigMap that they use changes; false by default. Cron
                     runs always see the current content.
+                user:
+                  type: string
+                  pattern: ^[A-Za-z_][-A-Za-z0-9_.@]*$
+                  maxLength: 256
+                  description: The account that a host program runs as; that of `highlander up` by default.
+                envFile:
+                  type: string
+                  pattern: ^/[^:\x00]*$
+                  maxLength: 1024
+                  description: A file of a host program's variables, in the syntax of systemd's EnvironmentFile. It is read
+                    at each start, and `env` overrides it.
+                workingDir:
+                  type: string
+                  pattern: ^/[^:\x00]*$
+                  maxLength: 1024
+                  description: The directory in which the program starts; by default the image's, or the home of a host program's
+                    account.
                 replicas:
                   type: integer
                   format: int32

@@ -50,15 +50,14 @@ public final class GuardRules {
     /**
      * A spec with the guard that is in force: none if it opts out, and {@link Guard#DEFAULT} if it says nothing, is to be guarded by default, and can be.
      * It cannot if it names no command, as a default must not make a workload depend on its image's registry.
+     * Nor does a default apply to a host program, which a guard would turn into a container.
      */
     public static WorkloadSpec resolve(WorkloadSpec spec, boolean byDefault) {
         PodTemplate template = spec.template();
         if (template.guard().isPresent()) {
             return template.guard().get().optsOut() ? spec.with(template.withGuard(Optional.empty())) : spec;
         }
-        boolean hasCommand = template.script().isPresent() || !template.command().isEmpty()
-                || template.mainContainer().filter(main -> !main.getCommand().isEmpty()).isPresent();
-        if (!byDefault || !hasCommand) {
+        if (!byDefault || !template.hasCommand() || template.isHostProgram()) {
             return spec;
         }
         WorkloadSpec guarded = spec.with(template.withGuard(Optional.of(Guard.DEFAULT)));

@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 /**
  * The fields that all kinds of workload share, most of which describe its pods.
  *
- * @param image empty if {@code template} supplies it
+ * @param image empty if {@code template} supplies it, and for a host program
  * @param script overrides {@code command} and {@code args}
  * @param env overrides {@code envFrom}
  * @param restartPolicy its default depends on the kind
  * @param suspend whether the workload is stopped; its stored data is kept
  */
 public record PodTemplate(
-        @Field(doc = "Image of the main container.", presence = Field.Presence.REQUIRED, unless = "template", format = Format.IMAGE) String image,
+        @Field(doc = "Image of the main container. A process or cron job without one is a host program: a plain process of a machine that runs `highlander up`.", unless = "template", format = Format.IMAGE) String image,
         @Field(doc = "What the main container runs, as shell commands.") Optional<Script> script,
         @Field(doc = "The main container's command, where there is no script; the image's entry point by default.", max = 1000) List<String> command,
         @Field(doc = "The command's arguments.", max = 1000) List<String> args,
@@ -49,7 +49,25 @@ public record PodTemplate(
         @Field(doc = "Whether the workload is suspended.", byDefault = "false") boolean suspend,
         @Field(doc = "A whole PodTemplateSpec. The short fields are merged over it; the main container is the one named main, else the first.") Optional<PodTemplateSpec> template,
         @Field(doc = "Makes the workload hold a lease itself, so that it fails over from a lost node and never runs twice.") Optional<Guard> guard,
-        @Field(doc = "Whether its pods are replaced when a ConfigMap that they use changes; false by default. Cron runs always see the current content.") Optional<Boolean> restartOnChange) {
+        @Field(doc = "Whether its pods are replaced when a ConfigMap that they use changes; false by default. Cron runs always see the current content.") Optional<Boolean> restartOnChange,
+        @Field(doc = "The account that a host program runs as; that of `highlander up` by default.", format = Format.USER) Optional<String> user,
+        @Field(doc = "A file of a host program's variables, in the syntax of systemd's EnvironmentFile. It is read at each start, and `env` overrides it.", format = Format.ABSOLUTE_PATH) Optional<String> envFile,
+        @Field(doc = "The directory in which the program starts; by default the image's, or the home of a host program's account.", format = Format.ABSOLUTE_PATH) Optional<String> workingDir) {
+
+    /** Without {@code user}, {@code envFile} and {@code workingDir}. */
+    public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
+            Map<String, String> env, List<EnvSource> envFrom, ResourceAmounts resources, List<String> configMaps,
+            List<String> secrets, Map<String, String> labels, Map<String, String> annotations,
+            Map<String, String> nodeSelector, Optional<RestartPolicy> restartPolicy, List<Port> ports,
+            List<Sidecar> sidecars, Duration terminationGracePeriod, Optional<SecurityContext> securityContext,
+            Optional<String> serviceAccountName, List<PullSecret> imagePullSecrets, List<Toleration> tolerations,
+            Optional<Affinity> affinity, boolean suspend, Optional<PodTemplateSpec> template, Optional<Guard> guard,
+            Optional<Boolean> restartOnChange) {
+        this(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels, annotations,
+                nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
+                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, template, guard, restartOnChange,
+                Optional.empty(), Optional.empty(), Optional.empty());
+    }
     /** Without {@code restartOnChange}. */
     public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
             Map<String, String> env, List<EnvSource> envFrom,
@@ -90,6 +108,17 @@ public record PodTemplate(
                 .or(() -> containers.stream().findFirst());
     }
 
+    /** Whether the main container has no image, neither in the short field nor in {@code template}. */
+    public boolean isHostProgram() {
+        return image.isEmpty() && mainContainer().map(Container::getImage).isEmpty();
+    }
+
+    /** Whether it says what to run, rather than leaving that to its image. */
+    boolean hasCommand() {
+        return script.isPresent() || !command.isEmpty()
+                || mainContainer().filter(main -> !main.getCommand().isEmpty()).isPresent();
+    }
+
     /** The restart policy of the short field, else that of {@code template}. */
     public Optional<RestartPolicy> effectiveRestartPolicy() {
         return restartPolicy.or(() -> template.map(PodTemplateSpec::getSpec).map(PodSpec::getRestartPolicy)
@@ -114,13 +143,15 @@ public record PodTemplate(
         together.putAll(more);
         return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
                 together, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
-                serviceAccountName, imagePullSecrets, tolerations, affinity, stopped, template, guard, restartOnChange);
+                serviceAccountName, imagePullSecrets, tolerations, affinity, stopped, template, guard, restartOnChange,
+                user, envFile, workingDir);
     }
 
     /** The same with another guard, or none. */
     public PodTemplate withGuard(Optional<Guard> other) {
         return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
                 annotations, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
-                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, template, other, restartOnChange);
+                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, template, other, restartOnChange,
+                user, envFile, workingDir);
     }
 }

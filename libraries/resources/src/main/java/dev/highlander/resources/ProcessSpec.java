@@ -10,7 +10,7 @@ import dev.highlander.resources.schema.Inline;
  *     resets the count. Container restarts by the kubelet are not counted
  */
 public record ProcessSpec(@Inline PodTemplate template,
-        @Field(doc = "How many consecutive times a failed pod is replaced, also by a standby; -1 for no limit. Ten minutes without a failure reset the count. Restarts in place do not count.", byDefault = "5", min = -1, max = 1_000_000) int maxRestarts,
+        @Field(doc = "How many consecutive times a failed pod is replaced, also by a standby; -1 for no limit. Ten minutes without a failure reset the count. Restarts in place do not count. A host program has no limit by default.", byDefault = "5", min = -1, max = 1_000_000) int maxRestarts,
         @Field(doc = "What happens when its node is unreachable: wait for the node, or replace the pod, which runs it twice if the node was only partitioned.", byDefault = "wait") NodeLossPolicy nodeLossPolicy)
         implements
             WorkloadSpec {

@@ -7,7 +7,7 @@ import java.util.Optional;
 public record RunLimits(
         @Field(doc = "A run that cannot start within this many seconds of its time is missed; no deadline by default.", min = 1) Optional<Long> startingDeadlineSeconds,
         @Field(doc = "A run times out after this many seconds, including its retries; no deadline by default.", min = 1) Optional<Long> activeDeadlineSeconds,
-        @Field(doc = "How often a failed or interrupted attempt is retried; 6 by default. With 0, the program starts once.", min = 0) Optional<Integer> backoffLimit,
+        @Field(doc = "How often a failed or interrupted attempt is retried; 6 by default, and 0 for a host program. With 0, the program starts once.", min = 0) Optional<Integer> backoffLimit,
         @Field(doc = "How many successful Jobs are kept; 3 by default.", min = 0) Optional<Integer> successfulJobsHistoryLimit,
         @Field(doc = "How many failed Jobs are kept; 1 by default.", min = 0) Optional<Integer> failedJobsHistoryLimit) {
 

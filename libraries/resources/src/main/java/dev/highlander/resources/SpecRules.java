@@ -41,6 +41,7 @@ final class SpecRules {
     /** Whether the spec is consistent; every fault is reported. */
     boolean check(WorkloadSpec spec) {
         PodTemplate template = spec.template();
+        HostProgramRules.check(spec, this::refuse);
         checkPodTemplate(template);
         checkCommand(template);
         checkLabels(template);
@@ -96,9 +97,6 @@ final class SpecRules {
 
     /** What merging relies on. The API server validates the rest when the object is written. */
     private void checkPodTemplate(PodTemplate template) {
-        if (template.image().isEmpty() && template.mainContainer().map(Container::getImage).isEmpty()) {
-            refuse("image", "nothing", "expected an image here, or in the main container of `template`");
-        }
         template.template().map(PodTemplateSpec::getSpec).ifPresent(pod -> {
             checkContainers(pod.getInitContainers(), "template.spec.initContainers", template);
             checkContainers(pod.getContainers(), "template.spec.containers", template);

@@ -156,7 +156,9 @@ public final class WorkloadReader {
             Problems problems) {
         boolean named = checkName(key, value, path, problems);
         boolean consistent = new SpecRules(value, path, problems).check(spec);
-        return named && consistent ? Optional.of(Workload.of(key, origin, spec)) : Optional.empty();
+        return named && consistent
+                ? Optional.of(Workload.of(key, origin, HostProgramRules.withDefaults(spec, value, origin)))
+                : Optional.empty();
     }
 
     private static WorkloadKey key(WorkloadKind kind, ConfigEntry.Identity identity, String namespace) {

@@ -65,7 +65,7 @@ public final class UpCommand implements Callable<Integer> {
     @Option(names = "--ephemeral", description = "Keep everything in memory and a temporary directory.")
     boolean ephemeral;
 
-    @Option(names = "--runtime", paramLabel = "KIND", description = "The container runtime: process, docker, simulated, or auto (docker if a local engine responds, else process). Default: process for the quick start, auto for your own configuration.")
+    @Option(names = "--runtime", paramLabel = "KIND", description = "The container runtime: process, docker, simulated, or auto (docker if a local engine responds, else process). Default: process for the quick start and for a new data directory with host programs, else auto.")
     @Nullable
     RuntimeKind runtime;
 
@@ -148,7 +148,6 @@ public final class UpCommand implements Callable<Integer> {
                     : "--nodes are real and --simulated-nodes are not; give one of them");
         }
         ServiceRange services = serviceRange.range();
-        RuntimeChoice containers = podRange.choose(runtimeKind(), services);
         boolean quickstartOnly = config == null && shared.isEmpty()
                 && (ephemeral || QuickstartMarker.holdsNothingElse(directory()));
         ControllerGroup group = election.group(controllers);
@@ -168,6 +167,7 @@ public final class UpCommand implements Callable<Integer> {
             output.line("no --config: workloads of another file that ran here are left as they are; "
                     + "give that file to run them, or --prune to remove them");
         }
+        RuntimeChoice containers = podRange.choose(runtimeKind(loaded), services);
         boolean withToken = requireToken && !loaded.config().console().guarded();
 
         BriefExceptions.begin(LoggerFactory.getILoggerFactory());
@@ -278,9 +278,15 @@ public final class UpCommand implements Callable<Integer> {
         return taken;
     }
 
-    /** The quick start uses the process runtime, so that it needs no images. */
-    private RuntimeKind runtimeKind() {
-        return runtime != null ? runtime : config == null || train ? RuntimeKind.PROCESS : RuntimeKind.AUTO;
+    /** The quick start uses the process runtime, so that it needs no images. An existing node keeps its runtime, as a change stops its pods. */
+    private RuntimeKind runtimeKind(LoadedConfig loaded) {
+        if (runtime != null) {
+            return runtime;
+        }
+        boolean hasHostPrograms = loaded.config().workloads().stream().flatMap(workload -> workload.spec().stream())
+                .anyMatch(declared -> declared.template().isHostProgram());
+        boolean isNew = ephemeral || !Files.exists(directory().resolve(nodes > 0 ? FormerNodes.PARTS : "node"));
+        return config == null || train || (hasHostPrograms && isNew) ? RuntimeKind.PROCESS : RuntimeKind.AUTO;
     }
 
     private Path configFile() {

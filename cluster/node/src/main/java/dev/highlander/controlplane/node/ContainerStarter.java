@@ -22,6 +22,7 @@ import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.controlplane.node.volume.VolumeUnavailable;
 import dev.highlander.controlplane.node.volume.Volumes;
+import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
@@ -148,6 +149,10 @@ final class ContainerStarter {
     private Launch resolve(Pod pod, Action.Start start, PodState work)
             throws StartRefused, ConfigurationMissing, VolumeUnavailable, IOException, InterruptedException {
         Container container = start.container();
+        if (HostProgram.of(pod.getSpec(), container).filter(host -> host.mode().isPlainProcess()).isPresent()) {
+            return Launches.launch(pod, start, Environment.of(container, volumes.fields(pod), references), List.of(),
+                    Optional.empty(), home);
+        }
         Environment environment = Environment.of(container, volumes.fields(pod), references, network.variables(pod));
         var made = work.volumes == null ? Map.<String, Path>of() : work.volumes;
         return Launches.launch(pod, start, environment,

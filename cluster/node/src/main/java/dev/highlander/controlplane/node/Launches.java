@@ -15,6 +15,7 @@ import dev.highlander.controlplane.node.runtime.Rights;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.Sharing;
 import dev.highlander.controlplane.node.runtime.StartRefused;
+import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.Capabilities;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HostAlias;
@@ -53,9 +54,17 @@ final class Launches {
         Container container = start.container();
         RunAs runAs = runAs(pod, container);
         Map<String, String> variables = new LinkedHashMap<>();
-        variables.put("PATH", DEFAULT_PATH);
-        variables.put("HOME", runAs.changesIdentity() ? "/" : home);
-        variables.put("HOSTNAME", HostsFile.hostName(pod));
+        Optional<HostProgram> host = HostProgram.of(pod.getSpec(), container);
+        if (host.isPresent()) {
+            checkHostProgram(pod, container, host.get());
+        } else {
+            // The runtime adds what depends on an account: another user's home, and all defaults of a host program.
+            variables.put("PATH", DEFAULT_PATH);
+            if (!runAs.changesIdentity()) {
+                variables.put("HOME", home);
+            }
+            variables.put("HOSTNAME", HostsFile.hostName(pod));
+        }
         environment.variables().forEach((name, value) -> {
             variables.remove(name); // keep the order in which the user defined them
             variables.put(name, value);
@@ -67,7 +76,21 @@ final class Launches {
                 runAs, rights(container), limits(container),
                 new Sharing(Boolean.TRUE.equals(pod.getSpec().getHostPID()),
                         Boolean.TRUE.equals(pod.getSpec().getShareProcessNamespace()), companion),
-                AgentStreams.console(container));
+                AgentStreams.console(container), host);
+    }
+
+    /** Pod Security forbids {@code hostNetwork}, and thereby host programs. */
+    private static void checkHostProgram(Pod pod, Container container, HostProgram host) throws StartRefused {
+        if (!Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
+            throw new StartRefused("CreateContainerConfigError", "the pod of a host program needs hostNetwork: true");
+        }
+        Console console = AgentStreams.console(container);
+        boolean mounts = container.getVolumeMounts() != null && !container.getVolumeMounts().isEmpty();
+        if (host.mode().isPlainProcess()
+                && (mounts || console.input() || console.terminal() || rights(container).readOnlyRoot())) {
+            throw new StartRefused("CreateContainerConfigError",
+                    "a host program cannot have volumeMounts, stdin, tty or readOnlyRootFilesystem; remove them, or set an image");
+        }
     }
 
     /** A launch for a runtime without processes. */

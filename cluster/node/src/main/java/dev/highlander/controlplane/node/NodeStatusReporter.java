@@ -4,6 +4,7 @@ import dev.highlander.controlplane.node.pressure.Signal;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Outcome;
+import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.DaemonEndpoint;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Node;
@@ -241,15 +242,20 @@ final class NodeStatusReporter {
         labels.put("kubernetes.io/hostname", options.name());
         labels.put("kubernetes.io/os", "linux");
         labels.put("kubernetes.io/arch", MachineFacts.architecture());
+        if (runtime.runsHostPrograms()) {
+            labels.put(HostProgram.NODE_LABEL, "true");
+        }
         return labels;
     }
 
     private boolean holdsLabels(Node node) {
         Map<String, String> held = node.getMetadata().getLabels();
-        return held != null && held.entrySet().containsAll(labels().entrySet());
+        return held != null && held.entrySet().containsAll(labels().entrySet())
+                && held.containsKey(HostProgram.NODE_LABEL) == labels().containsKey(HostProgram.NODE_LABEL);
     }
 
     private Node withLabels(Node node) {
-        return new NodeBuilder(node).editMetadata().addToLabels(labels()).endMetadata().build();
+        return new NodeBuilder(node).editMetadata().removeFromLabels(HostProgram.NODE_LABEL).addToLabels(labels())
+                .endMetadata().build();
     }
 }

@@ -171,6 +171,7 @@ final class PodReconciler implements Reconciler<PodUid> {
             throw new IllegalStateException("no round was run");
         }
         forwardHostPorts(uid, pod, plan, work);
+        PodNotices.addTo(plan.status(), pod, runtime, work);
         Optional<Pod> reported = reports.report(pod, plan.status(), work);
         if (reported.isEmpty()) {
             return Outcome.again(Duration.ofMillis(50)); // conflict: retry with the latest version

@@ -7,6 +7,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.resources.custom.DefinitionWriter.Shown;
 import dev.highlander.resources.schema.JsonSchema;
+import java.util.List;
 
 /** The custom resource definition of a kind of workload, from its record. */
 final class WorkloadDefinitions {
@@ -16,6 +17,12 @@ final class WorkloadDefinitions {
     static DefinitionWriter of(WorkloadKind kind) {
         ObjectNode spec = JsonSchema.of(WorkloadSpec.type(kind));
         narrow(kind, spec);
+        if (kind == WorkloadKind.PROCESS || kind == WorkloadKind.CRON_JOB) {
+            // A host program has one of these in place of an image.
+            for (String field : List.of("command", "script")) {
+                spec.withArray("anyOf").addObject().putArray("required").add(field);
+            }
+        }
         // What is made for a workload carries its name, and may not carry every name that a custom resource may.
         ObjectNode schema = DefinitionWriter.schema(description(kind),
                 DefinitionWriter.metadata(kind.longestName(), kind.nameFormat().pattern().orElseThrow()), spec,

@@ -5,10 +5,12 @@ import dev.highlander.resources.RestartPolicy;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 
-/** How the failed attempts of a cron job's run are retried. */
+/** How the failed attempts of a cron job's run, or of a process, are retried. */
 public final class Retries {
     /** Kubernetes' default. */
     public static final int DEFAULT_BACKOFF_LIMIT = 6;
+    /** The default of a process with an image. */
+    public static final int DEFAULT_MAX_RESTARTS = 5;
 
     private Retries() {}
 

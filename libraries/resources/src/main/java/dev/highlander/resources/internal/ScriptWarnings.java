@@ -76,7 +76,9 @@ final class ScriptWarnings {
             if (command.operator().equals("&") && !awaited && !(bareWait && command.is("sleep"))) {
                 warn(command.offset(),
                         "the failure of a background command (`&`) is not noticed"
-                                + (bareWait ? " by a plain `wait`" : ", and the command is killed when the script ends")
+                                + (bareWait
+                                        ? " by a plain `wait`"
+                                        : ", and in a container the command is killed when the script ends")
                                 + "; wait for it with `wait $!`" + (strict ? "" : OR_ACCEPT));
             }
             awaited |= command.is("wait", "kill") && command.words().size() > 1;

@@ -26,7 +26,6 @@ public final class SpecWarnings {
     private static final BigDecimal LEAST_MEMORY = BigDecimal.valueOf(4 << 20);
     private static final BigDecimal ONE_PAGE = BigDecimal.valueOf(1 << 12);
     private static final BigDecimal TOO_MANY_CORES = BigDecimal.valueOf(100);
-    private static final int DEFAULT_MAX_RESTARTS = 5;
 
     /** A warning about the field with this path below the spec. */
     public record Warning(String field, String message) {
@@ -78,7 +77,7 @@ public final class SpecWarnings {
                             "a standby starts the program again after a failure, so `maxRestarts: " + limit
                                     + "` allows only " + limit + " of " + guard.standbys()
                                     + "; raise `maxRestarts`, or set it to -1"));
-        } else if (limitIsWritten || limit != DEFAULT_MAX_RESTARTS) {
+        } else if (limitIsWritten || limit != Retries.DEFAULT_MAX_RESTARTS) {
             warn("maxRestarts", "`" + limit + "` has no effect with `restartPolicy: " + process.restartPolicy()
                     + "`, which restarts the program in its pod without a limit; set `restartPolicy: Never`");
         }

@@ -88,7 +88,8 @@ public final class Binder {
         List<String> fields = switch (name) {
             case "timeout" -> List.of("activeDeadlineSeconds");
             case "retries" -> List.of("backoffLimit", "maxRestarts");
-            case "workingDir", "volumes", "volumeMounts" -> List.of("template");
+            case "volumes", "volumeMounts" -> List.of("template");
+            case "directory", "cwd" -> List.of("workingDir");
             default -> List.of();
         };
         return fields.stream().filter(known::contains).findFirst().map(field -> "set it with `" + field + "`");

@@ -16,7 +16,7 @@ public @interface Field {
     /** In which kinds of document it must be present. */
     Presence presence() default Presence.OPTIONAL;
 
-    /** Another field whose presence makes this required one optional; empty for none. */
+    /** Another field that can stand in for this one, so that a schema requires one of the two; empty for none. */
     String unless() default "";
 
     /** What a text, an element of a list or a value of a mapping must look like. */

@@ -71,7 +71,10 @@ public enum Format {
             text -> text.substring(text.indexOf('/') + 1).length() <= 63 && text.indexOf('/') <= 253),
     /** A label's value. */
     LABEL_VALUE("^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$", 63,
-            "expected a label value: at most 63 letters, digits, `-`, `_` and `.`, beginning and ending with a letter or digit");
+            "expected a label value: at most 63 letters, digits, `-`, `_` and `.`, beginning and ending with a letter or digit"),
+    /** The name of an account of a machine. */
+    USER("^[A-Za-z_][-A-Za-z0-9_.@]*$", 256,
+            "expected the name of an account, such as `www-data`; for a number, use `securityContext.runAsUser`");
 
     private final Optional<Pattern> pattern;
     private final int longest;

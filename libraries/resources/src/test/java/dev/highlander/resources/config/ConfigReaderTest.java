@@ -179,7 +179,6 @@ class ConfigReaderTest {
                 "c.yaml:2:7: port: found `eighty`, expected a port from 0 to 65535",
                 "c.yaml:6:3: workloads.process: unknown field; did you mean `processes`?",
                 "c.yaml:9:7: workloads.processes[0].imaeg: unknown field; did you mean `image`?",
-                "c.yaml:8:7: workloads.processes[0].image: required but missing; Image of the main container.",
                 "c.yaml:12:63: workloads.processes[0].resources.memoryLimit: found `64MB`, expected a quantity such as `250m`, `0.5`, `64Mi` or `1Gi`",
                 "c.yaml:11:22: workloads.processes[0].restartPolicy: found `onfailure`, expected one of Always, OnFailure, Never; did you mean `OnFailure`?",
                 "c.yaml:10:31: workloads.processes[0].terminationGracePeriod: found `30`, expected a duration such as `30s`, `5m` or `1h30m`",
@@ -216,13 +215,13 @@ class ConfigReaderTest {
                       schedule: "@daily"
                       timeout: 60
                       retries: 2
-                      workingDir: /srv
+                      directory: /srv
                       script:
                         commands:
                           - echo status: ok
                 """))).contains("timeout: unknown field; set it with `activeDeadlineSeconds`",
                 "retries: unknown field; set it with `backoffLimit`",
-                "workingDir: unknown field; set it with `template`", "put it in quotes");
+                "directory: unknown field; set it with `workingDir`", "put it in quotes");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunHistory.LastRun;
@@ -12,6 +13,7 @@ import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.backlog.SucceededTimes;
 import dev.highlander.workloads.internal.pipeline.plan.Removal;
 import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.ObjectReference;
@@ -49,6 +51,9 @@ public final class CronRules {
 
     /** How far the clocks of leaders and the API server may differ before one counts as wrong. */
     public static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
+
+    /** Keeps the hung runs of one host program from taking all of its node's pods. */
+    private static final int MAX_HOST_RUNS = 25;
 
     private CronRules() {}
 
@@ -248,7 +253,7 @@ public final class CronRules {
 
     /** A Job of the backlog lets every other go first. */
     private static Optional<CronAction> admit(CronState state) {
-        if (state.policy() != ConcurrencyPolicy.Allow && state.busy()) {
+        if ((state.policy() != ConcurrencyPolicy.Allow && state.busy()) || isAtRunLimit(state)) {
             return Optional.empty();
         }
         return CronState.waiting(state.cron(), state.runs()).stream().min(Comparator.comparing(Run::isBackfill))
@@ -259,6 +264,13 @@ public final class CronRules {
         List<Instant> due = state.due();
         if (due.isEmpty()) {
             return Optional.empty();
+        }
+        if (isAtRunLimit(state)) {
+            // With catchUpPolicy All the times stay owed.
+            return state.catchesUpAll()
+                    ? Optional.empty()
+                    : Optional.of(miss(state.history(), due.getLast(), due,
+                            MAX_HOST_RUNS + " runs are still active; stop them, and set activeDeadlineSeconds"));
         }
         List<Instant> missed = due.stream().takeWhile(time -> whyMissed(state, time, due.getLast()).isPresent())
                 .toList();
@@ -275,6 +287,11 @@ public final class CronRules {
                         && run.startedAt().isBefore(state.startOf(due.getLast())))
                 .findFirst()
                 .map(run -> new CronAction.Delete(run.job(), "the run of " + due.getLast() + " replaces it"));
+    }
+
+    private static boolean isAtRunLimit(CronState state) {
+        return HostProgram.isIn(PodTemplates.of(state.cron()).orElseThrow().getSpec())
+                && state.unfinished().stream().filter(run -> !run.held()).count() >= MAX_HOST_RUNS;
     }
 
     /** Gives up times, and leaves the schedule at {@code cursor}. */

@@ -36,11 +36,13 @@ record RunOutcome(Run run, List<Attempt> attempts) {
                 : deciding().map(Attempt::result).orElse(RunResult.Failed);
     }
 
-    /** Why it has not succeeded; empty if it has, or has not ended. */
+    /** Why it has not succeeded; empty if it has. While it runs, the processes that it still waits for, if any. */
     String message() {
         String cause = deciding().map(Attempt::message).orElse("its pod was gone before a controller saw why");
         return switch (result()) {
-            case Waiting, Running, Succeeded -> "";
+            case Waiting, Succeeded -> "";
+            case Running ->
+                attempts.isEmpty() || attempts.getLast().result().hasEnded() ? "" : attempts.getLast().message();
             case Stopped -> "it was stopped on request";
             case TimedOut -> deciding().filter(attempt -> attempt.result() == RunResult.TimedOut).isPresent()
                     ? cause

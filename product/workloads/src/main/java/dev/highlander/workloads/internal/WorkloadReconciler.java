@@ -1,5 +1,8 @@
 package dev.highlander.workloads.internal;
 
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.reconcile.internal.Rejections;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
@@ -21,10 +24,12 @@ import dev.highlander.workloads.internal.pipeline.plan.Plan;
 import dev.highlander.workloads.internal.pipeline.plan.Planner;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import dev.highlander.workloads.report.Fault;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,13 +123,21 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         Supervision supervision = plan.changesObjects() ? Supervision.NONE : supervise(snapshot, plan);
         PrePuller.Result prePull = prePuller.reconcile(snapshot);
         books.status().write(snapshot, KindStrategies.of(snapshot.key()).status(snapshot, plan,
-                supervision.fault().or(config::fault).or(guard::fault)),
+                supervision.fault().or(config::fault).or(guard::fault).or(() -> unmountedClaim(snapshot))),
                 provisioner.warning(snapshot.key()).or(prePull::warning));
         // A guard's rights and token are repaired without an event.
         return (guard.isGuarded() ? plan.requeue(Plan.RESYNC) : plan).requeue(supervision.requeueAfter())
                 .requeue(config.pollAfter())
                 .requeue(prePull.requeueAfter())
                 .requeue(supervision.fault().map(_ -> Plan.RESYNC)).requeueAfter();
+    }
+
+    private static Optional<Fault> unmountedClaim(Snapshot snapshot) {
+        // Only the newest pod counts, because a cron job keeps those of earlier specs.
+        return snapshot.observed().pods().stream()
+                .max(Comparator.comparing(pod -> requireNonNullElse(pod.getMetadata().getCreationTimestamp(), "")))
+                .map(PodNotice.CLAIM_NOT_MOUNTED::messageOf).filter(message -> !message.isEmpty())
+                .map(Reason.ClaimNotMounted::fault);
     }
 
     private static <T> T guardStep(Supplier<T> step) {

@@ -49,7 +49,7 @@ final class PodOwners {
                 .withPodReplacementPolicy("Failed")
                 .withActiveDeadlineSeconds(spec.limits().activeDeadlineSeconds().orElse(null))
                 .withBackoffLimit(spec.limits().backoffLimit().orElse(null))
-                .withTemplate(shape.pod(spec.restartPolicy()))
+                .withTemplate(HostPod.of(shape.pod(spec.restartPolicy()), spec))
                 .endSpec().endJobTemplate().endSpec().build();
     }
 

@@ -128,6 +128,7 @@ final class PodShape {
                 new VolumeMountBuilder().withName(claim.name()).withMountPath(claim.mountPath()).build()));
         return new ContainerBuilder().withName(template.mainContainer().map(Container::getName).orElse(MAIN))
                 .withImage(template.image().isEmpty() ? null : template.image()).withCommand(command).withArgs(args)
+                .withWorkingDir(template.workingDir().orElse(null))
                 .withEnv(variables(template.env())).withEnvFrom(each(template.envFrom(), EnvFromSource.class))
                 .withResources(amounts(template.resources()))
                 .withPorts(ports(template.ports()))

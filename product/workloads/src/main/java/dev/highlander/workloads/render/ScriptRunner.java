@@ -23,9 +23,9 @@ final class ScriptRunner {
 
     private ScriptRunner() {}
 
-    static void applyTo(Container main, Script script) {
+    static void applyTo(Container main, Script script, boolean nodeSignalsAll) {
         main.setArgs(script.args().stream().map(text -> SHELL_PID.matcher(text).replaceAll("$0$0")).toList());
-        if (POSIX_SHELL.matcher(script.shell()).matches()
+        if (!nodeSignalsAll && POSIX_SHELL.matcher(script.shell()).matches()
                 && !ONLY_EXEC.matcher(String.join("\n", script.commands()).strip()).matches()) {
             main.setCommand(List.of(script.shell(), "-c", RUNNER, script.shell()));
         }

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.report;
 
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
@@ -202,8 +203,16 @@ public record PodFacts(Pod pod) {
                 .filter(condition -> "PodScheduled".equals(condition.getType())
                         && "False".equals(condition.getStatus()) && !"SchedulingGated".equals(condition.getReason()))
                 .findFirst()
-                .map(condition -> "cannot be scheduled: " + Objects.requireNonNullElse(condition.getMessage(), ""))
+                .map(condition -> "cannot be scheduled: "
+                        + explain(Objects.requireNonNullElse(condition.getMessage(), "")))
                 .orElse("");
     }
 
+    private String explain(String schedulerMessage) {
+        if (HostProgram.isIn(pod.getSpec()) && schedulerMessage.contains("node affinity/selector")) {
+            return "`image` is missing, so it is a host program, which needs a matching node of `highlander up --runtime process`;"
+                    + " anywhere else, set `image`. " + schedulerMessage;
+        }
+        return schedulerMessage;
+    }
 }

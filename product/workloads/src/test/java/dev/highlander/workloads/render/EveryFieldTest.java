@@ -38,6 +38,7 @@ class EveryFieldTest {
         EXAMPLES.put("image", "other:2");
         EXAMPLES.put("script", "{commands: [one, two], shell: /bin/bash}");
         EXAMPLES.put("command", "[run]");
+        EXAMPLES.put("workingDir", "/srv");
         EXAMPLES.put("args", "[fast]");
         EXAMPLES.put("env", "{A: b}");
         EXAMPLES.put("envFrom", "[{configMapRef: {name: settings}}]");
@@ -181,6 +182,8 @@ class EveryFieldTest {
                 names.add(component.getName());
             }
         }
+        // HostWorkloadsTest has the fields that cannot stand beside an image.
+        names.removeAll(Set.of("user", "envFile"));
         return names;
     }
 }

@@ -4,6 +4,7 @@ import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -219,7 +220,9 @@ final class Lifecycle {
 
     private void runAgain(Container container, ContainerState.Exited exited, boolean init) {
         // A termination by node shutdown does not count as a crash.
-        int streak = view.excused().contains(exited.attempt()) ? 0 : CrashBackoff.nextStreak(exited);
+        int streak = view.excused().contains(exited.attempt()) || isRecycledHostProgram(exited)
+                ? 0
+                : CrashBackoff.nextStreak(exited);
         Duration delay = CrashBackoff.delay(streak);
         Instant ready = exited.finishedAt().plus(delay);
         if (view.now().isBefore(ready)) {
@@ -233,6 +236,12 @@ final class Lifecycle {
             return;
         }
         startUnlessBlocked(container, exited.attempt().number() + 1, streak, init);
+    }
+
+    /** Queue workers exit at their limits of time or memory, and expect a new start at once, as under supervisord. */
+    private boolean isRecycledHostProgram(ContainerState.Exited exited) {
+        return restartPolicy.equals("Always") && HostProgram.hasMode(spec, HostProgram.Mode.PROCESS)
+                && !exited.finishedAt().isBefore(exited.startedAt().plus(HostProgram.STARTED_AFTER));
     }
 
     private void startUnlessBlocked(Container container, int number, int streak, boolean init) {

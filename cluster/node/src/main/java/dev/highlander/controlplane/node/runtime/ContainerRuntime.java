@@ -32,6 +32,16 @@ public interface ContainerRuntime extends AutoCloseable {
         return false;
     }
 
+    /** Whether it can run a container as a plain process of this machine. */
+    default boolean runsHostPrograms() {
+        return false;
+    }
+
+    /** The PIDs that a run of a host program still waits for, after its command has exited. */
+    default List<Long> remainingProcesses(PodUid pod) {
+        return List.of();
+    }
+
     /** An address of this machine that pods reach and that exists without them; empty if there is none but loopback. */
     default Optional<String> gateway() {
         return Optional.empty();

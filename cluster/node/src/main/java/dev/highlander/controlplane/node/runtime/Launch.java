@@ -1,7 +1,9 @@
 package dev.highlander.controlplane.node.runtime;
 
+import dev.highlander.reconcile.internal.HostProgram;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The fully resolved configuration for starting one container.
@@ -14,10 +16,30 @@ import java.util.Map;
  * @param rights the privileges and capabilities
  * @param sharing the PID namespace settings
  * @param console the stdin and TTY settings
+ * @param host the settings of a host program; their type is no API
  */
 public record Launch(Attempt attempt, int streak, String podName, Map<String, String> labels, Program program,
-        List<Mount> mounts, RunAs runAs, Rights rights, Limits limits, Sharing sharing, Console console) {
+        List<Mount> mounts, RunAs runAs, Rights rights, Limits limits, Sharing sharing, Console console,
+        Optional<HostProgram> host) {
     public Launch {
         mounts = List.copyOf(mounts);
+    }
+
+    /** For an ordinary container. */
+    public Launch(Attempt attempt, int streak, String podName, Map<String, String> labels, Program program,
+            List<Mount> mounts, RunAs runAs, Rights rights, Limits limits, Sharing sharing, Console console) {
+        this(attempt, streak, podName, labels, program, mounts, runAs, rights, limits, sharing, console,
+                Optional.empty());
+    }
+
+    /** A copy with another program and user. */
+    public Launch with(Program otherProgram, RunAs otherUser) {
+        return new Launch(attempt, streak, podName, labels, otherProgram, mounts, otherUser, rights, limits, sharing,
+                console, host);
+    }
+
+    /** Whether it is a host program that gets no namespaces and no mounts. */
+    public boolean isPlainProcess() {
+        return host.isPresent() && host.get().mode().isPlainProcess();
     }
 }

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
  * The user and groups of a container's processes.
  *
  * @param uid the user ID; empty for the agent's
- * @param gid the group ID; if empty, equal to {@code uid} when that is set, else the agent's
+ * @param gid the group ID; if empty, that of the user's account, or equal to a {@code uid} that has no account
  * @param groups the supplementary groups; only with {@code uid} or {@code gid}
  * @param noNewPrivileges whether to set no_new_privs, which disables setuid programs
  */

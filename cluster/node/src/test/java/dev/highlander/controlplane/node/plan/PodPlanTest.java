@@ -98,6 +98,14 @@ class PodPlanTest {
     }
 
     @Test
+    void aHostProgramThatRanForTenSecondsStartsAgainAtOnce() {
+        world.hostProcess();
+        assertThat(World.starts(world.exited("main", 9, 9, 0, NOW.minusSeconds(9), NOW).decide())).isEmpty();
+        assertThat(World.starts(world.exited("main", 9, 9, 0, NOW.minusSeconds(10), NOW).decide()))
+                .containsExactly("main#10");
+    }
+
+    @Test
     void aLongRunForgetsEarlierCrashes() {
         PodPlan plan = world.exited("main", 9, 9, 1, NOW.minus(Duration.ofMinutes(11)), NOW).decide();
         assertThat(World.starts(plan)).containsExactly("main#10/1");

@@ -4,10 +4,12 @@ import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -60,6 +62,13 @@ final class World {
 
     World policy(String policy) {
         pod.editSpec().withRestartPolicy(policy).endSpec();
+        return this;
+    }
+
+    World hostProcess() {
+        PodSpec spec = pod.buildSpec();
+        new HostProgram(HostProgram.Mode.PROCESS, "", "").applyTo(spec, spec.getContainers().getFirst());
+        pod.withSpec(spec);
         return this;
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.runtime.process;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerState;
+import dev.highlander.reconcile.internal.HostProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -10,10 +11,17 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory that holds one attempt's entire state. Its files, in order of appearance:
@@ -21,13 +29,15 @@ import org.jspecify.annotations.Nullable;
  * <li>{@code relay, init, launch, enter, streak}: written before the directory is renamed into place, so always
  *     complete.
  * <li>{@code reads, terminal}: written with them; markers for stdin and a TTY.
+ * <li>{@code host, unconfined}: written with them; a plain process's mode, and the marker of a run without a cgroup.
+ * <li>{@code output}: the FIFO for a plain process's output.
  * <li>{@code claim}: created once, by a hard link. Holds the supervisor's PID, start time, session and boot ID, or
  *     "void" if an agent has ensured that the attempt never runs.
  * <li>{@code pid}: the main process's PID and start time.
  * <li>{@code stdin, stdin.end}: FIFOs for the container's input and for signalling EOF.
  * <li>{@code stdout, stderr}: the raw output, which the agent converts into {@code log/}.
  * <li>{@code problem}: the launch script's error if the command could not run; otherwise empty.
- * <li>{@code stopping}: the agent has sent SIGTERM to the main process.
+ * <li>{@code stopping}: the agent has sent SIGTERM. For a host program's run, it lists the sessions that must end.
  * <li>{@code interrupted}: a shutdown has sent SIGTERM to the supervisor.
  * <li>{@code exit}: the exit code, from the supervisor.
  * <li>{@code ended}: the final state, written atomically by the agent once no process is left.
@@ -36,11 +46,15 @@ import org.jspecify.annotations.Nullable;
  * <p>After a power failure files may be empty. The boot ID then differs or is missing, so the attempt counts as ended.
  */
 record AttemptDirectory(Attempt attempt, Path path) {
+    private static final Logger log = LoggerFactory.getLogger(AttemptDirectory.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String VOID = "void";
 
     /** The supervisor that owns the attempt. */
     record Claim(long pid, long start, long session, String boot) {}
+
+    /** A session, by the PID and start time of its leader. */
+    record Session(long id, long start) {}
 
     /** The main process. */
     record MainProcess(long pid, long start) {}
@@ -77,6 +91,49 @@ record AttemptDirectory(Attempt attempt, Path path) {
         return Files.exists(file("relay"))
                 ? process -> process.session() == claim.session()
                 : process -> process.pid() == claim.pid() || process.pid() == claim.session();
+    }
+
+    HostProgram.Mode mode() throws IOException {
+        String name = Files.exists(file("host")) ? read("host").orElse("") : "";
+        for (HostProgram.Mode mode : HostProgram.Mode.values()) {
+            if (mode.name().equals(name)) {
+                return mode;
+            }
+        }
+        return HostProgram.Mode.CONTAINER;
+    }
+
+    /** Whether it has no cgroup, and processes may outlive it. */
+    boolean unconfined() {
+        return Files.exists(file("unconfined"));
+    }
+
+    boolean stopping() {
+        return Files.exists(file("stopping"));
+    }
+
+    /** Notes that the attempt is being stopped, together with these sessions. On a full disk the stop goes on without the note. */
+    void markStopping(Collection<Session> sessions) {
+        String lines = sessions.stream().map(session -> session.id() + " " + session.start() + " end\n")
+                .collect(Collectors.joining());
+        try {
+            Files.writeString(file("stopping"), lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            log.debug("container {} is not marked as stopping: {}", attempt, e.toString());
+        }
+    }
+
+    /** The command's session, and those that {@link #markStopping} has noted. */
+    Set<Session> sessions() throws IOException {
+        Set<Session> sessions = new HashSet<>();
+        mainProcess().ifPresent(main -> sessions.add(new Session(main.pid(), main.start())));
+        for (String line : read("stopping").orElse("").lines().toList()) {
+            String[] words = line.split(" ", -1);
+            if (words.length == 3 && words[2].equals("end")) {
+                sessions.add(new Session(number(words[0]), number(words[1])));
+            }
+        }
+        return sessions;
     }
 
     boolean claimed() {

@@ -105,16 +105,17 @@ final class Cgroups {
     private void limitMemory(Attempt attempt, long bytes) throws IOException {
         if (unified) {
             write("memory", attempt, "memory.max", bytes > 0 ? Long.toString(bytes) : "max");
-            setIfPresent("memory", attempt, "memory.swap.max", 0);
+            // With swap a limit would not bite. Without a limit, a small server relies on it.
+            setIfPresent("memory", attempt, "memory.swap.max", bytes > 0 ? "0" : "max");
             return;
         }
         long limit = bytes > 0 ? bytes : -1;
         // The memory limit must never exceed memory+swap, so the order depends on whether it grows or shrinks.
         try {
             set("memory", attempt, "memory.limit_in_bytes", limit);
-            setIfPresent("memory", attempt, "memory.memsw.limit_in_bytes", limit);
+            setIfPresent("memory", attempt, "memory.memsw.limit_in_bytes", Long.toString(limit));
         } catch (IOException _) {
-            setIfPresent("memory", attempt, "memory.memsw.limit_in_bytes", limit);
+            setIfPresent("memory", attempt, "memory.memsw.limit_in_bytes", Long.toString(limit));
             set("memory", attempt, "memory.limit_in_bytes", limit);
         }
     }
@@ -217,10 +218,10 @@ final class Cgroups {
         write(controller, attempt, file, Long.toString(value));
     }
 
-    private void setIfPresent(String controller, Attempt attempt, String file, long value) throws IOException {
+    private void setIfPresent(String controller, Attempt attempt, String file, String value) throws IOException {
         Path root = roots.get(controller);
         if (root != null && Files.exists(group(root, attempt).resolve(file))) {
-            write(controller, attempt, file, Long.toString(value));
+            write(controller, attempt, file, value);
         }
     }
 

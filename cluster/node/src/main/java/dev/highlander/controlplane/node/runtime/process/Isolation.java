@@ -15,6 +15,8 @@ import java.util.List;
 record Isolation(String name, List<String> unshare, boolean mounts, boolean processes, boolean ownUser) {
     static final Isolation NONE = new Isolation("none", List.of(), false, false, false);
 
+    /** As a slave, the namespace gets the machine's later mounts and automounts, and passes none of its own back. */
+    private static final String SLAVE = "--propagation=slave";
     private static final List<String> PIDS = List.of("-p", "-f", "--kill-child");
 
     private static final List<String> USER = List.of("-U", "--preserve-credentials");
@@ -22,13 +24,15 @@ record Isolation(String name, List<String> unshare, boolean mounts, boolean proc
     /** Returns the combinations to try, strongest first. */
     static List<Isolation> candidates(boolean root) {
         return root
-                ? List.of(new Isolation("mount+pid", join(List.of("unshare", "-m"), PIDS), true, true, false),
-                        new Isolation("mount", List.of("unshare", "-m"), true, false, false))
+                ? List.of(new Isolation("mount+pid", join(List.of("unshare", "-m", SLAVE), PIDS), true, true, false),
+                        new Isolation("mount", List.of("unshare", "-m", SLAVE), true, false, false))
                 : List.of(
-                        new Isolation("user+mount+pid", join(List.of("unshare", "-c", "--keep-caps", "-m"), PIDS), true,
+                        new Isolation("user+mount+pid",
+                                join(List.of("unshare", "-c", "--keep-caps", "-m", SLAVE), PIDS), true,
                                 true,
                                 true),
-                        new Isolation("user+mount", List.of("unshare", "-c", "--keep-caps", "-m"), true, false, true));
+                        new Isolation("user+mount", List.of("unshare", "-c", "--keep-caps", "-m", SLAVE), true, false,
+                                true));
     }
 
     /** Returns a copy without a PID namespace, for {@code hostPID}. */
@@ -46,7 +50,8 @@ record Isolation(String name, List<String> unshare, boolean mounts, boolean proc
         if (ownUser) {
             return sharingProcesses();
         }
-        return new Isolation(name, List.of("nsenter", "-t", Long.toString(pid), "-p", "unshare", "-m"), mounts, true,
+        return new Isolation(name, List.of("nsenter", "-t", Long.toString(pid), "-p", "unshare", "-m", SLAVE), mounts,
+                true,
                 false);
     }
 

@@ -5,6 +5,7 @@ import dev.highlander.controlplane.node.runtime.Execution;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.StartRefused;
+import dev.highlander.reconcile.internal.HostProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,6 +29,7 @@ final class Launcher {
     private static final int START_SECONDS = 30;
     private static final String INIT = ShellResource.read("init.sh");
     private static final String RELAY = ShellResource.read("relay.sh");
+    private static final String HOST_RELAY = ShellResource.read("host-relay.sh");
 
     private final Machine machine;
     private final PodDirectories directories;
@@ -43,15 +45,54 @@ final class Launcher {
     }
 
     /** Creates the attempt's directory under a temporary name and renames it, so that it is always complete. */
-    AttemptDirectory prepare(Launch launch) throws StartRefused, IOException {
-        checkUser(launch.runAs());
+    AttemptDirectory prepare(Launch launch) throws StartRefused, IOException, InterruptedException {
         AttemptDirectory directory = directories.attempt(launch.attempt());
-        Isolation isolation = isolation(launch);
         Path container = directories.container(launch.attempt().pod(), launch.attempt().container());
         Files.createDirectories(container);
         Path draft = container.resolve(".draft");
         FileTree.delete(draft);
         Files.createDirectory(draft);
+
+        Files.writeString(draft.resolve("relay"), launch.isPlainProcess() ? HOST_RELAY : RELAY);
+        Files.writeString(draft.resolve("init"), INIT);
+        Files.writeString(draft.resolve("streak"), launch.streak() + "\n");
+        write(draft.resolve("stdout"), "");
+        write(draft.resolve("stderr"), "");
+        try {
+            Launch resolved = new LaunchResolver(machine).resolve(launch);
+            if (resolved.isPlainProcess()) {
+                preparePlainProcess(resolved, draft, directory);
+            } else {
+                prepareContainer(resolved, draft, directory);
+            }
+        } catch (LaunchFailure e) {
+            write(draft.resolve("launch"), LaunchScript.failing(String.valueOf(e.getMessage())));
+        }
+        Files.move(draft, directory.path(), StandardCopyOption.ATOMIC_MOVE);
+        return directory;
+    }
+
+    private void preparePlainProcess(Launch launch, Path draft, AttemptDirectory directory)
+            throws StartRefused, IOException {
+        // The FIFO for the output is open to all, so that any user's program can open /dev/stdout.
+        Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rwx------"));
+        HostProgram.Mode mode = launch.host().orElseThrow().mode();
+        Files.writeString(draft.resolve("host"), mode.name());
+        List<Path> groups = List.of();
+        if (mode.isRun() && launch.limits().memoryBytes() == 0 && launch.limits().cpuMillis() == 0) {
+            Files.createFile(draft.resolve("unconfined"));
+        } else {
+            groups = machine.cgroups().create(launch.attempt(), launch.limits());
+        }
+        MountPlan noMounts = MountPlanner.plan(List.of(), directories.folders().pods());
+        write(draft.resolve("launch"),
+                LaunchScript.launch(launch, directory.path(), Isolation.NONE, groups, noMounts, ""));
+        write(draft.resolve("enter"), EnterScript.of(launch, directory.path(), Isolation.NONE, machine));
+    }
+
+    private void prepareContainer(Launch launch, Path draft, AttemptDirectory directory)
+            throws StartRefused, IOException {
+        Isolation isolation = isolation(launch);
         List<Path> groups = machine.cgroups().create(launch.attempt(), launch.limits());
         if (isolation.mounts()) {
             tokenMountPoint.createFor(launch.mounts());
@@ -61,18 +102,12 @@ final class Launcher {
         if (GuardLinks.areNeeded(isolation, launch.mounts())) {
             new GuardLinks(draft).create(launch.mounts());
         }
-        Files.writeString(draft.resolve("relay"), RELAY);
-        Files.writeString(draft.resolve("init"), INIT);
         String hiding = isolation.mounts() && hidden.isPresent() ? hidden.get().script(directory.path(), mounts) : "";
         write(draft.resolve("launch"),
                 LaunchScript.launch(launch, directory.path(), isolation, groups, mounts, hiding));
-        write(draft.resolve("enter"), LaunchScript.enter(launch, directory.path(), isolation, machine));
-        Files.writeString(draft.resolve("streak"), launch.streak() + "\n");
+        write(draft.resolve("enter"), EnterScript.of(launch, directory.path(), isolation, machine));
         for (String name : List.of("work", "scratch", "root", "cover")) {
             Files.createDirectory(draft.resolve(name));
-        }
-        for (String name : List.of("stdout", "stderr")) {
-            write(draft.resolve(name), "");
         }
         // Marker files for the supervisor.
         if (launch.console().input()) {
@@ -82,8 +117,6 @@ final class Launcher {
             Files.createFile(draft.resolve("terminal"));
         }
         giveTo(launch.runAs(), draft.resolve("work"));
-        Files.move(draft, directory.path(), StandardCopyOption.ATOMIC_MOVE);
-        return directory;
     }
 
     /**
@@ -97,9 +130,11 @@ final class Launcher {
         // reading a process's output when it exits, even if others still hold the pipe.
         List<String> words = new ArrayList<>(
                 List.of("setsid", "sh", directory.file("relay").toString(), directory.path().toString()));
-        words.addAll(networks.nsenterPrefix(launch.attempt().pod()));
-        words.addAll(isolation(launch).unshare());
-        words.addAll(List.of("sh", directory.file("init").toString(), directory.path().toString()));
+        if (!launch.isPlainProcess()) {
+            words.addAll(networks.nsenterPrefix(launch.attempt().pod()));
+            words.addAll(isolation(launch).unshare());
+            words.addAll(List.of("sh", directory.file("init").toString(), directory.path().toString()));
+        }
         ProcessBuilder builder = builder(words);
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         builder.redirectError(directory.file("supervisor").toFile());
@@ -129,15 +164,17 @@ final class Launcher {
                 () -> new StartRefused("ContainerNotRunning", "container " + directory.attempt() + " is not running"))
                 .pid();
         StringBuilder script = new StringBuilder("cd \"$0\" || exit 126\nexec 9<./enter 8>&2 3>/dev/null\n");
-        for (Path group : machine.cgroups().files(directory.attempt())) {
+        for (Path group : machine.cgroupsOf(directory).files(directory.attempt())) {
             script.append("echo 0 > ").append(LaunchScript.quote(group.toString())).append(" || exit 126\n");
         }
         script.append("exec setsid -w \"$@\"");
         List<String> words = new ArrayList<>(List.of("sh", "-c", script.toString(), directory.path().toString()));
-        words.addAll(networks.nsenterPrefix(directory.attempt().pod()));
-        words.addAll(privateProcesses(directory)
-                ? machine.isolation().enter(pid)
-                : machine.isolation().sharingProcesses().enter(pid));
+        if (directory.mode() == HostProgram.Mode.CONTAINER) {
+            words.addAll(networks.nsenterPrefix(directory.attempt().pod()));
+            words.addAll(privateProcesses(directory)
+                    ? machine.isolation().enter(pid)
+                    : machine.isolation().sharingProcesses().enter(pid));
+        }
         List<String> beginning = new ArrayList<>(List.of("sh", "/proc/self/fd/9"));
         GuardLinks links = new GuardLinks(directory.path());
         beginning.addAll(links.exist() ? links.relocate(command) : command);
@@ -167,13 +204,6 @@ final class Launcher {
                     : machine.isolation().sharingProcesses();
         }
         return launch.sharing().hostProcesses() ? machine.isolation().sharingProcesses() : machine.isolation();
-    }
-
-    private void checkUser(RunAs runAs) throws StartRefused {
-        if (runAs.changesIdentity() && (!machine.root() || machine.tools().setpriv().isEmpty())) {
-            throw new StartRefused("CreateContainerConfigError", "this node cannot run containers as another user ("
-                    + (machine.root() ? "the program setpriv is missing" : "Highlander does not run as root") + ")");
-        }
     }
 
     private static void giveTo(RunAs runAs, Path file) throws IOException {

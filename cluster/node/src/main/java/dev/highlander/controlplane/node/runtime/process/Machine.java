@@ -18,13 +18,13 @@ import org.slf4j.LoggerFactory;
 /**
  * The host's capabilities, detected by trying them.
  *
- * @param root whether we may switch users
+ * @param account our own
  * @param isolation the strongest isolation that works
  * @param cgroups the cgroups that we may create
  * @param tools the programs found
  * @param boot the boot ID; PIDs of another boot are meaningless
  */
-record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, String boot) {
+record Machine(Account account, Isolation isolation, Cgroups cgroups, Tools tools, String boot) {
     /** The default search path of containers, also used for our own tools. */
     static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -47,7 +47,8 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
             throw new IOException(
                     "the process runtime needs the programs setsid (util-linux) and env (coreutils) in " + PATH);
         }
-        boolean root = "0".equals(output(List.of("id", "-u")).strip());
+        long uid = Long.parseLong(output(List.of("id", "-u")).strip());
+        boolean root = uid == 0;
         Isolation best = Isolation.NONE;
         for (Isolation candidate : Isolation.candidates(root)) {
             if ((!candidate.ownUser() || !setpriv.isEmpty()) && !which("nsenter").isEmpty() && works(candidate)) {
@@ -56,7 +57,9 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
             }
         }
         String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"), StandardCharsets.US_ASCII).strip();
-        Machine machine = new Machine(root, best, Cgroups.detect(), tools, boot);
+        Account own = Account.find(Long.toString(uid))
+                .orElse(Account.unnamed(uid, System.getenv().getOrDefault("HOME", "/")));
+        Machine machine = new Machine(own, best, Cgroups.detect(), tools, boot);
         log.info("process runtime: isolation={} cgroups={} root={} lacks={}", best.name(), machine.cgroups(), root,
                 machine.lacks());
         if (!best.mounts()) {
@@ -68,7 +71,17 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
 
     /** Returns a copy with other capabilities, to imitate a more restricted host. */
     Machine with(Isolation other, Cgroups groups) {
-        return new Machine(root, other, groups, tools, boot);
+        return new Machine(account, other, groups, tools, boot);
+    }
+
+    /** Whether we may switch users. */
+    boolean root() {
+        return account.uid() == 0;
+    }
+
+    /** The hierarchies in which an attempt has a cgroup. */
+    Cgroups cgroupsOf(AttemptDirectory directory) {
+        return directory.unconfined() ? Cgroups.NONE : cgroups;
     }
 
     Set<Lack> lacks() {
@@ -82,7 +95,7 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
         if (!cgroups.limits()) {
             lacks.add(Lack.LIMITS);
         }
-        if (!root || tools.setpriv().isEmpty()) {
+        if (!root() || tools.setpriv().isEmpty()) {
             lacks.add(Lack.USERS);
         }
         if (!tools.terminals()) {

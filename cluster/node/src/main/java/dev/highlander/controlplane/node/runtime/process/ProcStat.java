@@ -5,8 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The contents of {@code /proc/PID/stat}, see proc_pid_stat(5).
@@ -21,6 +23,7 @@ import java.util.Optional;
  */
 record ProcStat(long pid, char state, long parent, long session, long terminal, long cpuTicks, long start, long pages) {
     private static final Path PROC = Path.of("/proc");
+    private static final int MAX_LISTINGS = 4;
 
     static Optional<ProcStat> of(long pid) {
         try {
@@ -31,12 +34,26 @@ record ProcStat(long pid, char state, long parent, long session, long terminal, 
         }
     }
 
-    /** All processes that this process can see. */
+    /**
+     * All processes that this process can see. One that has exited since the listing may have left a child, as a
+     * program does that goes into the background, so the listing is then repeated.
+     */
     static List<ProcStat> all() throws IOException {
         List<ProcStat> found = new ArrayList<>();
-        try (var entries = Files.newDirectoryStream(PROC, "[0-9]*")) {
-            for (Path entry : entries) {
-                of(Long.parseLong(String.valueOf(entry.getFileName()))).ifPresent(found::add);
+        Set<String> seen = new HashSet<>();
+        boolean complete = false;
+        for (int listing = 0; listing < MAX_LISTINGS && !complete; listing++) {
+            String[] names = PROC.toFile().list();
+            if (names == null) {
+                throw new IOException("cannot list " + PROC);
+            }
+            complete = true;
+            for (String name : names) {
+                if (Character.isDigit(name.charAt(0)) && seen.add(name)) {
+                    Optional<ProcStat> process = of(Long.parseLong(name));
+                    process.ifPresent(found::add);
+                    complete &= process.isPresent() && process.get().alive();
+                }
             }
         }
         return found;

@@ -70,6 +70,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final Machine machine;
     private final InstantSource clock;
     private final PodDirectories directories;
+    private final HostRuns runs = new HostRuns(this::announce);
     private final Supervision supervision;
     private final AttemptWatch watch;
     private final Launcher launcher;
@@ -83,7 +84,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.machine = machine;
         this.clock = clock;
         this.directories = new PodDirectories(directory);
-        this.supervision = new Supervision(machine, clock, this::onSettled);
+        this.supervision = new Supervision(machine, clock, runs, this::onSettled);
         this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision);
         this.launcher = new Launcher(machine, directories,
                 hidden.map(path -> new HiddenDirectory(path, List.of(programs(directory)))));
@@ -162,6 +163,16 @@ public final class ProcessRuntime implements ContainerRuntime {
     @Override
     public boolean virtual() {
         return false;
+    }
+
+    @Override
+    public boolean runsHostPrograms() {
+        return true;
+    }
+
+    @Override
+    public List<Long> remainingProcesses(PodUid pod) {
+        return runs.remaining(pod);
     }
 
     @Override
@@ -275,10 +286,9 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     private static Launch withWords(Launch launch, List<String> words) {
         Program program = launch.program();
-        return new Launch(launch.attempt(), launch.streak(), launch.podName(), launch.labels(),
-                new Program(program.image(), words, List.of(), program.environment(),
-                        program.workingDirectory()),
-                launch.mounts(), launch.runAs(), launch.rights(), launch.limits(), launch.sharing(), launch.console());
+        return launch.with(
+                new Program(program.image(), words, List.of(), program.environment(), program.workingDirectory()),
+                launch.runAs());
     }
 
     /** Handles a supervisor that did not report "ok": either nothing ran, or it has already exited. */
@@ -303,7 +313,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     public void limit(Attempt attempt, Limits limits) throws IOException {
         AttemptDirectory directory = directories.attempt(attempt);
         if (Files.exists(directory.path()) && !directory.ended()) {
-            machine.cgroups().limit(attempt, limits);
+            machine.cgroupsOf(directory).limit(attempt, limits);
         }
     }
 
@@ -446,7 +456,11 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     private void onSettled(Attempt attempt) {
         watch.forget(attempt);
-        listeners.forEach(listener -> listener.accept(attempt.pod()));
+        announce(attempt.pod());
+    }
+
+    private void announce(PodUid pod) {
+        listeners.forEach(listener -> listener.accept(pod));
     }
 
     private void adopt() throws IOException, InterruptedException {

@@ -44,6 +44,24 @@ final class ProcessTree {
         return found;
     }
 
+    /** The live processes of sessions, with their live descendants. */
+    static Set<ProcStat> inSessions(Collection<AttemptDirectory.Session> sessions) throws IOException {
+        List<ProcStat> all = ProcStat.all();
+        Map<Long, List<ProcStat>> children = all.stream().collect(Collectors.groupingBy(ProcStat::parent));
+        Set<ProcStat> found = new HashSet<>();
+        for (AttemptDirectory.Session session : sessions) {
+            boolean reused = all.stream()
+                    .anyMatch(process -> process.pid() == session.id() && process.start() != session.start());
+            for (ProcStat process : all) {
+                if (!reused && process.session() == session.id()) {
+                    addWithChildren(process, children, found);
+                }
+            }
+        }
+        found.removeIf(process -> !process.alive());
+        return found;
+    }
+
     /** Sends SIGKILL, unless the PID has been reused. */
     static void kill(ProcStat process) {
         ProcessHandle.of(process.pid()).filter(_ -> ProcStat.alive(process.pid(), process.start()))

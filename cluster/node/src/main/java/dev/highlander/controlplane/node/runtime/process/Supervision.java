@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops attempts and finalizes those that have exited. An attempt is finalized when all its processes are dead, all its
- * output is in the log, and its result is written. Only then may the next one start.
+ * output is in the log, and its result is written. Only then may the next one start. {@link HostRuns} tells which processes
+ * belong to a host program's run.
  */
 final class Supervision {
     private static final Logger log = LoggerFactory.getLogger(Supervision.class);
@@ -30,13 +33,15 @@ final class Supervision {
 
     private final Machine machine;
     private final InstantSource clock;
+    private final HostRuns runs;
     private final Consumer<Attempt> settled;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition turn = lock.newCondition();
     /** Guarded by {@code lock}: the attempts being finalized. */
     private final Set<Attempt> settling = new HashSet<>();
 
-    Supervision(Machine machine, InstantSource clock, Consumer<Attempt> settled) {
+    Supervision(Machine machine, InstantSource clock, HostRuns runs, Consumer<Attempt> settled) {
+        this.runs = runs;
         this.machine = machine;
         this.clock = clock;
         this.settled = settled;
@@ -52,22 +57,35 @@ final class Supervision {
                 && ProcStat.alive(claim.get().pid(), claim.get().start());
     }
 
-    /** Whether the attempt needs finalizing: its supervisor has written the exit code or died. */
+    /** Whether the attempt needs finalizing: its supervisor has died, or has written the exit code and nothing is left to wait for. */
     boolean over(AttemptDirectory directory) throws IOException {
-        return !directory.ended() && (directory.exitCode().isPresent() || !supervised(directory));
+        if (directory.ended()) {
+            return false;
+        }
+        // In this order, because the supervisor may write the exit code and exit between the two reads.
+        boolean supervised = supervised(directory);
+        if (directory.exitCode().isEmpty()) {
+            return !supervised;
+        }
+        return !isRunOfThisBoot(directory) || !runs.waitsForProcesses(directory);
     }
 
-    /** Sends SIGTERM to the main process only, as other runtimes do. */
+    private boolean isRunOfThisBoot(AttemptDirectory directory) throws IOException {
+        return directory.mode().isRun()
+                && directory.claim().filter(claim -> claim.boot().equals(machine.boot())).isPresent();
+    }
+
+    /** Sends SIGTERM to the main process only, as other runtimes do, or to all processes of a host program's run. */
     void terminate(AttemptDirectory directory) throws IOException {
-        if (!Files.isDirectory(directory.path()) || !supervised(directory)) {
-            return;
+        if (isRunOfThisBoot(directory)) {
+            // Parents first, or a shell would go on with its next command.
+            HostRuns.processesToStop(directory).stream()
+                    .sorted(Comparator.comparingLong(ProcStat::start).thenComparingLong(ProcStat::pid))
+                    .forEach(process -> ProcessTree.terminate(process.pid(), process.start()));
+        } else if (Files.isDirectory(directory.path()) && supervised(directory)) {
+            directory.markStopping(List.of());
+            directory.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main.start()));
         }
-        try {
-            Files.writeString(directory.file("stopping"), "");
-        } catch (IOException e) {
-            log.debug("container {} is not marked as stopping: {}", directory.attempt(), e.toString());
-        }
-        directory.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main.start()));
     }
 
     /** Sends SIGKILL to all processes and finalizes the attempt. */
@@ -117,16 +135,38 @@ final class Supervision {
         Attempt attempt = directory.attempt();
         Optional<AttemptDirectory.Claim> claim = directory.claim();
         boolean sameBoot = claim.isPresent() && claim.get().boot().equals(machine.boot());
-        if (sameBoot) {
-            awaitSupervisor(claim.get());
+        if (!sameBoot) {
+            output.finish();
+        } else if (directory.unconfined()) {
+            finishUnconfined(directory, claim.get(), output);
+        } else {
+            // The supervisor of a plain process stays until the last holder of its output has been killed.
+            if (!directory.mode().isPlainProcess()) {
+                awaitSupervisor(claim.get());
+            }
             killAll(directory, claim.get());
+            output.finish();
         }
-        output.finish();
-        long memoryKills = sameBoot ? machine.cgroups().memoryKills(attempt) : 0;
-        machine.cgroups().remove(attempt);
+        Cgroups cgroups = machine.cgroupsOf(directory);
+        long memoryKills = sameBoot ? cgroups.memoryKills(attempt) : 0;
+        cgroups.remove(attempt);
         AttemptDirectory.Ending ending = ending(directory, sameBoot, memoryKills);
         directory.end(ending);
         log.info("container {} ended: exitCode={} reason={}", attempt, ending.exitCode(), ending.reason());
+    }
+
+    /** What is left of a run whose command has exited stays. A run that has lost its supervisor is stopped. */
+    private void finishUnconfined(AttemptDirectory directory, AttemptDirectory.Claim claim, OutputCollector output)
+            throws IOException, InterruptedException {
+        awaitSupervisor(claim);
+        boolean unsupervised = directory.exitCode().isEmpty();
+        if (unsupervised) {
+            killAll(directory, claim);
+        }
+        output.finish();
+        if (unsupervised || ProcStat.alive(claim.pid(), claim.start())) {
+            HostRuns.discardFurtherOutput(claim);
+        }
     }
 
     /** After writing the exit code the supervisor needs a moment to exit, and the kernel to tear down the namespace. */
@@ -145,7 +185,9 @@ final class Supervision {
         Deadline spared = new Deadline(Duration.ofSeconds(2));
         Predicate<ProcStat> supervising = directory.supervising(claim);
         while (true) {
-            Collection<ProcStat> found = ProcessTree.find(directory, claim, machine.cgroups().processes(attempt));
+            Collection<ProcStat> found = directory.unconfined()
+                    ? HostRuns.processesToStop(directory)
+                    : ProcessTree.find(directory, claim, machine.cgroups().processes(attempt));
             if (found.isEmpty()) {
                 return;
             }
@@ -164,7 +206,7 @@ final class Supervision {
             throws IOException {
         Instant now = clock.instant();
         Instant started = directory.timeOf("pid", directory.timeOf("claim", now));
-        Instant finished = directory.timeOf("exit", now);
+        Instant finished = runs.forget(directory.attempt()) ? now : directory.timeOf("exit", now);
         int code = directory.exitCode().orElse(137);
         String problem = directory.problem();
         String reason = "Error";

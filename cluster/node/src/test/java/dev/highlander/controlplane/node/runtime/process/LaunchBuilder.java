@@ -10,6 +10,7 @@ import dev.highlander.controlplane.node.runtime.Program;
 import dev.highlander.controlplane.node.runtime.Rights;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.Sharing;
+import dev.highlander.reconcile.internal.HostProgram;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,7 @@ final class LaunchBuilder {
     private Limits limits = Limits.NONE;
     private Optional<Attempt> companion = Optional.empty();
     private Console console = Console.NONE;
+    private Optional<HostProgram> host = Optional.empty();
 
     LaunchBuilder(Attempt attempt, List<String> command) {
         this.attempt = attempt;
@@ -77,9 +79,14 @@ final class LaunchBuilder {
         return this;
     }
 
+    LaunchBuilder host(HostProgram program) {
+        host = Optional.of(program);
+        return this;
+    }
+
     Launch build() {
         return new Launch(attempt, 0, "web", Map.of(),
                 new Program(Image.named("none"), command, List.of(), environment, workingDirectory), mounts, runAs,
-                rights, limits, new Sharing(false, false, companion), console);
+                rights, limits, new Sharing(false, false, companion), console, host);
     }
 }

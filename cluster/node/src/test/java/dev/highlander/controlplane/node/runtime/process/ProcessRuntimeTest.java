@@ -282,7 +282,7 @@ class ProcessRuntimeTest {
     void anAttemptOfAnotherBootHasEnded() throws Exception {
         restartWith(machine.with(machine.isolation(), Cgroups.NONE)); // cgroups do not survive a reboot
         runtime.start(sh("sleep 992").build());
-        restartWith(new Machine(machine.root(), machine.isolation(), Cgroups.NONE, machine.tools(), "another-boot"));
+        restartWith(new Machine(machine.account(), machine.isolation(), Cgroups.NONE, machine.tools(), "another-boot"));
         assertThat(ended(first).reason()).isEqualTo("ContainerStatusUnknown");
         ProcStat.all().stream().filter(process -> commandLine(process.pid()).contains("sleep 992"))
                 .forEach(ProcessTree::kill);
@@ -465,7 +465,8 @@ class ProcessRuntimeTest {
 
     @Test
     void anotherUserIsRefusedWhereThatIsImpossible() throws Exception {
-        restartWith(new Machine(false, machine.isolation(), machine.cgroups(), machine.tools(), machine.boot()));
+        restartWith(new Machine(Account.unnamed(4321, "/"), machine.isolation(), machine.cgroups(), machine.tools(),
+                machine.boot()));
         assertThatThrownBy(
                 () -> runtime.start(sh("true").runAs(new RunAs(OptionalLong.of(1), OptionalLong.empty(), List.of(),
                         false)).build()))

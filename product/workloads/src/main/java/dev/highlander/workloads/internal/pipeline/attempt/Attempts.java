@@ -5,18 +5,23 @@ import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.internal.pod.GuardedContainer;
+import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Attempt.Cause;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +117,8 @@ public final class Attempts {
         Optional<Attempt> ended = state.flatMap(Attempts::exit).map(end -> exited(end, restarts)).or(this::withoutExit);
         return ended.map(attempt -> Interruptions.apply(attempt, pod.pod(), job))
                 .or(() -> state.map(ContainerState::getRunning)
-                        .map(running -> attempt(restarts, running.getStartedAt(), "", NO_EXIT_CODE)));
+                        .map(running -> attempt(restarts, running.getStartedAt(), "", NO_EXIT_CODE)
+                                .with(RunResult.Running, Cause.None, PodNotice.PROCESSES_REMAIN.messageOf(pod.pod()))));
     }
 
     /** While a container waits for its restart, the kubelet has not counted that restart yet. */
@@ -161,10 +167,20 @@ public final class Attempts {
         if (code(end) != 0) {
             return attempt.with(RunResult.Failed, cause(end), message);
         }
-        return pod.pod().getSpec() != null && "Always".equals(pod.pod().getSpec().getRestartPolicy())
-                && container.equals(pod.mainName())
-                        ? attempt.with(RunResult.Failed, Cause.ExitCode, message)
-                        : attempt.with(RunResult.Succeeded, Cause.None, "");
+        return mustKeepRunning(end)
+                ? attempt.with(RunResult.Failed, Cause.ExitCode, message)
+                : attempt.with(RunResult.Succeeded, Cause.None, "");
+    }
+
+    /** Under {@code Always} even an exit with 0 is a failure, unless a host program recycles itself after some work. */
+    private boolean mustKeepRunning(ContainerStateTerminated end) {
+        PodSpec spec = pod.pod().getSpec();
+        if (spec == null || !"Always".equals(spec.getRestartPolicy()) || !container.equals(pod.mainName())) {
+            return false;
+        }
+        Duration ran = Duration.between(Timestamps.orEpoch(end.getStartedAt()),
+                Timestamps.orEpoch(end.getFinishedAt()));
+        return !HostProgram.hasMode(spec, HostProgram.Mode.PROCESS) || ran.compareTo(HostProgram.STARTED_AFTER) < 0;
     }
 
     private Cause cause(ContainerStateTerminated end) {

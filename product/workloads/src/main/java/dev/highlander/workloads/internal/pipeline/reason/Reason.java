@@ -5,7 +5,8 @@ import dev.highlander.workloads.report.Fault;
 /** The reasons that the controller gives itself, spelled as in conditions and events. {@code docs/reference/status.md} explains each. */
 public enum Reason implements Cause {
     // Of conditions. Some are reasons of events too.
-    Adopting, BackfillFailed, BackOff, ClaimReplaced, ClockSkew, Completed, ConfigChanged, ConfigMapUnreadable,
+    Adopting, BackfillFailed, BackOff, ClaimNotMounted, ClaimReplaced, ClockSkew, Completed, ConfigChanged,
+    ConfigMapUnreadable,
     CrashLoopBackOff,
     CreateFailed, Creating, DetachFailed, DetachPending, DowngradeRisk, EgressRestricted, Ending, FailedCreate, Gone,
     GuardedPodsRemain,

@@ -1,0 +1,70 @@
+package dev.highlander.controlplane.node;
+
+import dev.highlander.controlplane.node.runtime.ContainerRuntime;
+import dev.highlander.controlplane.node.runtime.Lack;
+import dev.highlander.controlplane.node.runtime.Mount;
+import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.reconcile.internal.PodNotice;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Adds each {@link PodNotice} that applies to a pod's status. */
+final class PodNotices {
+    private static final int MAX_NAMED_PROCESSES = 20;
+
+    private PodNotices() {}
+
+    static void addTo(PodStatus status, Pod pod, ContainerRuntime runtime, PodState work) {
+        PodNotice.PROCESSES_REMAIN.set(status,
+                remaining(runtime.remainingProcesses(new PodUid(pod.getMetadata().getUid()))));
+        Map<String, Path> directories = work.volumes;
+        if (directories != null) {
+            PodNotice.CLAIM_NOT_MOUNTED.set(status,
+                    runtime.lacks().contains(Lack.MOUNTS) ? unmountedClaim(pod, directories) : "");
+        }
+    }
+
+    private static String remaining(List<Long> pids) {
+        if (pids.isEmpty()) {
+            return "";
+        }
+        return "the command has exited; the run waits for its background processes, PID "
+                + pids.stream().limit(MAX_NAMED_PROCESSES).map(String::valueOf).collect(Collectors.joining(", "));
+    }
+
+    /** Describes the first claim that a container expects at its mount path; empty if there is none. */
+    static String unmountedClaim(Pod pod, Map<String, Path> directories) {
+        for (Volume volume : pod.getSpec().getVolumes()) {
+            if (volume.getPersistentVolumeClaim() == null) {
+                continue;
+            }
+            String variable = Mount.variable(volume.getName());
+            for (Container container : ClientReferences.containers(pod)) {
+                for (VolumeMount mount : container.getVolumeMounts()) {
+                    if (mount.getName().equals(volume.getName()) && !mentions(container, variable)) {
+                        return "this machine allows no mounts, so what container " + container.getName() + " writes to "
+                                + mount.getMountPath() + " is not in volume " + volume.getName()
+                                + "; make its command use $"
+                                + variable + ", which is " + directories.get(volume.getName());
+                    }
+                }
+            }
+        }
+        return "";
+    }
+
+    private static boolean mentions(Container container, String variable) {
+        List<String> texts = new ArrayList<>(container.getCommand());
+        texts.addAll(container.getArgs());
+        container.getEnv().forEach(entry -> texts.add(entry.getName() + "=" + entry.getValue()));
+        return texts.stream().anyMatch(text -> text.contains(variable));
+    }
+}

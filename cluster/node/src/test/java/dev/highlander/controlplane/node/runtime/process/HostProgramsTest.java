@@ -1,0 +1,251 @@
+package dev.highlander.controlplane.node.runtime.process;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.highlander.controlplane.node.logs.LogOptions;
+import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.controlplane.node.runtime.ContainerState;
+import dev.highlander.controlplane.node.runtime.Execution;
+import dev.highlander.controlplane.node.runtime.Limits;
+import dev.highlander.controlplane.node.runtime.PodRecord;
+import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.controlplane.node.runtime.RunAs;
+import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.HostProgram.Mode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Host programs as real processes. Each script starts in a directory of the test, and writes the PIDs of its children there. */
+@Tag("integration")
+class HostProgramsTest {
+    private static final String BACKGROUND = "sleep 300 >/dev/null 2>&1 & echo $! >background.pid; ";
+    private static final String DAEMON = "setsid -f sh -c 'echo $$ >daemon.pid; exec sleep 300' >/dev/null 2>&1; until [ -s daemon.pid ]; do sleep 0.01; done; ";
+
+    private final Machine machine = Machines.detected();
+    private final PodUid pod = new PodUid(UUID.randomUUID().toString());
+    private final Path directory;
+    private Attempt attempt = new Attempt(pod, "main", 0);
+    private ProcessRuntime runtime;
+
+    HostProgramsTest(@TempDir Path directory) throws Exception {
+        this.directory = Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        this.runtime = ProcessRuntime.open(directory.resolve("node"), InstantSource.system(), machine);
+        runtime.open(new PodRecord(pod, "default", "job", 0, Duration.ofSeconds(1), Instant.now()));
+    }
+
+    @AfterEach
+    void endEverything() throws Exception {
+        runtime.remove(pod);
+        runtime.close();
+        for (String name : List.of("background", "daemon")) {
+            if (Files.exists(directory.resolve(name + ".pid"))) {
+                kill(name);
+            }
+        }
+    }
+
+    @Test
+    void aProgramSharesTheMachinesNamespacesAndKeepsTheOrderOfItsOutput() throws Exception {
+        StringBuilder expected = new StringBuilder();
+        for (String namespace : List.of("pid", "mnt", "user")) {
+            expected.append(Files.readSymbolicLink(Path.of("/proc/self/ns", namespace))).append('\n');
+        }
+        assertThat(output(script(Mode.EXCLUSIVE_RUN,
+                "cd /proc/self/ns; readlink pid >/dev/stderr; readlink mnt; readlink user >&2")))
+                .isEqualTo(expected.toString());
+    }
+
+    @Test
+    void nothingOutlivesAProcessOrARunWithLimits() throws Exception {
+        for (Mode mode : List.of(Mode.PROCESS, Mode.CONCURRENT_RUN)) {
+            Files.deleteIfExists(directory.resolve("daemon.pid"));
+            assertThat(output(
+                    script(mode, BACKGROUND + DAEMON).limits(mode.isRun() ? new Limits(64 << 20, 0, 0) : Limits.NONE)))
+                    .isEmpty();
+            assertThat(List.of("background", "daemon")).noneMatch(this::isAlive);
+        }
+    }
+
+    @Test
+    void underAllowABackgroundProcessStaysAndMayGoOnWriting() throws Exception {
+        assertThat(output(script(Mode.CONCURRENT_RUN,
+                "(until [ -e go ]; do sleep 0.05; done; seq 200000 && touch done) & echo $! >background.pid; echo started")))
+                .isEqualTo("started\n");
+        runtime.remove(pod);
+        Files.createFile(directory.resolve("go"));
+        await().until(() -> Files.exists(directory.resolve("done")));
+    }
+
+    @Test
+    void underForbidARunLastsUntilItsSessionIsEmptyAlsoAfterARestartOfTheAgent() throws Exception {
+        runtime.start(script(Mode.EXCLUSIVE_RUN, BACKGROUND + DAEMON + "exit 3").build());
+        await().until(() -> runtime.remainingProcesses(pod).equals(List.of(pid("background"))));
+
+        runtime.close();
+        runtime = ProcessRuntime.open(directory.resolve("node"), InstantSource.system(), machine);
+        assertThat(state()).isInstanceOf(ContainerState.Running.class);
+        assertThat(runtime.remainingProcesses(pod)).containsExactly(pid("background"));
+
+        kill("background");
+        assertThat(exit().exitCode()).isEqualTo(3);
+        assertThat(isAlive("daemon")).isTrue();
+    }
+
+    @Test
+    void aStopEndsTheSessionAndLiveDescendantsButNoDaemon() throws Exception {
+        runtime.start(script(Mode.CONCURRENT_RUN,
+                BACKGROUND + DAEMON
+                        + "setsid -w sh -c 'trap \"\" TERM; echo $$ >stubborn.pid; exec sleep 300'; touch next")
+                .build());
+        long stubborn = pid("stubborn");
+
+        runtime.terminate(attempt);
+        await().until(() -> runtime.remainingProcesses(pod).equals(List.of(stubborn)));
+        runtime.kill(attempt);
+
+        assertThat(exit().exitCode()).isEqualTo(143);
+        assertThat(List.of("background", "stubborn", "daemon")).filteredOn(this::isAlive).containsExactly("daemon");
+        assertThat(directory.resolve("next")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PROCESS", "CONCURRENT_RUN"})
+    void aProgramDoesNotOutliveItsSupervisor(Mode mode) throws Exception {
+        runtime.start(script(mode, BACKGROUND + "echo $PPID >supervisor.pid; wait").build());
+        kill("supervisor");
+        assertThat(exit().message()).isEqualTo("its supervisor was killed");
+        assertThat(isAlive("background")).isFalse();
+    }
+
+    @Test
+    void aMissingAccountOrFileIsAFailedStart() throws Exception {
+        assertThat(startError(as("no-such-user", "", "true"))).contains("the user no-such-user does not exist");
+        assertThat(startError(as("", "/no/such.env", "true"))).contains("envFile /no/such.env does not exist");
+    }
+
+    @Test
+    void aUserGetsItsGroupsAndHomeAlsoInAContainer() throws Exception {
+        assumeTrue(machine.root(), "only root can change the user");
+        // Debian's account whose group has another number.
+        String script = "echo $(id -un) $(id -Gn) $HOME >/dev/stdout";
+        assertThat(output(as("sync", "", script + "; [ . -ef ~ ] && echo $LOGNAME")))
+                .isEqualTo("sync nogroup /bin\nsync\n");
+        assertThat(output(new LaunchBuilder(attempt, List.of("sh", "-c", script))
+                .runAs(new RunAs(OptionalLong.of(4), OptionalLong.empty(), List.of(), false))))
+                .isEqualTo("sync nogroup /bin\n");
+    }
+
+    @Test
+    void rootOpensAnEnvFileOnlyIfNobodyElseCanChangeItsPath() throws Exception {
+        assumeTrue(machine.root(), "only root can change the user");
+        Path secret = Files.setPosixFilePermissions(Files.writeString(directory.resolve("secret"), "A=1\nB=1"),
+                PosixFilePermissions.fromString("rw-------"));
+        assertThat(output(as("daemon", secret.toString(), "echo $A$B").environment(Map.of("B", "2"))))
+                .isEqualTo("12\n");
+
+        Path theirs = Files.setAttribute(Files.createDirectory(directory.resolve("theirs")), "unix:uid", 1);
+        Path theirLink = Files.createSymbolicLink(theirs.resolve("link"), secret);
+        Path ourLink = Files.createSymbolicLink(directory.resolve("link"), theirLink);
+        for (Path file : List.of(theirLink, ourLink, Files.createLink(theirs.resolve("hard"), secret))) {
+            assertThat(startError(as("daemon", file.toString(), "echo $A")))
+                    .contains("no file that the user daemon can read");
+        }
+    }
+
+    /** The dynamic loader of each program that sees these variables creates a file. */
+    @ParameterizedTest
+    @EnumSource(names = {"PROCESS", "CONTAINER"})
+    void variablesApplyOnlyAfterTheChangeOfUserAlsoForExec(Mode mode) throws Exception {
+        assumeTrue(machine.root(), "only root can change the user");
+        Path traces = Files.setAttribute(Files.createDirectory(directory.resolve("traces")), "unix:uid", 1);
+        runtime.start(script(mode, "sleep 300").host(new HostProgram(mode, "daemon", ""))
+                .environment(Map.of("LD_DEBUG", "libs", "LD_DEBUG_OUTPUT", traces + "/trace")).build());
+        try (Execution exec = runtime.exec(attempt, List.of("id", "-un"))) {
+            assertThat(exec.output()).hasContent("daemon");
+        }
+        try (Stream<Path> files = Files.list(traces)) {
+            assertThat(files).isNotEmpty()
+                    .allSatisfy(file -> assertThat(Files.getOwner(file).getName()).isEqualTo("daemon"));
+        }
+    }
+
+    @Test
+    void theWorkingDirectoryIsEnteredAsTheUser() throws Exception {
+        assumeTrue(machine.root(), "only root can change the user");
+        Path inner = Files.createDirectories(directory.resolve("private/inner"));
+        Files.setPosixFilePermissions(directory.resolve("private"), PosixFilePermissions.fromString("rwx------"));
+        assertThat(startError(as("daemon", "", "ls").workingDirectory(inner.toString()))).contains("may not enter it");
+    }
+
+    private LaunchBuilder as(String user, String envFile, String script) {
+        return new LaunchBuilder(attempt, List.of("sh", "-c", script))
+                .host(new HostProgram(Mode.CONCURRENT_RUN, user, envFile));
+    }
+
+    private LaunchBuilder script(Mode mode, String script) {
+        return as("", "", script).host(new HostProgram(mode, "", "")).workingDirectory(directory.toString());
+    }
+
+    private String output(LaunchBuilder launch) throws Exception {
+        ContainerState.Exited exited = run(launch);
+        assertThat(exited.exitCode()).as(exited.message()).isZero();
+        try (InputStream log = runtime.log(exited.attempt(), LogOptions.ALL).orElseThrow()) {
+            return new String(log.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private String startError(LaunchBuilder launch) throws Exception {
+        ContainerState.Exited exited = run(launch);
+        assertThat(exited.reason()).isEqualTo("StartError");
+        return exited.message();
+    }
+
+    private ContainerState.Exited run(LaunchBuilder launch) throws Exception {
+        runtime.start(launch.build());
+        attempt = new Attempt(pod, "main", attempt.number() + 1);
+        return exit();
+    }
+
+    private ContainerState.Exited exit() {
+        return (ContainerState.Exited) await().until(this::state, ContainerState.Exited.class::isInstance);
+    }
+
+    private ContainerState state() throws IOException {
+        return requireNonNull(runtime.observe(pod).orElseThrow().containers().get("main")).current();
+    }
+
+    private long pid(String name) {
+        Path file = directory.resolve(name + ".pid");
+        return Long.parseLong(await()
+                .until(() -> Files.exists(file) ? Files.readString(file) : "", text -> text.endsWith("\n")).strip());
+    }
+
+    private boolean isAlive(String name) {
+        return ProcStat.of(pid(name)).filter(ProcStat::alive).isPresent();
+    }
+
+    private void kill(String name) {
+        ProcStat.of(pid(name)).ifPresent(ProcessTree::kill);
+    }
+}

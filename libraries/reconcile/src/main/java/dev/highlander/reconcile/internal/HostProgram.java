@@ -1,0 +1,111 @@
+package dev.highlander.reconcile.internal;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a controller asks a node of the embedded cluster to run a container as a program of the machine.
+ *
+ * <p>The pod selects {@link #NODE_LABEL}, and the settings are variables of the container. Annotations would not do:
+ * whoever may patch a pod could then change its user.
+ *
+ * @param user the name of the account; empty for the node's own
+ * @param envFile the path of a file of variables; empty for none
+ */
+public record HostProgram(Mode mode, String user, String envFile) {
+    /** Has the value {@code true} on the nodes that can run host programs. */
+    public static final String NODE_LABEL = "highlander.plexobject.io/host-programs";
+    /** A process that has run for this long has started successfully, so its exit is no sign of a crash loop. */
+    public static final Duration STARTED_AFTER = Duration.ofSeconds(10);
+
+    private static final String MODE = "HIGHLANDER_HOST_MODE";
+    private static final String USER = "HIGHLANDER_HOST_USER";
+    private static final String ENV_FILE = "HIGHLANDER_HOST_ENV_FILE";
+
+    /** The variables with the settings, which the program itself does not get. */
+    public static final Set<String> VARIABLES = Set.of(MODE, USER, ENV_FILE);
+
+    /** What happens to the processes that the command has started, when the command exits. The names are stored. */
+    public enum Mode {
+        /** They are killed. */
+        PROCESS,
+        /** The run lasts until the command's session is empty. */
+        EXCLUSIVE_RUN,
+        /** They stay, as under cron. */
+        CONCURRENT_RUN,
+        /** A guarded program, which needs the namespaces of a container. They are killed. */
+        CONTAINER;
+
+        public boolean isPlainProcess() {
+            return this != CONTAINER;
+        }
+
+        public boolean isRun() {
+            return this == EXCLUSIVE_RUN || this == CONCURRENT_RUN;
+        }
+    }
+
+    /** The settings of a container; empty for an ordinary one. */
+    public static Optional<HostProgram> of(PodSpec pod, Container container) {
+        if (isIn(pod)) {
+            for (Mode mode : Mode.values()) {
+                if (mode.name().equals(variable(container, MODE))) {
+                    return Optional.of(new HostProgram(mode, variable(container, USER), variable(container, ENV_FILE)));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether a pod needs a node that runs host programs. */
+    public static boolean isIn(@Nullable PodSpec pod) {
+        return pod != null && pod.getNodeSelector() != null && pod.getNodeSelector().containsKey(NODE_LABEL);
+    }
+
+    /** Whether a pod's program has this mode. */
+    public static boolean hasMode(PodSpec pod, Mode mode) {
+        return isIn(pod)
+                && pod.getContainers().stream().anyMatch(container -> mode.name().equals(variable(container, MODE)));
+    }
+
+    /** Writes the settings into a pod and one of its containers. */
+    public void applyTo(PodSpec pod, Container container) {
+        Map<String, String> selector = new TreeMap<>(
+                requireNonNullElse(pod.getNodeSelector(), Map.<String, String>of()));
+        selector.put(NODE_LABEL, "true");
+        pod.setNodeSelector(selector);
+        pod.setHostNetwork(true);
+
+        List<EnvVar> variables = new ArrayList<>(container.getEnv());
+        variables.removeIf(variable -> VARIABLES.contains(String.valueOf(variable.getName())));
+        variables.add(new EnvVar(MODE, mode.name(), null));
+        if (!user.isEmpty()) {
+            variables.add(new EnvVar(USER, user, null));
+        }
+        if (!envFile.isEmpty()) {
+            variables.add(new EnvVar(ENV_FILE, envFile, null));
+        }
+        container.setEnv(variables);
+    }
+
+    /** Only literal values count, so that an edit of a ConfigMap cannot change a setting. */
+    private static String variable(Container container, String name) {
+        for (EnvVar variable : requireNonNullElse(container.getEnv(), List.<EnvVar>of())) {
+            if (name.equals(variable.getName())) {
+                return requireNonNullElse(variable.getValue(), "");
+            }
+        }
+        return "";
+    }
+}

@@ -1,0 +1,50 @@
+package dev.highlander.reconcile.internal;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodConditionBuilder;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The pod conditions by which a node of the embedded cluster tells the controller what a kubelet has no field for. */
+public enum PodNotice {
+    /** A run's command has exited, and the run waits for the processes that it has started. */
+    PROCESSES_REMAIN("ProcessesRemain"),
+    /** A container runs without the volume of a claim at its mount path. */
+    CLAIM_NOT_MOUNTED("ClaimNotMounted");
+
+    private final String reason;
+    private final String type;
+
+    PodNotice(String reason) {
+        this.reason = reason;
+        this.type = "highlander.plexobject.io/" + reason;
+    }
+
+    /** The condition's message; empty if the pod does not have the condition. */
+    public String messageOf(Pod pod) {
+        if (pod.getStatus() != null && pod.getStatus().getConditions() != null) {
+            for (PodCondition condition : pod.getStatus().getConditions()) {
+                if (type.equals(condition.getType())) {
+                    return requireNonNullElse(condition.getMessage(), "");
+                }
+            }
+        }
+        return "";
+    }
+
+    /** Sets the condition, or removes it if the message is empty. */
+    public void set(PodStatus status, String message) {
+        List<PodCondition> conditions = new ArrayList<>(
+                requireNonNullElse(status.getConditions(), List.<PodCondition>of()));
+        conditions.removeIf(condition -> type.equals(condition.getType()));
+        if (!message.isEmpty()) {
+            conditions.add(new PodConditionBuilder().withType(type).withStatus("True").withReason(reason)
+                    .withMessage(message).build());
+        }
+        status.setConditions(conditions);
+    }
+}

@@ -1,0 +1,131 @@
+package dev.highlander.resources;
+
+import dev.highlander.resources.document.Value;
+import dev.highlander.resources.internal.Retries;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What a workload without an image may contain, and its defaults. With a guard it is a container in both respects. */
+final class HostProgramRules {
+    private static final String NO_MOUNTS = "a host program has no mounts of its own; use the machine's paths or `envFile`, or set `image` to run a container";
+    private static final String ONE_COMMAND = "a host program is one command; use its script or another workload, or set `image` to run containers";
+    private static final String CONTAINERS_ONLY = "a host program cannot have this; remove it, or set `image` to run a container";
+
+    /** Receives what is wrong with the field at a path below the spec. */
+    interface Refusals {
+        void refuse(String field, String found, String expected);
+    }
+
+    private HostProgramRules() {}
+
+    static void check(WorkloadSpec spec, Refusals refusals) {
+        PodTemplate template = spec.template();
+        if (!template.isHostProgram()) {
+            template.user().ifPresent(user -> refusals.refuse("user", user,
+                    "only for a host program, which has no `image`; in a container, set `securityContext.runAsUser`"));
+            template.envFile().ifPresent(file -> refusals.refuse("envFile", file,
+                    "only for a host program, which has no `image`; in a container, use `envFrom`"));
+            return;
+        }
+        String expectedImage = "expected an image here, or in the main container of `template`";
+        if (!(spec instanceof ProcessSpec || spec instanceof CronJobSpec)) {
+            refusals.refuse("image", "nothing", expectedImage);
+        } else if (!template.hasCommand()) {
+            refusals.refuse("image", "nothing", expectedImage + "; a host program needs `command` or `script`");
+        } else {
+            if (template.user().isPresent() && choosesUserById(template)) {
+                refusals.refuse("user", template.user().get(),
+                        "expected no `runAsUser` or `runAsNonRoot` beside it; remove one of the two");
+            }
+            if (isPlainProcess(template)) {
+                checkPlainProcess(template, refusals);
+            }
+        }
+    }
+
+    /** The spec with the defaults of cron and supervisord: a run is not retried, and a process never gives up. */
+    static WorkloadSpec withDefaults(WorkloadSpec spec, Value written, Origin origin) {
+        if (!isPlainProcess(spec.template())) {
+            return spec;
+        }
+        if (spec instanceof ProcessSpec process) {
+            // In a custom resource the API server has filled in the default of containers.
+            boolean unset = origin instanceof Origin.CustomResource
+                    ? process.maxRestarts() == Retries.DEFAULT_MAX_RESTARTS
+                    : written.member("maxRestarts").isEmpty();
+            return unset ? new ProcessSpec(process.template(), -1, process.nodeLossPolicy()) : spec;
+        }
+        if (spec instanceof CronJobSpec cron && cron.limits().backoffLimit().isEmpty()) {
+            RunLimits limits = cron.limits();
+            return new CronJobSpec(cron.template(), cron.schedule(), cron.timeZone(), cron.concurrencyPolicy(),
+                    new RunLimits(limits.startingDeadlineSeconds(), limits.activeDeadlineSeconds(), Optional.of(0),
+                            limits.successfulJobsHistoryLimit(), limits.failedJobsHistoryLimit()),
+                    cron.catchUpPolicy(), cron.concurrencyGroup(), cron.jitter());
+        }
+        return spec;
+    }
+
+    private static boolean isPlainProcess(PodTemplate template) {
+        return template.isHostProgram() && template.guard().map(Guard::optsOut).orElse(true);
+    }
+
+    private static boolean choosesUserById(PodTemplate template) {
+        var own = template.securityContext().orElse(null);
+        var ofMain = main(template).getSecurityContext();
+        var ofPod = pod(template).getSecurityContext();
+        return (own != null && (own.runAsUser().isPresent() || own.runAsNonRoot().isPresent()))
+                || (ofMain != null && (ofMain.getRunAsUser() != null || ofMain.getRunAsNonRoot() != null))
+                || (ofPod != null && (ofPod.getRunAsUser() != null || ofPod.getRunAsNonRoot() != null));
+    }
+
+    private static void checkPlainProcess(PodTemplate template, Refusals refusals) {
+        PodSpec pod = pod(template);
+        Container main = main(template);
+        String inMain = "template.spec.containers[" + pod.getContainers().indexOf(main) + "].";
+        refuseEntries("configMaps", template.configMaps(), NO_MOUNTS, refusals);
+        refuseEntries("secrets", template.secrets(), NO_MOUNTS, refusals);
+        refuseEntries("template.spec.volumes", pod.getVolumes(), NO_MOUNTS, refusals);
+        refuseEntries("sidecars", template.sidecars(), ONE_COMMAND, refusals);
+        refuseEntries("template.spec.initContainers", pod.getInitContainers(), ONE_COMMAND, refusals);
+        if (pod.getContainers().size() > 1) {
+            refuseEntries("template.spec.containers", pod.getContainers(), ONE_COMMAND, refusals);
+        }
+        refuseEntries("template.spec.hostAliases", pod.getHostAliases(), CONTAINERS_ONLY, refusals);
+        if (pod.getDnsConfig() != null) {
+            refusals.refuse("template.spec.dnsConfig", "a mapping", CONTAINERS_ONLY);
+        }
+        refuseFlag("template.spec.automountServiceAccountToken", pod.getAutomountServiceAccountToken(), refusals);
+        refuseFlag(inMain + "stdin", main.getStdin(), refusals);
+        refuseFlag(inMain + "tty", main.getTty(), refusals);
+        refuseFlag("securityContext.readOnlyRootFilesystem",
+                template.securityContext().flatMap(SecurityContext::readOnlyRootFilesystem).orElse(false), refusals);
+        if (main.getSecurityContext() != null) {
+            refuseFlag(inMain + "securityContext.readOnlyRootFilesystem",
+                    main.getSecurityContext().getReadOnlyRootFilesystem(), refusals);
+        }
+    }
+
+    private static void refuseEntries(String field, List<?> entries, String remedy, Refusals refusals) {
+        if (!entries.isEmpty()) {
+            refusals.refuse(field, "a list of " + entries.size(), remedy);
+        }
+    }
+
+    private static void refuseFlag(String field, @Nullable Boolean flag, Refusals refusals) {
+        if (Boolean.TRUE.equals(flag)) {
+            refusals.refuse(field, "true", CONTAINERS_ONLY);
+        }
+    }
+
+    private static PodSpec pod(PodTemplate template) {
+        return template.template().map(PodTemplateSpec::getSpec).orElseGet(PodSpec::new);
+    }
+
+    private static Container main(PodTemplate template) {
+        return template.mainContainer().orElseGet(Container::new);
+    }
+}

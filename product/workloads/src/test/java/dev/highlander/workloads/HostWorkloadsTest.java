@@ -1,0 +1,100 @@
+package dev.highlander.workloads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.cron.CronRules;
+import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.render.RenderIdentity;
+import dev.highlander.workloads.render.Renderer;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The controller's side of host programs. */
+class HostWorkloadsTest {
+    private static final Instant NOW = Instant.parse("2027-03-01T12:00:01Z");
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PROCESS  | restartPolicy: Always                          | PROCESS
+            PROCESS  | guard: {}                                      | CONTAINER
+            CRON_JOB | schedule: '@daily'                             | EXCLUSIVE_RUN
+            CRON_JOB | schedule: '@daily', concurrencyPolicy: Replace | EXCLUSIVE_RUN
+            CRON_JOB | schedule: '@daily', concurrencyPolicy: Allow   | CONCURRENT_RUN
+            """)
+    void thePodCarriesTheSettingsToACapableNode(WorkloadKind kind, String fields, HostProgram.Mode mode) {
+        PodSpec pod = PodTemplates
+                .of(render(kind, fields + ", user: shop, envFile: /e, env: {HIGHLANDER_HOST_USER: root}")).orElseThrow()
+                .getSpec();
+        assertThat(HostProgram.of(pod, pod.getContainers().getFirst())).contains(new HostProgram(mode, "shop", "/e"));
+        assertThat(pod.getHostNetwork()).isTrue();
+        assertThat(pod.getDnsPolicy()).isEqualTo("Default");
+    }
+
+    @Test
+    void withoutACapableNodeTheErrorNamesTheImage() {
+        Pod pod = new PodBuilder((Pod) render(WorkloadKind.PROCESS, "args: []")).withNewStatus().addNewCondition()
+                .withType("PodScheduled").withStatus("False")
+                .withMessage("0/1 nodes are available: 1 node(s) didn't match Pod's node affinity/selector.")
+                .endCondition().endStatus().build();
+        assertThat(new PodFacts(pod).lastError()).contains("`image` is missing");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"user: shop, 10, Succeeded", "user: shop, 9, Failed", "image: host, 10, Failed"})
+    void aWorkerThatRecyclesItselfHasNotFailed(String field, int seconds, RunResult result) {
+        Pod pod = new PodBuilder((Pod) render(WorkloadKind.PROCESS, "restartPolicy: Always, " + field)).withNewStatus()
+                .addNewContainerStatus().withName("main").withNewState().withNewTerminated().withExitCode(0)
+                .withStartedAt(NOW.toString()).withFinishedAt(NOW.plusSeconds(seconds).toString()).endTerminated()
+                .endState().endContainerStatus().endStatus().build();
+        assertThat(Attempts.current(pod)).map(Attempt::result).contains(result);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"user: shop, 24, Create", "user: shop, 25, Miss", "image: host, 25, Create"})
+    void aTimeIsMissedWhile25RunsAreActive(String field, int active, String action) {
+        CronJob cron = (CronJob) render(WorkloadKind.CRON_JOB,
+                "schedule: '* * * * *', concurrencyPolicy: Allow, " + field);
+        cron.setStatus(new CronJobStatus());
+        List<Run> runs = new ArrayList<>();
+        for (int i = 0; i < active; i++) {
+            Job job = new JobBuilder().withNewMetadata().withName("w-" + i).withUid("w-" + i)
+                    .withCreationTimestamp(NOW.toString()).endMetadata()
+                    .withSpec(cron.getSpec().getJobTemplate().getSpec()).build();
+            runs.add(new Run(job));
+            cron.getStatus().getActive().add(Events.reference(job));
+        }
+        RunHistory history = RunHistory.EMPTY
+                .with(new RunHistory.Schedule("* * * * *", "", NOW.minusSeconds(30).toString(), ""));
+        assertThat(CronRules.decide(new CronState(cron, runs, List.of(), history, Set.of(), NOW, ZoneOffset.UTC)))
+                .map(decided -> decided.getClass().getSimpleName()).contains(action);
+    }
+
+    private static HasMetadata render(WorkloadKind kind, String fields) {
+        return Renderer.desired(Workloads.of(kind, "{name: w, command: [work], " + fields + "}"),
+                new RenderIdentity("c-1", "east", "team")).getFirst().object();
+    }
+}
