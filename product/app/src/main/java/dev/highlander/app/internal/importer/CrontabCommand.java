@@ -57,8 +57,7 @@ record CrontabCommand(String text, String input) {
         if (bourne && input.isEmpty()) {
             return Stream.concat(Stream.of("set +e"), entries.stream()).toList();
         }
-        return List.of((input.isEmpty() ? "" : "printf %s " + quote(input) + " | ") + quote(shell) + " -c "
-                + quote(String.join("\n", entries)));
+        return List.of(new CrontabCommand(String.join("\n", entries), input).through(shell));
     }
 
     /** A workload name after the program that does the work. */
@@ -66,13 +65,23 @@ record CrontabCommand(String text, String input) {
         return Stream.of(unquoted().split("&&|[|;]", -1)).map(String::strip)
                 .filter(part -> !PREPARATION.matcher(part).matches())
                 .flatMap(part -> Stream.of(part.split("\\s+", -1))).filter(word -> !NO_NAME.matcher(word).matches())
-                .map(word -> word.substring(word.lastIndexOf('/') + 1).toLowerCase(Locale.ROOT)
-                        .replaceFirst("\\.[a-z]{2,3}$", "").replaceAll("[^a-z0-9]+", "-"))
-                .map(name -> name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)).replaceAll("^-|-$", ""))
+                .map(word -> asName(word.substring(word.lastIndexOf('/') + 1)))
                 .filter(name -> !name.isEmpty() && !name.equals("cd")).findFirst().orElse("job");
     }
 
-    private String unquoted() {
+    /** A word as a workload's name, without a file's extension; empty if nothing of it can be used. */
+    static String asName(String word) {
+        String name = word.toLowerCase(Locale.ROOT).replaceFirst("\\.[a-z]{2,3}$", "").replaceAll("[^a-z0-9]+", "-");
+        return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)).replaceAll("^-|-$", "");
+    }
+
+    /** A line for a Bourne shell that gives the command its input, and has {@code shell} run it. */
+    String through(String shell) {
+        return (input.isEmpty() ? "" : "printf %s " + quote(input) + " | ") + quote(shell) + " -c " + quote(text);
+    }
+
+    /** The text without what is quoted or escaped. */
+    String unquoted() {
         return QUOTED.matcher(text).replaceAll("");
     }
 

@@ -9,7 +9,9 @@ import dev.highlander.app.UserError;
 import dev.highlander.resources.document.Location;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.guard.internal.ImageConfig;
+import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +23,9 @@ import java.util.regex.Pattern;
 /** Reads a crontab(5) from the top, because a variable applies to the lines below it. */
 final class CrontabImporter {
     private static final Pattern VARIABLE = Pattern.compile("([\"']?)([^\\s=\"']+)\\1\\s*=\\s*(.*)", Pattern.DOTALL);
-    private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\(([^()]*)\\)");
+    static final Pattern SUBSTITUTION = Pattern.compile("\\$\\(([^()]*)\\)");
+    /** The JVM's name for a user ID without an account. */
+    private static final String NO_ACCOUNT = "?";
     private static final int MAX_LINE_LENGTH = 8192;
     /** Cron does not catch up after an outage. This still lets a run start after a change of leaders. */
     private static final int STARTING_DEADLINE_SECONDS = 300;
@@ -34,38 +38,78 @@ final class CrontabImporter {
         /** One user, as whom the jobs run. */
         record Named(String user) implements Owner {}
 
-        /** Whoever imports it. The jobs name no user id, because a node without root can set none. */
+        /** Whoever imports it. Containers name no user id, and run as the user of the node or the image. */
         record Caller(String user, String home) implements Owner {}
     }
 
-    record Settings(Owner owner, Map<String, Account> accounts, String image, String timeZone) {}
+    /**
+     * The options of an import.
+     *
+     * @param image empty for host programs
+     * @param timeZone empty for that of this machine
+     */
+    record Settings(Owner owner, Map<String, Account> accounts, String image, String timeZone) {
+        boolean host() {
+            return image.isEmpty();
+        }
+    }
 
     private final Settings settings;
     private final ImportedJobs jobs;
     private final Map<String, String> variables = new LinkedHashMap<>();
     private final Set<String> names = new HashSet<>();
+    /** For host programs, by line number. */
+    private Map<Integer, String> hostNames = Map.of();
     private String timeZone;
 
     CrontabImporter(Settings settings, ImportedJobs jobs) {
         this.settings = settings;
         this.jobs = jobs;
         this.timeZone = settings.timeZone();
-        variables.put("SHELL", "/bin/sh");
-        variables.put("PATH", "/usr/bin:/bin");
+        if (!settings.host()) {
+            variables.put("SHELL", "/bin/sh");
+            variables.put("PATH", "/usr/bin:/bin");
+        }
     }
 
     void read(String source, String text) {
+        List<String> lines = text.lines().map(String::strip).toList();
+        if (settings.host()) {
+            hostNames = JobNames.of(commands(lines));
+        }
         int number = 0;
-        for (String line : text.lines().map(String::strip).toList()) {
+        for (String line : lines) {
             Location at = new Location(source, ++number, 1);
             try {
                 if (!line.isEmpty() && !line.startsWith("#")) {
                     line(at, line);
+                } else if (line.startsWith("#") && settings.host()) {
+                    jobs.comment(line);
                 }
             } catch (NotImportable e) {
                 jobs.leaveOut(at, e);
             }
         }
+    }
+
+    /** The commands of the lines that look like jobs, by line number. */
+    private Map<Integer, CrontabCommand> commands(List<String> lines) {
+        Map<Integer, CrontabCommand> commands = new HashMap<>();
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i);
+            if (line.length() <= MAX_LINE_LENGTH && line.matches("-?[@*0-9].*")) {
+                commands.put(i + 1, CrontabCommand.parse(List.of(line.split("\\s+", columns(line))).getLast()));
+            }
+        }
+        return commands;
+    }
+
+    private int columns(String line) {
+        return timeFields(line) + (settings.owner() instanceof Owner.PerLine ? 2 : 1);
+    }
+
+    private static int timeFields(String line) {
+        return line.startsWith("@") ? 1 : 5;
     }
 
     private void line(Location at, String line) throws NotImportable {
@@ -101,9 +145,9 @@ final class CrontabImporter {
     }
 
     private void job(Location at, String line) throws NotImportable {
-        int timeFields = line.startsWith("@") ? 1 : 5;
+        int timeFields = timeFields(line);
         boolean userColumn = settings.owner() instanceof Owner.PerLine;
-        int columns = timeFields + (userColumn ? 2 : 1);
+        int columns = columns(line);
         List<String> fields = List.of(line.split("\\s+", columns));
         if (fields.size() < columns || fields.get(timeFields).matches("[*?].*|[-0-9,]+(\\s.*)?")) {
             throw new NotImportable("expected NAME=value, or five time fields or a macro, "
@@ -111,15 +155,18 @@ final class CrontabImporter {
         }
         CrontabSchedule schedule = CrontabSchedule.of(fields.subList(0, timeFields));
         CrontabCommand command = command(at, fields.getLast());
-        ObjectNode spec = switch (settings.owner()) {
-            case Owner.PerLine() -> specAs(fields.get(timeFields), schedule, command);
-            case Owner.Named(String user) -> specAs(user, schedule, command);
-            case Owner.Caller(String user, String home) -> {
+        String user = switch (settings.owner()) {
+            case Owner.PerLine() -> fields.get(timeFields);
+            case Owner.Named named -> named.user();
+            case Owner.Caller caller -> {
                 rejectUserColumn(at, command);
-                yield spec(user, home, schedule, command);
+                yield caller.user();
             }
         };
-        jobs.add(at, spec.objectNode().put("name", unique(command.name())), spec);
+        ObjectNode spec = settings.host()
+                ? hostSpec(at, user, schedule, command)
+                : containerSpec(user, schedule, command);
+        jobs.add(at, spec.objectNode().put("name", unique(hostNames.getOrDefault(at.line(), command.name()))), spec);
         if (schedule.weekdays().isPresent()) {
             jobs.warn(at,
                     "both day fields must match, which no schedule can say; the script checks the weekday with GNU date, and its runs on other days succeed without the command");
@@ -131,7 +178,7 @@ final class CrontabImporter {
         if (command.text().isBlank() || command.text().endsWith("\\")) {
             throw new NotImportable("the command is empty or ends with a backslash; write all of it on this line");
         }
-        if (field.contains("$$(")) {
+        if (field.contains("$$(") && !settings.host()) {
             throw new NotImportable("Kubernetes would turn `$$(` into `$(`; move the command into a script");
         }
         if (!command.input().isEmpty()) {
@@ -153,7 +200,36 @@ final class CrontabImporter {
         }
     }
 
-    private ObjectNode specAs(String user, CrontabSchedule schedule, CrontabCommand command) throws NotImportable {
+    /** It names its user, or the jobs of an ordinary user would run as root under the unit. */
+    private ObjectNode hostSpec(Location at, String user, CrontabSchedule schedule, CrontabCommand command) {
+        Map<String, String> environment = new LinkedHashMap<>(variables);
+        Account account = settings.accounts().get(user);
+        if (user.equals(NO_ACCOUNT)) {
+            jobs.warn(at, "your user ID has no account, so the job runs as the user of `up`; --user names one");
+        } else if (account == null) {
+            jobs.warn(at, "the user `" + user
+                    + "` is not in the passwd file; check that `getent passwd` knows it on the server");
+        } else if (settings.owner() instanceof Owner.Caller caller && !caller.home().equals(account.home())) {
+            environment.putIfAbsent("HOME", caller.home());
+        }
+        ObjectNode spec = JsonNodeFactory.instance.objectNode().put("schedule", schedule.text());
+        if (!timeZone.isEmpty()) {
+            spec.put("timeZone", timeZone);
+        }
+        if (!user.equals(NO_ACCOUNT)) {
+            spec.put("user", user);
+        }
+        HostJob job = new HostJob(schedule, command, environment);
+        job.addTo(spec, effectiveTimeZone());
+        job.warnings().forEach(warning -> jobs.warn(at, warning));
+        return scheduledAsByCron(spec);
+    }
+
+    private ObjectNode containerSpec(String user, CrontabSchedule schedule, CrontabCommand command)
+            throws NotImportable {
+        if (settings.owner() instanceof Owner.Caller caller) {
+            return spec(user, caller.home(), schedule, command);
+        }
         Account account = settings.accounts().get(user);
         if (account == null) {
             throw new NotImportable("the user `" + user
@@ -174,14 +250,14 @@ final class CrontabImporter {
         String shell = requireNonNull(environment.get("SHELL"));
 
         List<String> entries = new ArrayList<>();
-        schedule.weekdayCheck(timeZone).ifPresent(entries::add);
+        schedule.weekdayCheck(effectiveTimeZone()).ifPresent(entries::add);
         if (!"/nonexistent".equals(environment.get("HOME"))) { // Debian's convention for a user without a home
             entries.add("cd \"$HOME\"");
         }
         entries.addAll(command.script(shell));
 
         ObjectNode spec = JsonNodeFactory.instance.objectNode().put("schedule", schedule.text())
-                .put("timeZone", timeZone).put("image", settings.image());
+                .put("timeZone", effectiveTimeZone()).put("image", settings.image());
         ArrayNode commands = spec.putObject("script").put("shell", CrontabCommand.scriptShell(shell))
                 .put("strict", false).putArray("commands");
         // The kubelet would replace $(NAME) by a variable's value.
@@ -189,10 +265,17 @@ final class CrontabImporter {
                 .replaceAll(match -> environment.containsKey(match.group(1)) ? "\\$$0" : "$0")));
         environment.forEach((name, value) -> spec.withObjectProperty("env").put(name,
                 ImageConfig.literal(List.of(value)).getFirst()));
-        spec.put("backoffLimit", 0).put("concurrencyPolicy", "Allow").put("startingDeadlineSeconds",
-                STARTING_DEADLINE_SECONDS);
-        spec.withObject("/template/spec").put("automountServiceAccountToken", false);
+        scheduledAsByCron(spec.put("backoffLimit", 0)).withObject("/template/spec").put("automountServiceAccountToken",
+                false);
         return spec;
+    }
+
+    private static ObjectNode scheduledAsByCron(ObjectNode spec) {
+        return spec.put("concurrencyPolicy", "Allow").put("startingDeadlineSeconds", STARTING_DEADLINE_SECONDS);
+    }
+
+    private String effectiveTimeZone() {
+        return timeZone.isEmpty() ? ZoneId.systemDefault().getId() : timeZone;
     }
 
     private String unique(String wanted) {

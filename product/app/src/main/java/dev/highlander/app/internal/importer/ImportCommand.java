@@ -14,7 +14,6 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,8 +33,8 @@ import picocli.CommandLine.Spec;
     "Converts a crontab, or manifests of Kubernetes CronJobs, to a configuration file or custom resources.",
     "It changes nothing. Standard error names what cannot be kept, and says how to switch over."}, footer = {"",
         "Examples:",
-        "  crontab -l | highlander import - >jobs.yaml",
-        "  highlander import /etc/cron.d/backup",
+        "  crontab -l | highlander import --host - >jobs.yaml",
+        "  highlander import --host /etc/cron.d/backup",
         "  kubectl get cronjobs -o yaml | highlander import -", "",
         "Exit code 0 if everything was imported, 1 if a part was left out, 2 if nothing was imported."})
 public final class ImportCommand implements Callable<Integer> {
@@ -46,6 +45,10 @@ public final class ImportCommand implements Callable<Integer> {
               1. Comment out the imported lines in the crontab, on every machine that has them.
               2. Wait until the commands that cron has started have ended.
             """;
+    private static final String CONTAINER_WARNING = """
+
+            Warning: these jobs are containers. They see no other process or PID, their background processes are killed, their PATH \
+            is /usr/bin:/bin, and systemctl, sudo and mail may fail. To run them as cron does, pass --host.""";
     private static final String FROM_KUBERNETES = """
             To switch over without a double run, at a time when no job is due:
               1. Suspend each imported CronJob: kubectl patch cronjob NAME -p '{"spec":{"suspend":true}}'
@@ -67,6 +70,9 @@ public final class ImportCommand implements Callable<Integer> {
     @Nullable
     String timeZone;
 
+    @Option(names = "--host", description = "Write a crontab's jobs as host programs, which run as under cron, on a machine with `highlander up`. Without it they are containers.")
+    boolean host;
+
     @Option(names = "--image", paramLabel = "IMAGE", description = "The image of a crontab's jobs, which the process runtime ignores. Default: debian:stable-slim.")
     String image = "debian:stable-slim";
 
@@ -87,6 +93,10 @@ public final class ImportCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         check("--namespace", namespace, Format.NAME);
         check("--time-zone", timeZone, Format.TIME_ZONE);
+        check("--image", image, Format.IMAGE);
+        if (host && isGiven("--image")) {
+            throw new UserError("--host writes programs of this machine, and --image containers; use one or the other");
+        }
         if (system && user != null) {
             throw new UserError(
                     "--system takes the users from the file, and --user names one for all lines; use one or the other");
@@ -119,8 +129,8 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     private void importManifests(String text, ImportedJobs jobs) {
-        for (String option : List.of("--image", "--system", "--user", "--accounts")) {
-            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        for (String option : List.of("--host", "--image", "--system", "--user", "--accounts")) {
+            if (isGiven(option)) {
                 throw new UserError(option + " is for a crontab, but " + name(file) + " has manifests; leave it out");
             }
         }
@@ -135,8 +145,12 @@ public final class ImportCommand implements Callable<Integer> {
     private void importCrontab(String text, ImportedJobs jobs) {
         new CrontabImporter(new CrontabImporter.Settings(owner(),
                 Account.parse(read(accounts.resolve("passwd")), read(accounts.resolve("group"))),
-                image, Objects.requireNonNullElse(timeZone, ZoneId.systemDefault().getId())), jobs)
+                host ? "" : image, Objects.requireNonNullElse(timeZone, "")), jobs)
                 .read(name(file), text);
+    }
+
+    private boolean isGiven(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 
     private Owner owner() {
@@ -157,15 +171,21 @@ public final class ImportCommand implements Callable<Integer> {
         String start = form == ImportedJobs.Form.resources
                 ? "Apply the result: kubectl apply -f FILE"
                 : "Add the result to your controller's config file"
-                        + (manifests ? "." : ", or run: highlander up --runtime process --config FILE");
+                        + (manifests
+                                ? "."
+                                : ", or run: highlander up " + (host ? "" : "--runtime process ") + "--config FILE");
         if (manifests) {
             return FROM_KUBERNETES + "  3. " + start;
+        }
+        if (host) {
+            return FROM_CRON + "  3. " + start + "\n`up` must run as root, or as the jobs' user. No output is mailed.";
         }
         return FROM_CRON + "  3. " + start + "\n"
                 + (owner() instanceof Owner.Caller
                         ? "The jobs run as the user of `up` or of the image; --user sets one."
                         : "The jobs name their users, so `up` must run as root.")
-                + " Each needs its programs and its HOME directory where it runs. No output is mailed.";
+                + " Each needs its programs and its HOME directory where it runs. No output is mailed."
+                + (isGiven("--image") ? "" : CONTAINER_WARNING);
     }
 
     private static void check(String option, @Nullable String value, Format format) {

@@ -1,5 +1,6 @@
 package dev.highlander.app.internal.importer;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.UserError;
 import dev.highlander.resources.WorkloadKey;
@@ -14,6 +15,7 @@ import dev.highlander.workloads.internal.guard.inject.KubectlYaml;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,6 +35,8 @@ final class ImportedJobs {
     private final StringBuilder yaml = new StringBuilder();
     private final Set<WorkloadKey> keys = new HashSet<>();
     private final Set<String> messages = new LinkedHashSet<>();
+    /** The comments above the next job. */
+    private final StringBuilder comments = new StringBuilder();
     private int leftOut;
 
     ImportedJobs(Form form, Optional<String> defaultNamespace) {
@@ -48,14 +52,15 @@ final class ImportedJobs {
                 .ifPresent(namespace -> metadata.put("namespace", namespace));
         check(at, new WorkloadKey(WorkloadKind.CRON_JOB, metadata.path("namespace").asText("default"),
                 metadata.path("name").asText()), spec);
-        String origin = "# from line " + at.line() + "\n";
+        String origin = comments.isEmpty() ? "# from line " + at.line() + "\n" : comments.toString();
+        comments.setLength(0);
         if (form == Form.config) {
             ObjectNode entry = metadata.deepCopy().retain("name", "namespace");
             if (entry.size() < metadata.size()) {
                 warn(at, "the CronJob's own labels and annotations are not kept in a config file; use `-o resources`");
             }
             entry.setAll(spec);
-            yaml.append((origin + KubectlYaml.writeInOrder(entry.arrayNode().add(entry))).indent(2));
+            yaml.append((origin + listEntry(entry)).indent(2));
         } else {
             ObjectNode resource = spec.objectNode().put("apiVersion", CustomResources.GROUP + "/v1").put("kind",
                     WorkloadKind.CRON_JOB.resourceKind());
@@ -66,6 +71,11 @@ final class ImportedJobs {
         if (yaml.length() > MAX_CHARACTERS) {
             throw new UserError(place(at) + ": the result grows past 1 MiB here; import the file in parts");
         }
+    }
+
+    /** Keeps a comment of the input. Characters that YAML forbids, or takes for a line break, become spaces. */
+    void comment(String line) {
+        comments.append(line.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}\\uFFFD]", " ")).append('\n');
     }
 
     /** Reports something that behaves differently after the import. */
@@ -91,7 +101,29 @@ final class ImportedJobs {
     }
 
     String yaml() {
-        return yaml.toString();
+        return yaml + comments.toString().indent(form == Form.config ? 2 : 0);
+    }
+
+    /** An entry of a YAML list, with its {@code command} on one line. */
+    private static String listEntry(ObjectNode entry) {
+        StringBuilder fields = new StringBuilder();
+        for (Map.Entry<String, JsonNode> field : entry.properties()) {
+            List<String> words = field.getValue().valueStream().map(JsonNode::asText).toList();
+            if (field.getKey().equals("command") && words.stream().allMatch(word -> word.matches("[ -~]*"))) {
+                fields.append(words.stream().map(ImportedJobs::flowScalar)
+                        .collect(Collectors.joining(", ", "command: [", "]\n")));
+            } else {
+                fields.append(KubectlYaml.writeInOrder(entry.objectNode().set(field.getKey(), field.getValue())));
+            }
+        }
+        return "-" + fields.toString().indent(2).substring(1);
+    }
+
+    private static String flowScalar(String word) {
+        if (word.matches("-[a-z]+|/[-\\w./]*")) {
+            return word;
+        }
+        return word.contains("\"") || word.contains("\\") ? "'" + word.replace("'", "''") + "'" : '"' + word + '"';
     }
 
     private void check(Location at, WorkloadKey key, ObjectNode spec) throws NotImportable {

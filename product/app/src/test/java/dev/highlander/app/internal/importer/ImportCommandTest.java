@@ -205,6 +205,57 @@ class ImportCommandTest {
                 .contains("job.yaml:1: not imported", cause);
     }
 
+    @Test
+    void aHostProgramSaysOnlyWhatDiffersFromTheDefaultsAndKeepsTheComments() throws IOException {
+        Result result = crontab("MAILTO=\"\"\n# Free\u2028space\n37 4 * * * df -h / >\"it's.$$\"\n# The end", "--host");
+        assertThat(result.out).isEqualTo("""
+                workloads:
+                  cronJobs:
+                  # Free space
+                  - name: df
+                    schedule: 37 4 * * *
+                    timeZone: Europe/Berlin
+                    user: backup
+                    command: [/bin/sh, -c, 'df -h / >"it''s.$$$$"']
+                    concurrencyPolicy: Allow
+                    startingDeadlineSeconds: 300
+                  # The end
+                """);
+        assertThat(result.err).doesNotContainIgnoringCase("warning");
+        assertValid(result);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            cd /app && python3 manage.py clearsessions | cd /app && python3 manage.py send_digest | manage-clearsessions manage-send-digest
+            bash -l -c 'cd /a && X=1 bundle exec rake map:new' | bash -lc 'cd /a && bundle exec rake bill' | rake-map-new rake-bill
+            cd /srv/shop && php artisan run >/dev/null | cd /srv/blog && php artisan run | artisan-shop artisan-blog
+            flock -n /run/a sudo -u shop report        | /usr/bin/backup.sh --full       | report backup
+            backup                                     | backup --full                   | backup backup-full
+            backup                                     | backup                          | backup backup-2
+            """)
+    void theNamesOfHostProgramsTellThemApart(String first, String second, String names) throws IOException {
+        Result result = crontab("@daily " + first + "\n@daily " + second, "--host");
+        assertThat(result.yaml().findValuesAsText("name")).containsExactly(names.split(" ", -1));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", textBlock = """
+            /bin/magento cron:run 2>&1 | grep -v "Ran jobs" >>log 2>&1 => ends with `grep`
+            test -x /usr/bin/certbot && certbot -q renew               => the test before `&&`
+            librenms /opt/librenms/cronic poller                       => pass --system
+            """)
+    void aLineWhoseRunsWouldFailGetsAWarning(String command, String warning) throws IOException {
+        assertThat(crontab("@daily " + command, "--host").err).contains(warning);
+    }
+
+    @Test
+    void withoutHostOrAnImageItWarnsThatJobsAreContainers() throws IOException {
+        assertThat(crontab("@daily true").err).contains("pass --host");
+        assertThat(crontab("@daily true", "--image", "a").err).doesNotContain("--host");
+        assertThat(crontab("@daily true", "--image", "a", "--host").code).isEqualTo(2);
+    }
+
     private void assertValid(Result imported) throws IOException {
         Result checked = run("validate", write("result.yaml", imported.out));
         assertThat(checked.err).isEmpty();
