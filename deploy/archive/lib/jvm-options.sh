@@ -37,6 +37,20 @@ common="-Xmx${HIGHLANDER_HEAP:-${mib}m}
 
 cluster_options="$cluster_gc $common"
 
+# One server's jobs come in short bursts. The best compiler, and the profiling for it, would cost more than they ever save. OldGenerationLimit
+# keeps the serial collector's heap in proportion to the live data.
+server_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms48m -Xmn16m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps $common
+  -XX:Tier0InvokeNotifyFreqLog=7 -XX:Tier0BackedgeNotifyFreqLog=10"
+
+# Whether the arguments of up name a config file and no larger cluster, and the user has chosen no collector.
+is_server() {
+  case "$* ${HIGHLANDER_JAVA_OPTS:-}" in
+    *' --simulated-nodes'* | *' --nodes'* | *-XX:+Use*GC*) return 1 ;;
+    *' --config'*) ;;
+    *) return 1 ;;
+  esac
+}
+
 # A lock is started often and then idle: the quick compiler only, a young generation that its start does not fill, and no flight recorder events,
 # whose registration is slow. Its start-up cache is mapped at the address that it was made for.
 lock_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms48m -Xmn32m -Xmx${HIGHLANDER_HEAP:-256m} -Xss512k -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError
@@ -72,7 +86,8 @@ is_client() {
 # The product's commands use the serial collector, whose heap OldGenerationLimit keeps in proportion to the live data.
 # A collector that the user has chosen stays.
 case ${1:-} in
-  up | apiserver | scheduler | controller-manager | node | store | envtest | bench) options=$cluster_options ;;
+  up) if is_server "$@"; then options=$server_options; else options=$cluster_options; fi ;;
+  apiserver | scheduler | controller-manager | node | store | envtest | bench) options=$cluster_options ;;
   # A demo starts up to seven short-lived JVMs at once, which inherit its options.
   demo) options="-XX:TieredStopAtLevel=1 $cluster_options" ;;
   lock) case ${HIGHLANDER_JAVA_OPTS:-} in

@@ -76,6 +76,11 @@ public final class ApiRequests {
         return body(send("POST", path, JSON, body));
     }
 
+    /** Replaces an object or subresource and returns its new resourceVersion. Throws on any error status. */
+    public String replace(String path, Object object) {
+        return metadataField(body(send("PUT", path, JSON, object)), "resourceVersion");
+    }
+
     /** Sends a merge patch and returns the response body. Throws on any error status. */
     public byte[] patch(String path, Object change) {
         return body(send("PATCH", path, MERGE_PATCH, change));

@@ -294,10 +294,9 @@ final class PodReconciler implements Reconciler<PodUid> {
 
     /** Blocks the pod while another with the same name is still running here, which would make two owners. */
     private Optional<Obstacle> predecessor(PodUid uid, Pod pod) throws IOException {
-        for (ObservedPod other : runtime.list()) {
+        for (ObservedPod other : runtime.list(pod.getMetadata().getNamespace(), pod.getMetadata().getName())) {
             PodRecord record = other.record();
-            if (!record.uid().equals(uid) && record.namespace().equals(pod.getMetadata().getNamespace())
-                    && record.name().equals(pod.getMetadata().getName()) && other.lives()) {
+            if (!record.uid().equals(uid) && other.lives()) {
                 return Optional.of(new Obstacle("PredecessorRunning",
                         "the pod of this name with uid " + record.uid() + " has not ended",
                         clock.instant().plus(PREDECESSOR)));

@@ -3,6 +3,7 @@ package dev.highlander.workloads.cron;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.reconcile.internal.ParseCache;
 import dev.highlander.resources.CatchUpPolicy;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.Backlog;
@@ -26,6 +27,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -41,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory history, Set<String> interrupted,
         Instant now, ZoneId defaultZone) {
+    private static final ParseCache<Map.Entry<String, ZoneId>, WallClockSchedule> SCHEDULES = new ParseCache<>(256,
+            inZone -> new WallClockSchedule(inZone.getKey(), inZone.getValue()));
+
 
     /** Orders the runs by their start. */
     public CronState {
@@ -221,7 +226,7 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     Optional<WallClockSchedule> schedule(RunHistory.Schedule recorded) {
         return recorded.expression().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new WallClockSchedule(recorded.expression(), zone(recorded)));
+                : Optional.of(SCHEDULES.get(Map.entry(recorded.expression(), zone(recorded))));
     }
 
     private ZoneId zone(RunHistory.Schedule recorded) {

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.report;
 
+import dev.highlander.reconcile.internal.ParseCache;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -8,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** RFC 3339 times in objects, where a field may be absent or hold something else. */
 public final class Timestamps {
+    private static final ParseCache<String, Instant> PARSED = new ParseCache<>(1024, text -> OffsetDateTime.parse(text).toInstant());
+
     private Timestamps() {}
 
     /** The time; empty if the text is none. */
@@ -15,7 +18,7 @@ public final class Timestamps {
         try {
             return text == null || text.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(OffsetDateTime.parse(text).toInstant());
+                    : Optional.of(PARSED.get(text));
         } catch (DateTimeParseException _) {
             return Optional.empty();
         }

@@ -9,6 +9,7 @@ import dev.highlander.controlplane.controllers.owned.Owners;
 import dev.highlander.controlplane.controllers.owned.Pace;
 import dev.highlander.controlplane.controllers.owned.PodWriter;
 import dev.highlander.controlplane.controllers.owned.SlowStart;
+import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Expectations;
@@ -18,12 +19,12 @@ import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.select.LabelQuery;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +38,15 @@ public final class JobController implements ControlLoop {
     private static final int WORKERS = 16;
     /** How long nodes get after a restart to report what happened meanwhile. */
     private static final Duration NODE_REPORTS = Duration.ofSeconds(20);
+    /** Whoever creates a Job suspended often resumes it at once, and a status write in between would make that conflict. */
+    private static final Duration RESUME_WINDOW = Duration.ofMillis(500);
     /** Waits for the watch events of our own writes. The requeue is only a fallback in case they are lost. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
 
     private final ClusterView view;
     private final Informer<Job> jobs;
     private final Events events;
+    private final ApiRequests requests;
     private final Claims claims;
     private final PodWriter pods;
     private final TrackingFinalizer finalizer;
@@ -61,6 +65,7 @@ public final class JobController implements ControlLoop {
         this.startedAt = view.clock().instant();
         this.jobs = view.all(Job.class);
         this.events = view.events("job-controller");
+        this.requests = new ApiRequests(view.client());
         this.claims = new Claims(view.client(), List.of(JobPodMetadata.TRACKING));
         this.pods = new PodWriter(view, events);
         this.finalizer = new TrackingFinalizer(view.client());
@@ -105,8 +110,16 @@ public final class JobController implements ControlLoop {
         if (!pods.upToDate(name) || !statuses.met(name)) {
             return AWAIT_EVENTS;
         }
+        if (isCreatedSuspended(job) && !memories.containsKey(name)) {
+            remember(name, job, JobMemory.NONE);
+            return Outcome.again(RESUME_WINDOW);
+        }
         Duration rest = pace.rest(name);
         return rest == null ? turn(name, job) : Outcome.again(rest);
+    }
+
+    private static boolean isCreatedSuspended(Job job) {
+        return Boolean.TRUE.equals(job.getSpec().getSuspend()) && Objects.equals(job.getMetadata().getGeneration(), 1L);
     }
 
     private Outcome turn(NamespacedName name, Job job) throws InterruptedException {
@@ -171,7 +184,9 @@ public final class JobController implements ControlLoop {
             return;
         }
         Job job = snapshot.job();
-        statuses.written(name, view.client().resource(new JobBuilder(job).withStatus(status).build()).updateStatus());
+        String path = "/apis/batch/v1/namespaces/" + job.getMetadata().getNamespace() + "/jobs/" + job.getMetadata().getName();
+        statuses.written(name, name, requests.replace(path + "/status",
+                new Job(job.getApiVersion(), job.getKind(), job.getMetadata(), job.getSpec(), status)));
         JobEvent.between(snapshot.status(), status, snapshot.settings())
                 .forEach(news -> events.record(Events.reference(job), news.type(), news.reason(), news.message()));
     }

@@ -63,6 +63,11 @@ public interface ContainerRuntime extends AutoCloseable {
     /** All pods that were opened and not removed. */
     Collection<ObservedPod> list() throws IOException;
 
+    /** The pods of one name that were opened and not removed. */
+    default Collection<ObservedPod> list(String namespace, String name) throws IOException {
+        return list().stream().filter(pod -> pod.record().namespace().equals(namespace) && pod.record().name().equals(name)).toList();
+    }
+
     /** The directory for a pod's volumes; removed with the pod. */
     Path volumes(PodUid pod);
 

@@ -94,7 +94,7 @@ record AttemptDirectory(Attempt attempt, Path path) {
     }
 
     HostProgram.Mode mode() throws IOException {
-        String name = Files.exists(file("host")) ? read("host").orElse("") : "";
+        String name = read("host").orElse("");
         for (HostProgram.Mode mode : HostProgram.Mode.values()) {
             if (mode.name().equals(name)) {
                 return mode;
@@ -182,7 +182,7 @@ record AttemptDirectory(Attempt attempt, Path path) {
 
     /** Derives the container state from the files. */
     ContainerState state() throws IOException {
-        Ending ending = ending();
+        Ending ending = ended() ? ending() : null;
         if (ending != null) {
             return new ContainerState.Exited(attempt, streak(), ending.id(), Instant.ofEpochMilli(ending.startedAt()),
                     Instant.ofEpochMilli(ending.finishedAt()), ending.exitCode(), ending.reason(), ending.message());
@@ -218,6 +218,9 @@ record AttemptDirectory(Attempt attempt, Path path) {
     }
 
     private Optional<String> read(String name) throws IOException {
+        if (!Files.exists(file(name))) {
+            return Optional.empty(); // the usual result of each poll, and cheaper than an exception
+        }
         try {
             return Optional.of(Files.readString(file(name), StandardCharsets.UTF_8));
         } catch (NoSuchFileException _) {

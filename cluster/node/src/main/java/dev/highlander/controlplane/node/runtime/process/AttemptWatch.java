@@ -6,7 +6,9 @@ import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,7 +37,7 @@ final class AttemptWatch implements AutoCloseable {
     private final Thread thread;
 
     /** One attempt under watch. */
-    private record Watched(AttemptDirectory directory, OutputCollector output, WatchKey key, AtomicBoolean warned) {}
+    private record Watched(AttemptDirectory directory, OutputCollector output, WatchKey key, AtomicBoolean warned, AtomicBoolean settling) {}
 
     AttemptWatch(WatchService service, Supervision supervision) {
         this.service = service;
@@ -55,7 +57,7 @@ final class AttemptWatch implements AutoCloseable {
         }
         WatchKey key = directory.path().register(service, StandardWatchEventKinds.ENTRY_CREATE,
                 StandardWatchEventKinds.ENTRY_MODIFY);
-        Watched watched = new Watched(directory, new OutputCollector(directory), key, new AtomicBoolean());
+        Watched watched = new Watched(directory, new OutputCollector(directory), key, new AtomicBoolean(), new AtomicBoolean());
         live.put(directory.attempt(), watched);
         byKey.put(key, watched);
         return watched.output();
@@ -96,12 +98,7 @@ final class AttemptWatch implements AutoCloseable {
                 WatchKey key = service.poll(SWEEP_MILLIS, TimeUnit.MILLISECONDS);
                 if (key != null) {
                     TimeUnit.MILLISECONDS.sleep(BATCH_MILLIS);
-                    key.pollEvents();
-                    key.reset(); // Reset first, so that later changes trigger another event.
-                    Watched watched = byKey.get(key);
-                    if (watched != null) {
-                        look(watched);
-                    }
+                    lookAtSignalled(key);
                 }
                 if (System.nanoTime() - sweep >= TimeUnit.MILLISECONDS.toNanos(SWEEP_MILLIS)) {
                     for (Watched watched : copy(live.values())) {
@@ -115,11 +112,30 @@ final class AttemptWatch implements AutoCloseable {
         }
     }
 
+    private void lookAtSignalled(WatchKey first) {
+        List<WatchKey> signalled = new ArrayList<>();
+        for (WatchKey key = first; key != null; key = service.poll()) {
+            signalled.add(key);
+        }
+        for (WatchKey key : signalled) {
+            key.pollEvents();
+            key.reset(); // Reset first, so that later changes trigger another event.
+            Watched watched = byKey.get(key);
+            if (watched != null) {
+                look(watched);
+            }
+        }
+    }
+
     private void look(Watched watched) {
+        if (watched.settling().get()) {
+            return;
+        }
         try {
             if (watched.directory().ended()) {
                 forget(watched.directory().attempt());
             } else if (supervision.over(watched.directory())) {
+                watched.settling().set(true);
                 Thread.ofVirtual().name("node-settle-" + watched.directory().attempt()).start(() -> settle(watched));
             } else {
                 watched.output().collect();
@@ -145,6 +161,8 @@ final class AttemptWatch implements AutoCloseable {
             warnOnce(watched, "cannot record the exit of container {}: {}", e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        } finally {
+            watched.settling().set(false);
         }
     }
 

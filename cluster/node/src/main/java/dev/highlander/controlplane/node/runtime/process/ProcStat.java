@@ -1,8 +1,9 @@
 package dev.highlander.controlplane.node.runtime.process;
 
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,12 +24,16 @@ import java.util.Set;
  */
 record ProcStat(long pid, char state, long parent, long session, long terminal, long cpuTicks, long start, long pages) {
     private static final Path PROC = Path.of("/proc");
+    /** Enough for the fields that are used. */
+    private static final int MAX_LINE_BYTES = 640;
     private static final int MAX_LISTINGS = 4;
 
     static Optional<ProcStat> of(long pid) {
-        try {
-            return Optional.of(parse(Files.readString(PROC.resolve(Long.toString(pid)).resolve("stat"),
-                    StandardCharsets.ISO_8859_1)));
+        // The end of each run reads this for every process, and Files.readString makes more system calls.
+        try (InputStream file = new FileInputStream("/proc/" + pid + "/stat")) {
+            byte[] line = new byte[MAX_LINE_BYTES];
+            int length = file.read(line);
+            return length <= 0 ? Optional.empty() : Optional.of(parse(new String(line, 0, length, StandardCharsets.ISO_8859_1)));
         } catch (IOException _) {
             return Optional.empty(); // gone before or while we read
         }

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -77,6 +78,8 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final Path programs;
     private final PodNetworkNamespaces networks;
     private final Optional<AddressRange> podRange;
+    /** The records on the disk, which never change. Each start looks through all of them. */
+    private final Map<PodUid, PodRecord> records = new ConcurrentHashMap<>();
     private final List<Consumer<PodUid>> listeners = new CopyOnWriteArrayList<>();
 
     private ProcessRuntime(Path directory, Machine machine, InstantSource clock, Optional<AddressRange> podRange,
@@ -182,7 +185,9 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public PodRecord open(PodRecord pod) throws IOException {
-        return directories.folders().open(pod);
+        PodRecord stored = directories.folders().open(pod);
+        records.put(stored.uid(), stored);
+        return stored;
     }
 
     @Override
@@ -208,6 +213,17 @@ public final class ProcessRuntime implements ContainerRuntime {
         List<ObservedPod> pods = new ArrayList<>();
         for (PodUid uid : directories.folders().list()) {
             observe(uid).ifPresent(pods::add);
+        }
+        return pods;
+    }
+
+    @Override
+    public Collection<ObservedPod> list(String namespace, String name) throws IOException {
+        List<ObservedPod> pods = new ArrayList<>();
+        for (PodRecord record : records.values()) {
+            if (record.namespace().equals(namespace) && record.name().equals(name)) {
+                observe(record.uid()).ifPresent(pods::add);
+            }
         }
         return pods;
     }
@@ -427,6 +443,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         machine.cgroups().removeAll(pod);
         networks.release(pod);
         directories.folders().delete(pod);
+        records.remove(pod);
     }
 
     @Override
@@ -472,7 +489,8 @@ public final class ProcessRuntime implements ContainerRuntime {
                     adopted += directory.ended() ? 0 : adopt(directory);
                 }
             }
-            if (directories.folders().record(uid).isEmpty()) {
+            directories.folders().record(uid).ifPresent(record -> records.put(uid, record));
+            if (!records.containsKey(uid)) {
                 remove(uid); // no record was written, so nothing was started
             } else if (adopted > 0) {
                 log.info("adopted pod {}: containers={}", uid, adopted);

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.pipeline.attempt;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.highlander.reconcile.internal.ParseCache;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.Timestamps;
@@ -23,18 +24,21 @@ public final class JobAttempts {
 
     private static final Logger log = LoggerFactory.getLogger(JobAttempts.class);
     private static final JsonMapper JSON = new JsonMapper();
+    private static final ParseCache<String, List<Attempt>> PARSED = new ParseCache<>(256, JobAttempts::parse);
 
     private JobAttempts() {}
 
     /** The last attempts, oldest first. */
     public static List<Attempt> of(Job job) {
         String text = new MarkedObject(job).annotation(ANNOTATION);
+        return text.startsWith("[") ? PARSED.get(text) : List.of();
+    }
+
+    private static List<Attempt> parse(String text) {
         try {
-            return text.startsWith("[")
-                    ? Stream.of(JSON.readValue(text, Attempt[].class)).filter(Objects::nonNull).toList()
-                    : List.of();
+            return Stream.of(JSON.readValue(text, Attempt[].class)).filter(Objects::nonNull).toList();
         } catch (JsonProcessingException e) {
-            log.debug("ignoring an edited annotation job={} annotation={}", job.getMetadata().getName(), ANNOTATION, e);
+            log.debug("ignoring an edited annotation annotation={}", ANNOTATION, e);
             return List.of();
         }
     }
