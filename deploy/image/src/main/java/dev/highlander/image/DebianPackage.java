@@ -1,18 +1,25 @@
 package dev.highlander.image;
 
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.zip.Deflater;
 import org.apache.commons.compress.archivers.ar.ArArchiveEntry;
 import org.apache.commons.compress.archivers.ar.ArArchiveOutputStream;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
+import org.apache.commons.compress.compressors.gzip.GzipParameters;
 
 /** An {@link Installation} as a Debian package (deb(5)), in {@code /usr/lib/highlander}. */
 final class DebianPackage {
     private static final String HOME = "./usr/lib/highlander";
+    private static final String DOC = "./usr/share/doc/highlander/";
+    private static final String NEEDRESTART = "/etc/needrestart/conf.d/highlander.conf";
     private static final Pattern GLIBC = Pattern.compile("GLIBC_2\\.(\\d+)");
 
     private DebianPackage() {}
@@ -36,6 +43,7 @@ final class DebianPackage {
                     .replace("@GLIBC@", newestGlibc(installation.resolve("runtime")))
                     .replace("@SIZE@", Long.toString(kibibytes(installation))).getBytes(StandardCharsets.UTF_8),
                     TarGz.FILE);
+            tar.add("./conffiles", (NEEDRESTART + "\n").getBytes(StandardCharsets.UTF_8), TarGz.FILE);
             for (String script : List.of("postinst", "prerm", "postrm")) {
                 tar.add("./" + script, Files.readAllBytes(sources.resolve(script)), TarGz.PROGRAM);
             }
@@ -51,10 +59,9 @@ final class DebianPackage {
             }
             tar.add("./usr/share/bash-completion/completions/highlander",
                     installation.resolve("completions/highlander.bash"));
-            tar.add("./usr/share/doc/highlander/copyright", installation.resolve("NOTICE"));
-            for (String each : List.of("LICENSE", "licenses", "examples")) {
-                tar.link("./usr/share/doc/highlander/" + each, "../../../lib/highlander/" + each);
-            }
+            tar.add("." + NEEDRESTART, installation.resolve("systemd/needrestart.conf"));
+            tar.add("./usr/share/lintian/overrides/highlander", sources.resolve("lintian-overrides"));
+            addDocuments(tar, checkout.home(), debianVersion);
         }
         Path file = out.resolve("highlander_" + debianVersion + "_" + architecture + ".deb");
         try (ArArchiveOutputStream ar = new ArArchiveOutputStream(
@@ -66,6 +73,33 @@ final class DebianPackage {
             }
         }
         return file;
+    }
+
+    private static void addDocuments(TarGz tar, Path project, String version) throws IOException {
+        String copyright = Files.readString(project.resolve("NOTICE")) + """
+
+                Highlander's licence is in /usr/share/common-licenses/Apache-2.0.
+                Those of the bundled software are in licenses/THIRD-PARTY.txt.
+                """;
+        tar.add(DOC + "copyright", copyright.getBytes(StandardCharsets.UTF_8), TarGz.FILE);
+        tar.add(DOC + "changelog.gz",
+                gzip(Files.readString(project.resolve("deploy/debian/changelog")).replace("@VERSION@", version)),
+                TarGz.FILE);
+        tar.add(DOC + "CHANGELOG.md.gz", gzip(Files.readString(project.resolve("CHANGELOG.md"))), TarGz.FILE);
+        for (String each : List.of("LICENSE", "licenses", "examples")) {
+            tar.link(DOC + each, "../../../lib/highlander/" + each);
+        }
+    }
+
+    /** At the highest level, as Debian's policy asks for documents. */
+    private static byte[] gzip(String text) throws IOException {
+        GzipParameters parameters = new GzipParameters();
+        parameters.setCompressionLevel(Deflater.BEST_COMPRESSION);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new GzipCompressorOutputStream(bytes, parameters)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        return bytes.toByteArray();
     }
 
     /** The highest version that a runtime's libraries ask of the C library's symbols. */

@@ -20,6 +20,7 @@ import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
 import dev.highlander.workloads.internal.pipeline.desired.Rendering;
 import dev.highlander.workloads.internal.pipeline.notify.Notifier;
 import dev.highlander.workloads.internal.pipeline.notify.Sender;
+import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.internal.pipeline.status.UnknownStatus;
 import dev.highlander.workloads.render.Marks;
@@ -345,7 +346,12 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Sends what is due, if this controller leads. Call it every second, from one thread that may wait for the API server. Its types are no API. */
     public Notifier.Status sendNotifications(Sender sender) {
-        return term.flatMap(LeaderTerm::notifier).map(notifier -> notifier.tick(sender))
+        return sendNotifications(sender, Map.of());
+    }
+
+    /** The same, and reports the server's present problems with their causes. */
+    public Notifier.Status sendNotifications(Sender sender, Map<ServerProblem, String> problems) {
+        return term.flatMap(LeaderTerm::notifier).map(notifier -> notifier.tick(sender, problems))
                 .orElse(Notifier.Status.STANDBY);
     }
 

@@ -11,10 +11,12 @@ import dev.highlander.workloads.internal.guard.inject.Injector;
 import dev.highlander.workloads.internal.guard.inject.Manifest;
 import dev.highlander.workloads.internal.pipeline.notify.LoopbackReceiver;
 import dev.highlander.workloads.internal.pipeline.notify.Sender;
+import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -33,6 +35,8 @@ class NotificationsTest {
     private final LoopbackReceiver hook = new LoopbackReceiver();
     @AutoClose
     private final Sender sender = hook.sender(Duration.ofHours(1));
+
+    private Map<ServerProblem, String> problems = Map.of();
 
     NotificationsTest() throws Exception {}
 
@@ -126,6 +130,21 @@ class NotificationsTest {
         assertThat(hook.to("slack")).isEmpty();
     }
 
+    @Test
+    void aServersProblemIsReportedOnceAcrossRestartsAndThenItsEnd() {
+        cluster.lead();
+        problems = Map.of(ServerProblem.LOW_DISK, "only 900 MiB are free");
+        tickUntil(() -> !events().isEmpty() && isDrained());
+        cluster.stopLeader();
+        cluster.lead();
+        assertThat(isDrained()).isTrue();
+        problems = Map.of();
+        tickUntil(() -> events().size() >= 2);
+
+        assertThat(events()).containsExactly(" LowDisk", " Recovered");
+        assertThat(hook.to("ping")).isEmpty();
+    }
+
     private void inject(String yaml) {
         Manifest manifest = Manifest.read("test", yaml);
         InjectOptions.Agent agent = new InjectOptions.Agent("highlander:1",
@@ -154,13 +173,13 @@ class NotificationsTest {
     private void tickUntil(BooleanSupplier condition) {
         cluster.until("the receiver has it", () -> {
             cluster.pass(Duration.ofSeconds(20));
-            var _ = cluster.leader().sendNotifications(sender);
+            var _ = cluster.leader().sendNotifications(sender, problems);
             return condition.getAsBoolean();
         });
     }
 
     private boolean isDrained() {
-        return cluster.leader().sendNotifications(sender).outboxes().values().stream()
+        return cluster.leader().sendNotifications(sender, problems).outboxes().values().stream()
                 .allMatch(outbox -> outbox.entries().isEmpty());
     }
 

@@ -1,7 +1,7 @@
 package dev.highlander.app.roles;
 
 import dev.highlander.app.UserError;
-import dev.highlander.app.internal.home.HomeDirectory;
+import dev.highlander.app.internal.server.DataDirectories;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
 import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.controlplane.apiserver.http.pki.PkiException;
@@ -42,7 +42,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
     @Option(names = "--address", paramLabel = "ADDRESS", description = "A host name or IP address at which API servers reach the node; repeatable. Default: 127.0.0.1.")
     List<String> addresses = new ArrayList<>();
 
-    @Option(names = "--data-dir", paramLabel = "DIR", description = "The cluster's data directory. Default: ~/.highlander.")
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "The cluster's data directory. Default: ~/.highlander, or that of the unit highlander-up.")
     @Nullable
     Path dataDirectory;
 
@@ -58,7 +58,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path data = dataDirectory != null ? dataDirectory : HomeDirectory.current().data();
+        Path data = dataDirectory != null ? dataDirectory : DataDirectories.current().preferred();
         if (!Files.exists(data.resolve("pki").resolve("ca.key"))) {
             throw new UserError("there is no cluster CA in " + data.resolve("pki")
                     + "; run this on the API server's machine, or set --data-dir");

@@ -138,6 +138,7 @@ final class ClusterProcesses implements AutoCloseable {
             FormerNodes.end(home, own.path(),
                     IntStream.rangeClosed(1, size.nodes).mapToObj(FormerNodes::name).collect(Collectors.toSet()),
                     () -> KubernetesClients.open(Kubeconfigs.read(kubeconfig)));
+            closing.add("shortages", Shortages.watch(home, time, InstantSource.system()));
             ChildProcesses nodes = keep("nodes", table, nodes(pki, server));
             keep("singleton controllers", table, new ControllerParts(config, file, kubeconfig, size.controllers).of(
                     home.resolve("raft"), renewals, InstantSource.system()));
@@ -190,7 +191,7 @@ final class ClusterProcesses implements AutoCloseable {
                 renewals.add(new ComponentKubeconfig(Access.of("node:" + name, List.of()), pki, server, kubeconfig));
                 List<String> words = new ArrayList<>(List.of("node", "--kubeconfig", kubeconfig.toString(), "--port",
                         "0", "--data-dir", own.resolve(name).toString(), ServiceRangeOption.NAME,
-                        size.services.toString(), "--eviction-hard", Thresholds.OF_A_DESKTOP.toString()));
+                        size.services.toString(), "--eviction-hard", Thresholds.NONE.toString()));
                 words.addAll(
                         List.of("--shutdown-grace-period", Long.toString(ShutdownGrace.UNLIMITED.total().toSeconds()),
                                 "--shutdown-grace-period-critical-pods",

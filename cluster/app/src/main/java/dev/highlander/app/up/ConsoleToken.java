@@ -1,5 +1,6 @@
 package dev.highlander.app.up;
 
+import dev.highlander.app.internal.server.RunningUp;
 import dev.highlander.resources.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ final class ConsoleToken {
 
     /** Adds the flag that names the token file, and creates the file if it is missing. */
     static Map<String, String> addTo(Map<String, String> flags, DataDirectory directory) throws IOException {
-        Path file = directory.resolve("console-token");
+        Path file = directory.resolve(RunningUp.TOKEN_FILE);
         if (!Files.exists(file) || Files.size(file) == 0) {
             byte[] token = new byte[BYTES];
             new SecureRandom().nextBytes(token);

@@ -51,14 +51,12 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -173,7 +171,10 @@ final class EmbeddedCluster implements AutoCloseable {
             try (KubernetesClient client = clients.client(component("system:highlander"))) {
                 Definitions.install(client, CustomResources.GROUP);
             }
-            String nodeName = nodeName(directory, options.storage());
+            NodeName naming = new NodeName(directory.path(), store.latest());
+            String nodeName = options.storage().isShared()
+                    ? naming.inSharedStore(Configuration.hostName())
+                    : naming.inOwnStore(Configuration.hostName());
             Parts parts = new Parts(closing, api.health(), clients, options.storage().isShared(), nodeName, time,
                     clock);
             parts.add("kube-scheduler",
@@ -220,18 +221,6 @@ final class EmbeddedCluster implements AutoCloseable {
                             part, time, clock, LOG::info)
                     : part.apply(client));
         }
-    }
-
-    /** The host name, with a suffix if the store is shared, because the host may then run several nodes. */
-    private static String nodeName(DataDirectory directory, Storage storage) throws IOException {
-        if (!storage.isShared()) {
-            return Configuration.hostName();
-        }
-        Path file = directory.resolve("node-name");
-        if (!Files.exists(file)) {
-            Files.writeString(file, Configuration.hostName() + "-" + UUID.randomUUID().toString().substring(0, 5));
-        }
-        return Files.readString(file).strip();
     }
 
     static ApiServerOptions options(ClusterPki pki, ServiceRange services, NodeStreams nodes,
@@ -294,6 +283,11 @@ final class EmbeddedCluster implements AutoCloseable {
     /** The API server's URL. */
     String address() {
         return "https://127.0.0.1:" + server.port();
+    }
+
+    /** The name of this directory's node, also while the nodes are simulated. */
+    String nodeName() {
+        return parts.id();
     }
 
     /** A short description of the nodes. */

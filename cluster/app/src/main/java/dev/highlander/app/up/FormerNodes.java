@@ -64,7 +64,7 @@ final class FormerNodes {
     /** The directories of nodes that may have pods, by node name. */
     private static Map<String, Path> directories(Path home, Path parts) throws IOException {
         Map<String, Path> found = new TreeMap<>();
-        found.put(Configuration.hostName(), home.resolve("node"));
+        found.put(NodeName.last(home, Configuration.hostName()), home.resolve("node"));
         if (Files.exists(parts)) {
             try (Stream<Path> files = Files.list(parts)) {
                 List<Path> nodes = files.filter(path -> String.valueOf(path.getFileName()).startsWith(PREFIX)).toList();

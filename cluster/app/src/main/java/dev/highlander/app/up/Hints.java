@@ -101,7 +101,8 @@ record Hints(Path home, Path directory, String path) {
 
     private String file(Path file) {
         Path absolute = directory.resolve(file).normalize();
-        return quoted((absolute.startsWith(directory) && !absolute.equals(directory)
+        // A service runs in /, where the reader of its journal is not.
+        return quoted((directory.getParent() != null && absolute.startsWith(directory) && !absolute.equals(directory)
                 ? directory.relativize(absolute)
                 : absolute).toString());
     }

@@ -7,6 +7,7 @@ import dev.highlander.controlplane.node.fleet.SimulatedFleet;
 import dev.highlander.controlplane.node.fleet.Simulation;
 import dev.highlander.controlplane.node.network.ServiceNetwork;
 import dev.highlander.controlplane.node.network.ServiceRange;
+import dev.highlander.controlplane.node.pressure.Thresholds;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -50,7 +51,7 @@ sealed interface Nodes extends AutoCloseable {
         ServiceNetwork services = ServiceNetwork.start(clients.apply("system:kube-proxy"), host, range, clock,
                 time);
         return new ThisMachine(host, runtime.version(), services, NodeAgent.start(client, runtime,
-                NodeOptions.local(host, directory, VERSION).with(services), clock, time));
+                NodeOptions.local(host, directory, VERSION).evictingAt(Thresholds.NONE).with(services), clock, time));
     }
 
     /** The name of this machine's node. */

@@ -1,12 +1,13 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.Configuration;
 import dev.highlander.app.Version;
 import dev.highlander.app.controller.OwnershipStore;
 import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.RunningController;
 import dev.highlander.app.controller.SingletonController;
 import dev.highlander.app.internal.admission.LocalWebhook;
+import dev.highlander.app.internal.server.AcceptedConfig;
+import dev.highlander.app.internal.server.RunningUp;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.controlplane.node.NodeAgent;
@@ -18,6 +19,7 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -50,6 +52,8 @@ final class Running implements AutoCloseable {
     private final Optional<Path> file;
     private final Output output;
     private final CountDownLatch firstPods;
+    /** Closed before the console frees its port. */
+    private final Closing published = new Closing();
 
     private Running(Closing closing, TimeSource time, HighlanderConfig config, DataDirectory directory,
             EmbeddedCluster cluster,
@@ -103,7 +107,7 @@ final class Running implements AutoCloseable {
         KubernetesClient client = closing.add("client", cluster.client("system:highlander"));
 
         if (!options.storage().isShared()) {
-            FormerNodes.end(directory.path(), directory.resolve(FormerNodes.PARTS), Set.of(Configuration.hostName()),
+            FormerNodes.end(directory.path(), directory.resolve(FormerNodes.PARTS), Set.of(cluster.nodeName()),
                     () -> cluster.client("system:highlander"));
         }
         CountDownLatch firstPods = new CountDownLatch(1);
@@ -141,6 +145,8 @@ final class Running implements AutoCloseable {
                         }
                     })));
         }
+        Shortages shortages = closing.add("shortages", Shortages.watch(directory.path(), time, clock));
+        controller.ifPresent(running -> running.reportMachine(shortages::current));
         if (controller.isPresent() && !config.workloads().isEmpty()) {
             // Start-up saturates the CPU, so let the user's pods go first.
             boolean _ = firstPods.await(HEAD_START.toMillis(), TimeUnit.MILLISECONDS);
@@ -160,13 +166,19 @@ final class Running implements AutoCloseable {
      */
     void follow(LoadedConfig loaded, Supplier<LoadedConfig> again) {
         InstantSource clock = InstantSource.system();
-        controller.ifPresent(running -> running.follow(loaded, again, time, clock,
-                said -> output.leadership(clock.instant(), said)));
+        if (controller.isPresent()) {
+            AcceptedConfig accepted = new AcceptedConfig(directory.path());
+            accepted.save(loaded);
+            controller.get().follow(loaded, again, accepted::save, time, clock,
+                    said -> output.leadership(clock.instant(), said));
+        }
     }
 
-    /** Prints the banner. */
+    /** Prints the banner, and publishes the console's address. */
     void announce() {
         Optional<String> console = controller.map(RunningController::consoleUrl);
+        console.ifPresent(
+                url -> published.add("address", new RunningUp(URI.create(url), file).publish(directory.path())));
         Hints hints = Hints.ofThisProcess();
         List<String> commands = new ArrayList<>(hints.kubectl(cluster.kubeconfig()));
         commands.addAll(console.map(url -> hints.console(url, config))
@@ -225,6 +237,7 @@ final class Running implements AutoCloseable {
         Optional<NodeAgent> agent = cluster.agent();
         agent.ifPresent(NodeAgent::prepareDrain);
         output.line(STOPPING);
+        published.close();
         controller.ifPresent(RunningController::close);
         processes.ifPresent(ChildProcesses::close);
         if (agent.isPresent()) {
@@ -234,6 +247,7 @@ final class Running implements AutoCloseable {
 
     @Override
     public void close() {
+        published.close();
         closing.close();
         output.line("stopped");
     }

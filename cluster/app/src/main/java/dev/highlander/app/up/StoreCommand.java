@@ -1,7 +1,7 @@
 package dev.highlander.app.up;
 
 import dev.highlander.app.UserError;
-import dev.highlander.app.internal.home.HomeDirectory;
+import dev.highlander.app.internal.server.DataDirectories;
 import dev.highlander.controlplane.store.StoreException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -37,8 +37,9 @@ public final class StoreCommand implements Runnable {
 
     /** The common options and error handling of the subcommands. */
     abstract static class Action implements Callable<Integer> {
-        @Option(names = "--data-dir", paramLabel = "DIR", description = "The cluster's data directory. Default: ~/.highlander.")
-        Path home = HomeDirectory.current().data();
+        @Option(names = "--data-dir", paramLabel = "DIR", description = "The cluster's data directory. Default: ~/.highlander, or that of the unit highlander-up.")
+        @Nullable
+        Path dataDirectory;
 
         @Spec
         CommandSpec spec;
@@ -62,6 +63,7 @@ public final class StoreCommand implements Runnable {
         }
 
         StoreMaintenance maintenance(@Nullable Path pki) {
+            Path home = dataDirectory != null ? dataDirectory : DataDirectories.current().preferred();
             return new StoreMaintenance(home, new KeyFolder(pki != null ? pki : home.resolve("pki")),
                     InstantSource.system(), spec.commandLine().getOut());
         }

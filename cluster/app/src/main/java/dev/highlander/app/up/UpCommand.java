@@ -4,6 +4,7 @@ import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.UserError;
 import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.app.internal.log.BriefExceptions;
+import dev.highlander.app.internal.server.AcceptedConfig;
 import dev.highlander.app.internal.shutdown.ForcedStop;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Hangup;
@@ -54,6 +55,9 @@ public final class UpCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", description = "The configuration file. Default: examples/quickstart.yaml.")
     @Nullable
     Path config;
+
+    @Option(names = "--config-fallback", description = "If the configuration file is invalid, start from the last one that was accepted in this data directory. No effect with --nodes or --controllers.")
+    boolean configFallback;
 
     @Option(names = "--data-dir", paramLabel = "DIR", description = "The data directory. Default: ~/.highlander.")
     @Nullable
@@ -161,7 +165,7 @@ public final class UpCommand implements Callable<Integer> {
         if (config == null && !quickstartOnly) {
             defaults.put("--prune", "false");
         }
-        LoadedConfig loaded = options.load(configFile(), defaults);
+        LoadedConfig loaded = loadAtStart(defaults);
         Output output = new Output(spec.commandLine().getOut());
         loaded.warnings().forEach(warning -> output.line(warning.toString()));
         if (defaults.containsKey("--prune") && !loaded.config().prune()) {
@@ -190,7 +194,7 @@ public final class UpCommand implements Callable<Integer> {
                         ? DataDirectory.temporary()
                         : take(directory(), quickstartOnly)) {
                     Map<String, String> flags = withToken ? ConsoleToken.addTo(defaults, directory) : defaults;
-                    LoadedConfig chosen = withToken ? options.load(configFile(), flags) : loaded;
+                    LoadedConfig chosen = withToken ? loadAtStart(flags) : loaded;
                     try (Running running = Running.start(chosen.config(), chosen.file(), directory,
                             new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes(),
                                     sharedStore.replaceKeys),
@@ -203,6 +207,14 @@ public final class UpCommand implements Callable<Integer> {
                 output.release(() -> {});
             }
         });
+    }
+
+    /** Controllers in other processes read the file themselves, so they cannot fall back. */
+    private LoadedConfig loadAtStart(Map<String, String> flags) {
+        if (configFallback && !ephemeral && controllers == 1 && nodes == 0) {
+            return new AcceptedConfig(directory()).loadOrFallBack(configFile(), options, flags);
+        }
+        return options.load(configFile(), flags);
     }
 
     /** A file that was written for a real installation must not make {@code up} compete in that installation's election. */

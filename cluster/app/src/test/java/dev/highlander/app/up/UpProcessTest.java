@@ -4,6 +4,7 @@ import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import dev.highlander.app.Main;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -13,12 +14,17 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -235,6 +241,42 @@ class UpProcessTest {
             up.terminate();
             assertThat(up.said()).contains("DEBUG").doesNotContain(password).doesNotContain(encoded)
                     .doesNotContain("PRIVATE KEY");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void anInvalidFileIsReportedToAReloadedReceiverAndStopsNothingAtTheNextStart() throws Exception {
+        Queue<String> messages = new ConcurrentLinkedQueue<>();
+        HttpServer receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/",
+                exchange -> {
+                    messages.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+                    exchange.sendResponseHeaders(204, -1);
+                });
+        receiver.start();
+        Path url = Files.writeString(folder.resolve("url"), "http://127.0.0.1:" + receiver.getAddress().getPort());
+        Sleeper sleeper = new Sleeper();
+        String[] arguments = {"--config", sleeper.writeConfig(folder, "").toString(), "--config-fallback", "--data-dir",
+            folder.resolve("data").toString()};
+        try (ChildUp up = start(arguments).awaitAnnounced()) {
+            sleeper.writeConfig(folder,
+                    "notifications: {receivers: [{name: ops, format: json, urlFile: " + url + "}]}\n");
+            awaitLong().until(() -> up.said().contains("removed 0\n"));
+            sleeper.writeConfig(folder, "prot: secret\n");
+            assertThat(awaitLong().until(messages::peek, Objects::nonNull)).contains("ConfigRejected", "at line 1")
+                    .doesNotContain("secret");
+        } finally {
+            receiver.stop(0);
+        }
+        try (ChildUp up = start(arguments).awaitAnnounced()) {
+            awaitLong().until(() -> sleeper.processes().size() == 1);
+            for (String command : List.of("workloads --url " + up.console(),
+                    "doctor --kubeconfig " + up.kubeconfig())) {
+                StringWriter said = new StringWriter();
+                Main.commandLine().setOut(new PrintWriter(said)).setErr(new PrintWriter(said))
+                        .execute(command.split(" ", -1));
+                assertThat(said.toString()).contains("the config file is rejected");
+            }
         }
     }
 }

@@ -1,11 +1,15 @@
 package dev.highlander.controlplane.node;
 
+import dev.highlander.controlplane.node.pressure.Reserve;
+import dev.highlander.controlplane.node.pressure.Signal;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -22,6 +26,11 @@ public final class NodeAgent implements AutoCloseable {
 
     private NodeAgent(AgentParts parts) {
         this.parts = parts;
+    }
+
+    /** Returns this machine's available and total memory, and the same of a directory's file system, as an agent measures them. */
+    public static Map<Signal, Reserve> reserves(Path directory) throws IOException {
+        return new MachineFacts(directory).reserves();
     }
 
     /**

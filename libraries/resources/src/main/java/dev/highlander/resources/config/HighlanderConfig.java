@@ -183,6 +183,13 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
                 notifications);
     }
 
+    /** The same with the default notification settings, which have no receiver. */
+    public HighlanderConfig withoutNotifications() {
+        return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
+                cluster, logging, leader, metrics, workloads, workloadsComplete, prune, allNamespaces, remainsFollower,
+                guard);
+    }
+
     /** Whether what an earlier file created, and {@link #workloads} does not list, is removed. */
     public boolean removesUnlisted() {
         return prune && workloadsComplete;

@@ -1,22 +1,16 @@
 package dev.highlander.app.controller;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.server.WorkloadChanges;
 import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.console.model.ConfigurationView;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.resources.Origin;
-import dev.highlander.resources.Workload;
-import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
-import dev.highlander.resources.config.Truncation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -30,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>The file's content is compared once a second with what was last read. That works on every file system, through the links of a mounted
  * ConfigMap, and whatever size and timestamp say. New content is used once it has been the same for a second, so that none is used half
  * written. A file with an error is refused as a whole, and so is one that looks cut off and would remove a workload; the last good one
- * stays in force. Settings other than workloads count from the next start. Thread-safe.
+ * stays in force. Settings other than workloads and notifications count from the next start. Thread-safe.
  */
 final class ConfigurationWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWatch.class);
@@ -39,7 +33,7 @@ final class ConfigurationWatch implements AutoCloseable {
     private final HighlanderConfig started;
     private final Source source;
     private final InstantSource clock;
-    private final Consumer<HighlanderConfig> apply;
+    private final Consumer<LoadedConfig> apply;
     private final Consumer<String> said;
     private volatile LoadedConfig followed;
     private volatile Optional<ConfigurationView> view;
@@ -57,32 +51,7 @@ final class ConfigurationWatch implements AutoCloseable {
      */
     record Source(Supplier<Optional<Path>> locate, Supplier<LoadedConfig> load) {}
 
-    private record Changes(long added, List<Workload> changed, long removed) {
-        static Changes between(List<Workload> before, List<Workload> after) {
-            Map<WorkloadKey, Workload> old = new HashMap<>();
-            before.forEach(workload -> old.put(workload.key(), workload));
-            long added = after.stream().filter(workload -> !old.containsKey(workload.key())).count();
-            List<Workload> changed = after.stream().filter(workload -> {
-                Workload was = old.get(workload.key());
-                return was != null
-                        && !(was.spec().equals(workload.spec()) && was.reference().equals(workload.reference()));
-            }).toList();
-            return new Changes(added, changed, before.size() - (after.size() - added));
-        }
-
-        /** Whether they could be the damage of a cut. */
-        boolean explainedBy(Truncation cut) {
-            return removed > 0 || cut.entry().map(Origin.ConfigFile::new)
-                    .filter(last -> changed.stream().anyMatch(workload -> workload.origin().equals(last))).isPresent();
-        }
-
-        @Override
-        public String toString() {
-            return "workloads added " + added + ", changed " + changed.size() + ", removed " + removed;
-        }
-    }
-
-    private ConfigurationWatch(LoadedConfig first, Source source, InstantSource clock, Consumer<HighlanderConfig> apply,
+    private ConfigurationWatch(LoadedConfig first, Source source, InstantSource clock, Consumer<LoadedConfig> apply,
             Consumer<String> said) {
         this.started = first.config();
         this.followed = first;
@@ -103,7 +72,7 @@ final class ConfigurationWatch implements AutoCloseable {
      * @param said told what has come of a changed file, a line each
      */
     static ConfigurationWatch start(LoadedConfig first, Source source, TimeSource time, InstantSource clock,
-            Consumer<HighlanderConfig> apply, Consumer<String> said) {
+            Consumer<LoadedConfig> apply, Consumer<String> said) {
         ConfigurationWatch watch = new ConfigurationWatch(first, source, clock, apply, said);
         synchronized (watch) {
             watch.polling = Periodic.start("configuration", PERIOD, time, watch::poll);
@@ -125,6 +94,19 @@ final class ConfigurationWatch implements AutoCloseable {
     synchronized void reload() {
         polled = digest();
         load();
+    }
+
+    /** Refuses an invalid file without waiting for a poll, for a controller that has started from the last accepted one. */
+    synchronized void refuseIfInvalid() {
+        String present = digest();
+        if (followed.file().isPresent() && !present.equals(read)) {
+            try {
+                var _ = WorkloadChanges.checked(followed, source.load.get());
+            } catch (UserError e) {
+                read = present;
+                refuse(followed.file().get(), e.getMessage());
+            }
+        }
     }
 
     private synchronized void poll() {
@@ -174,26 +156,27 @@ final class ConfigurationWatch implements AutoCloseable {
 
     private void follow(Path file, LoadedConfig loaded) {
         HighlanderConfig next = loaded.config();
-        Changes changes = Changes.between(followed.config().workloads(), next.workloads());
-        Optional<Truncation> cut = loaded.truncation().filter(changes::explainedBy);
-        if (cut.isPresent()) {
-            throw new UserError(cut.get().problem().toString());
-        }
+        WorkloadChanges changes = WorkloadChanges.checked(followed, loaded);
         requireSame(file, "namespace", next.namespace(), started.namespace());
         if (followed.file().isEmpty()) {
             // A file that turns up for another tenant would have its workloads run by two.
             requireSame(file, "tenant", next.tenant(), started.tenant());
         }
-        apply.accept(next);
+        apply.accept(loaded);
         followed = loaded;
         view = Optional.of(new ConfigurationView(file.toString(), clock.instant(), ""));
         loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
         LOG.info("event=configuration-read file=\"{}\" workloads={} changes=\"{}\"", file, next.workloads().size(),
                 changes);
         said.accept("reloaded the configuration: " + changes
-                + (next.withoutWorkloads().equals(started.withoutWorkloads())
+                + (fixedSettings(next).equals(fixedSettings(started))
                         ? ""
                         : "; other changed settings take effect after a restart"));
+    }
+
+    /** The settings that a reload does not apply. */
+    private static HighlanderConfig fixedSettings(HighlanderConfig config) {
+        return config.withoutWorkloads().withoutNotifications();
     }
 
     private static void requireSame(Path file, String key, String found, String expected) {

@@ -19,6 +19,7 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.StorageType;
 import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -27,6 +28,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,10 +50,13 @@ public final class RunningController implements AutoCloseable {
     private final ControllerView view;
     private final Console console;
     private final String consoleUrl;
+    private final Notifications notifications;
+    private final ServerProblems problems;
 
     private RunningController(Closing closing, Closing afterHandOver, KubernetesClient client,
             SingletonController controller,
-            ControllerView view, Console console, String consoleUrl) {
+            ControllerView view, Console console, String consoleUrl, Notifications notifications,
+            ServerProblems problems) {
         this.closing = closing;
         this.afterHandOver = afterHandOver;
         this.client = client;
@@ -59,6 +64,8 @@ public final class RunningController implements AutoCloseable {
         this.view = view;
         this.console = console;
         this.consoleUrl = consoleUrl;
+        this.notifications = notifications;
+        this.problems = problems;
     }
 
     /**
@@ -117,14 +124,18 @@ public final class RunningController implements AutoCloseable {
                                 ? controller.workloads().foreignResources()
                                 : List.of(),
                         time, clock)));
-        closing.add("notifications", Notifications.start(config, ConsoleEntrance.url(config.console(), console.port()),
-                controller.workloads(), metrics.registry(), time, clock));
+        String consoleUrl = ConsoleEntrance.url(config.console(), console.port());
+        ServerProblems problems = new ServerProblems(config.id(), view::configuration);
+        Notifications notifications = closing.add("notifications", new Notifications(config, consoleUrl,
+                sender -> controller.workloads().sendNotifications(sender, problems.current()), metrics.registry(),
+                time, clock));
+        notifications.configure(config.notifications());
         closing.add("verdicts",
                 Periodic.start("verdicts", Duration.ofSeconds(5), time, controller.workloads()::refreshVerdicts));
         closing.add("election-permissions",
                 Periodic.start("election-permissions", Duration.ofSeconds(1), time, logDenials(controller)));
         return new RunningController(closing, afterHandOver, place.client(), controller, view, console,
-                ConsoleEntrance.url(config.console(), console.port()));
+                consoleUrl, notifications, problems);
     }
 
     /** The elector logs a denied lease or fence as it does a store that is away; this adds the rule that is missing. */
@@ -158,19 +169,28 @@ public final class RunningController implements AutoCloseable {
      */
     public void follow(LoadedConfig loaded, Supplier<LoadedConfig> again, TimeSource time, InstantSource clock,
             Consumer<String> said) {
+        follow(loaded, again, _ -> {}, time, clock, said);
+    }
+
+    /** The same, and passes each reloaded configuration to {@code accepted} before it is applied. */
+    public void follow(LoadedConfig loaded, Supplier<LoadedConfig> again, Consumer<LoadedConfig> accepted,
+            TimeSource time,
+            InstantSource clock, Consumer<String> said) {
         HighlanderConfig config = loaded.config();
         Events events = closing.add("configuration-events", new Events(client, "k8-highlander", null, clock, time));
         Supplier<LoadedConfig> followed = () -> loaded;
         // A pipe can be read only once.
         if (loaded.file().filter(file -> Files.exists(file) && !Files.isRegularFile(file)).isEmpty()) {
             ConfigurationWatch watch = closing.add("configuration", ConfigurationWatch.start(loaded,
-                    new ConfigurationWatch.Source(Configuration::locate, again), time, clock, controller::configure,
+                    new ConfigurationWatch.Source(Configuration::locate, again), time, clock,
+                    accepted.andThen(this::apply),
                     said.andThen(line -> {
                         boolean refused = view.configuration().filter(shown -> !shown.refused().isEmpty()).isPresent();
                         record(events, config, refused, refused ? "ConfigurationRefused" : "ConfigurationFollowed",
                                 line);
                     })));
             view.configuration(watch::view);
+            watch.refuseIfInvalid();
             Hangup.reloads(watch::reload);
             followed = watch::followed;
         }
@@ -193,6 +213,16 @@ public final class RunningController implements AutoCloseable {
                             () -> controller.ownership().isPresent() && !controller.workloads().hasSilentHolder(),
                             time, clock)));
         }
+    }
+
+    private void apply(LoadedConfig reloaded) {
+        notifications.configure(reloaded.config().notifications());
+        controller.configure(reloaded.config());
+    }
+
+    /** Notifies also of the machine's problems, which the supplier gives from memory with their causes. Its types are no API. */
+    public void reportMachine(Supplier<Map<ServerProblem, String>> machine) {
+        problems.include(machine);
     }
 
     /** Makes it a witness for guarded workloads. Not for a controller in the API server's process, which would be lost with it. */

@@ -5,7 +5,10 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.controller.Clusters;
 import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.StorageOptions;
+import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.app.internal.kubectl.KubectlPlugin;
+import dev.highlander.app.internal.server.DataDirectories;
+import dev.highlander.app.internal.server.RunningUp;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.redis.RedisLeaseStore;
@@ -16,6 +19,7 @@ import dev.highlander.resources.config.StorageType;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -132,6 +136,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
     private void checkInstallation(LoadedConfig loaded, Report report) throws InterruptedException {
         String namespace = loaded.config().namespace();
+        checkServerConfig(loaded.config(), report);
         try (Closing closing = new Closing()) {
             KubernetesClient client = connect(loaded.config(), report, closing).orElse(null);
             if (client == null) {
@@ -146,9 +151,33 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
+    /** The kubeconfig of {@code up} is in its data directory. */
+    private static void checkServerConfig(HighlanderConfig config, Report report) throws InterruptedException {
+        Path kubeconfig = config.cluster().kubeconfig().orElse(Path.of(System.getenv().getOrDefault("KUBECONFIG", "")));
+        Path directory = kubeconfig.resolveSibling("");
+        Optional<Path> followed = RunningUp.in(directory).flatMap(RunningUp::configFile);
+        if (followed.isPresent()) {
+            report.run("config", new AcceptedConfigCheck(directory, followed.get()));
+        }
+    }
+
+    /** The kubeconfig of this machine's {@code up}, if the user has no other. */
+    private Optional<Path> localKubeconfig(LoadedConfig loaded) {
+        if (describesController(loaded) || loaded.config().cluster().kubeconfig().isPresent()
+                || System.getenv("KUBECONFIG") != null || System.getenv("KUBERNETES_SERVICE_HOST") != null
+                || Files.exists(HomeDirectory.current().resolve(".kube/config"))) {
+            return Optional.empty();
+        }
+        return DataDirectories.current().kubeconfig();
+    }
+
     /** As a kubectl plugin, and without a configuration that could name the namespace, it is the context's. */
     private LoadedConfig load() {
         LoadedConfig loaded = options.load(file, storage.given());
+        Optional<Path> local = localKubeconfig(loaded);
+        if (local.isPresent()) {
+            return options.load(file, Map.of("--kubeconfig", local.get().toString()));
+        }
         if (!KubectlPlugin.isActive() || loaded.file().isPresent() || System.getenv("HIGHLANDER_NAMESPACE") != null) {
             return loaded;
         }

@@ -3,15 +3,21 @@ package dev.highlander.app.operate;
 import dev.highlander.app.UserError;
 import dev.highlander.app.controller.Clusters;
 import dev.highlander.app.internal.kubectl.KubectlPlugin;
+import dev.highlander.app.internal.server.DataDirectories;
+import dev.highlander.app.internal.server.RunningUp;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -38,7 +44,7 @@ final class ConsoleTarget {
     @Nullable
     Integer port;
 
-    @Option(names = "--token-file", paramLabel = "FILE", description = "A file with the console's token. Default: HIGHLANDER_TOKEN_FILE, or the token itself in HIGHLANDER_TOKEN.")
+    @Option(names = "--token-file", paramLabel = "FILE", description = "A file with the console's token. Default: HIGHLANDER_TOKEN_FILE, or the token itself in HIGHLANDER_TOKEN, else that of the unit highlander-up for its own console.")
     @Nullable
     Path tokenFile;
 
@@ -104,6 +110,10 @@ final class ConsoleTarget {
         if (!cluster) {
             boolean addressed = url != null || port != null || Stream.of("HIGHLANDER_URL", PORT, OWN_TLS, OWN_TOKENS)
                     .anyMatch(variable -> !environment.getOrDefault(variable, "").isEmpty());
+            if (addressed || !KubectlPlugin.isActive()) {
+                resolved = withUnit(resolved, addressed || !environment.getOrDefault("KUBECONFIG", "").isEmpty(),
+                        DataDirectories.current());
+            }
             if (addressed) {
                 return new ConsoleClient(resolved);
             }
@@ -120,6 +130,33 @@ final class ConsoleTarget {
         defaultNamespace = Optional.of(KubectlPlugin.namespace(client)).filter(_ -> KubectlPlugin.isActive());
         return new ConsoleClient(new PortForwards(client, Optional.ofNullable(controllerNamespace),
                 Optional.ofNullable(tenant), resolved));
+    }
+
+    /**
+     * For a user without credentials, adds those of the running unit {@code highlander-up}. Its token goes to no other console.
+     *
+     * @param keepAddress whether the user has chosen the target, so that the unit's address must not replace it
+     */
+    static Resolved withUnit(Resolved target, boolean keepAddress, DataDirectories directories) {
+        if (!target.token().isEmpty() || target.certificate().isPresent()) {
+            return target;
+        }
+        RunningUp unit = directories.runningUnit().orElse(null);
+        if (unit == null || (keepAddress && !unit.console().equals(target.base()))) {
+            return target;
+        }
+        // The unit's account may be less privileged than this user, so a link could name a file that it must not learn.
+        Path file = directories.unit().resolve(RunningUp.TOKEN_FILE);
+        String token;
+        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+            token = firstToken(new String(in.readAllBytes(), StandardCharsets.UTF_8)).orElse("");
+        } catch (NoSuchFileException _) {
+            token = ""; // its config file has other credentials
+        } catch (IOException e) {
+            throw new UserError("`" + file + "` cannot be read: " + e.getMessage() + "; give --token-file");
+        }
+        return new Resolved(unit.console(), token, target.pinned(), target.authorities(), Optional.empty(),
+                Optional.empty());
     }
 
     /** Before {@link #client}. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.highlander.console.model.WorkloadStatusView;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,6 +49,7 @@ public final class WorkloadsCommand extends ConsoleCommand {
     int ask(ConsoleClient console) throws IOException, InterruptedException {
         names.forEach(WorkloadChoice::checked);
         List<JsonNode> workloads = wanted(console);
+        warnOfRejectedFile(console);
         for (String name : names) {
             if (workloads.stream().noneMatch(workload -> isCalled(workload, name))) {
                 throw WorkloadChoice.unknown(console, name, "no workload is called " + name
@@ -65,6 +67,15 @@ public final class WorkloadsCommand extends ConsoleCommand {
         Changes changes = new Changes(output, out(), head(), this::row, WorkloadsCommand::fullName);
         Watch.everySecond(err(), () -> changes.update(wanted(console), WorkloadsCommand::key));
         return ExitCode.OK;
+    }
+
+    private void warnOfRejectedFile(ConsoleClient console) throws IOException, InterruptedException {
+        String problems = console.get("api/status", Map.of()).at("/configuration/refused").asText();
+        if (!problems.isEmpty()) {
+            PrintWriter err = err();
+            err.println("warning: the config file is rejected, and the last accepted one is in use: " + problems);
+            err.flush();
+        }
     }
 
     private static final Comparator<JsonNode> ORDER = Comparator.comparing(WorkloadsCommand::key);

@@ -4,7 +4,7 @@ import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.UserError;
 import dev.highlander.app.controller.RaftSettings;
 import dev.highlander.app.controller.StorageOptions;
-import dev.highlander.app.internal.home.HomeDirectory;
+import dev.highlander.app.internal.server.DataDirectories;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.ownership.raft.RaftAdmin;
 import dev.highlander.ownership.raft.RaftException;
@@ -58,7 +58,7 @@ final class RaftTarget {
                 || System.getenv("HIGHLANDER_RAFT_MEMBERS") != null) {
             return file;
         }
-        Path folder = up != null ? up : HomeDirectory.current().data();
+        Path folder = up != null ? up : DataDirectories.current().preferred();
         Path written = folder.resolve("raft").resolve(OF_UP);
         if (Files.isReadable(written)) {
             return written;

@@ -3,6 +3,7 @@ package dev.highlander.app.shards;
 import dev.highlander.app.controller.Clusters;
 import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.app.internal.kubectl.KubectlPlugin;
+import dev.highlander.app.internal.server.DataDirectories;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.File;
 import java.nio.file.Files;
@@ -50,7 +51,8 @@ final class ClusterTarget {
             return told;
         }
         HomeDirectory home = HomeDirectory.of(environment, accountHome);
-        return Stream.of(home.resolve(".kube/config"), home.resolve(".highlander/kubeconfig")).filter(Files::isReadable)
+        return Stream.of(home.resolve(".kube/config"), DataDirectories.of(home).preferred().resolve("kubeconfig"))
+                .filter(Files::isReadable)
                 .findFirst();
     }
 

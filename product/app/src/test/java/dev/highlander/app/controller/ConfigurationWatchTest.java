@@ -56,7 +56,8 @@ class ConfigurationWatchTest {
         return ConfigurationWatch.start(first,
                 new ConfigurationWatch.Source(() -> Optional.of(file).filter(Files::exists),
                         () -> Configuration.load(file, Map.of())),
-                time, time.clock(), config -> {
+                time, time.clock(), loaded -> {
+                    HighlanderConfig config = loaded.config();
                     followed.add(config.workloads().stream().map(Workload::key).map(key -> key.name()).toList());
                     pruning.add(config.removesUnlisted());
                 }, said::add);

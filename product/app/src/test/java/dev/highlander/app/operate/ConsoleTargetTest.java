@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.server.DataDirectories;
+import dev.highlander.app.internal.server.RunningUp;
+import java.io.Closeable;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,5 +63,25 @@ class ConsoleTargetTest {
         "--client-key /k | give both --client-certificate and --client-key"})
     void aMistakeIsToldInALine(String line, String said) {
         assertThatThrownBy(() -> resolve(line)).isInstanceOf(UserError.class).hasMessageContaining(said);
+    }
+
+    @Test
+    void theUnitsTokenGoesOnlyToItsRunningConsole(@TempDir Path own, @TempDir Path unit) throws Exception {
+        DataDirectories directories = new DataDirectories(own, unit);
+        Files.writeString(unit.resolve(RunningUp.TOKEN_FILE), "secret\n");
+        RunningUp up = new RunningUp(URI.create("http://127.0.0.1:9/"), Optional.empty());
+        try (Closeable _ = up.publish(unit)) {
+            assertThat(ConsoleTarget.withUnit(resolve(""), false, directories))
+                    .isEqualTo(resolve("--port 9", "HIGHLANDER_TOKEN=secret"));
+            assertThat(ConsoleTarget.withUnit(resolve("--port 9"), true, directories).token()).isEqualTo("secret");
+            assertThat(ConsoleTarget.withUnit(resolve("--port 7"), true, directories).token()).isEmpty();
+            assertThat(directories.preferred()).isEqualTo(unit);
+            try (Closeable _ = up.publish(own)) {
+                assertThat(ConsoleTarget.withUnit(resolve(""), false, directories)).isEqualTo(resolve(""));
+                assertThat(directories.preferred()).isEqualTo(own);
+            }
+        }
+        assertThat(ConsoleTarget.withUnit(resolve("--port 9"), true, directories).token()).isEmpty();
+        assertThat(new DataDirectories(own.resolve("none"), unit).preferred()).isEqualTo(unit);
     }
 }

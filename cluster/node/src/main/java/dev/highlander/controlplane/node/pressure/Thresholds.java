@@ -17,6 +17,8 @@ public record Thresholds(Map<Signal, String> limits) {
     public static final Thresholds OF_A_NODE = parse("memory.available<100Mi,nodefs.available<10%");
     /** The defaults for a workstation, where less than 10% of a large disk is no emergency. */
     public static final Thresholds OF_A_DESKTOP = parse("memory.available<100Mi,nodefs.available<1Gi");
+    /** Nothing is evicted for the node's memory or disk. */
+    public static final Thresholds NONE = new Thresholds(Map.of());
 
     private static final String EXPECTED = "expected memory.available<100Mi or nodefs.available<10%, separated by commas";
 

@@ -5,7 +5,8 @@ import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
-import dev.highlander.workloads.WorkloadController;
+import dev.highlander.resources.config.NotificationConfig;
+import dev.highlander.workloads.internal.pipeline.notify.Notifier;
 import dev.highlander.workloads.internal.pipeline.notify.Sender;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -18,30 +19,63 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a controller's notifications on a thread of their own. */
-public final class Notifications {
+/** Runs a controller's notifications on a thread of their own. Nothing is started until there is a receiver. Thread-safe. */
+public final class Notifications implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Notifications.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private Notifications() {}
+    private final HighlanderConfig config;
+    private final String consoleUrl;
+    private final Function<Sender, Notifier.Status> sendDue;
+    private final PrometheusRegistry registry;
+    private final TimeSource time;
+    private final InstantSource clock;
+    private final Closing closing = new Closing();
+    private volatile boolean hasReceivers;
+    // Guarded by this.
+    private @Nullable Sender sender;
 
-    /** Starts nothing if the config has no receiver. */
-    public static Closing start(HighlanderConfig config, String consoleUrl, WorkloadController workloads,
+    /** {@code sendDue} is called every second while {@link #configure} has given receivers. */
+    public Notifications(HighlanderConfig config, String consoleUrl, Function<Sender, Notifier.Status> sendDue,
             PrometheusRegistry registry, TimeSource time, InstantSource clock) {
-        Closing closing = new Closing();
-        if (!config.notifications().receivers().isEmpty()) {
-            config.notifications().receivers().forEach(receiver -> Sender.check(receiver, System.getenv())
-                    .ifPresent(error -> LOG.warn("receiver has no usable URL receiver={} error=\"{}\"", receiver.name(),
-                            error)));
-            NotificationMetrics metrics = new NotificationMetrics(registry, clock);
-            Sender sender = closing.add("sender", sender(config, consoleUrl));
-            closing.add("timer", Periodic.start("notifications", Duration.ofSeconds(1), time,
-                    () -> metrics.update(workloads.sendNotifications(sender))));
+        this.config = config;
+        this.consoleUrl = consoleUrl;
+        this.sendDue = sendDue;
+        this.registry = registry;
+        this.time = time;
+        this.clock = clock;
+    }
+
+    /** Applies the settings of the first or a reloaded config file. */
+    public synchronized void configure(NotificationConfig settings) {
+        settings.receivers().forEach(receiver -> Sender.check(receiver, System.getenv())
+                .ifPresent(error -> LOG.warn("receiver has no usable URL receiver={} error=\"{}\"", receiver.name(),
+                        error)));
+        if (!settings.receivers().isEmpty()) {
+            if (sender == null) {
+                sender = start();
+            }
+            sender.configure(settings);
         }
-        return closing;
+        hasReceivers = !settings.receivers().isEmpty();
+    }
+
+    private Sender start() {
+        NotificationMetrics metrics = new NotificationMetrics(registry, clock);
+        Sender started = closing.add("sender", sender(config, consoleUrl));
+        closing.add("timer", Periodic.start("notifications", Duration.ofSeconds(1), time,
+                () -> metrics.update(hasReceivers ? sendDue.apply(started) : Notifier.Status.STANDBY)));
+        return started;
+    }
+
+    @Override
+    public synchronized void close() {
+        closing.close();
     }
 
     static Sender sender(HighlanderConfig config, String consoleUrl) {

@@ -6,9 +6,9 @@ import java.util.HexFormat;
 import java.util.UUID;
 
 /**
- * One thing that has happened to a workload.
+ * One thing that has happened to a workload, or to the leader itself.
  *
- * @param workload {@code KIND/NAMESPACE/NAME}, as in the console's paths; empty in a test
+ * @param workload {@code KIND/NAMESPACE/NAME}, as in the console's paths; empty in a test and for a {@link ServerProblem}
  * @param id the same for every leader that derives it from the same run, missed time or failover
  */
 record Notice(String id, NoticeType type, String workload, long time, String cause, String output) {

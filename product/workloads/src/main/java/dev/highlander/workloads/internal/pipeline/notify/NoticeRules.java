@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Compares a workload with its mark. Each type of problem is reported once, and the recovery when the last problem has ended. No I/O of its own. */
 final class NoticeRules {
@@ -50,8 +51,23 @@ final class NoticeRules {
         return new NoticeRules(mark, seen, enabled, now).evaluate(unhealthyAfter.toSeconds());
     }
 
+    /** The same for a problem of the server. {@code cause} is null while there is none. */
+    static Result apply(WorkloadMark mark, ServerProblem problem, @Nullable String cause, long now) {
+        Observation seen = new Observation("", cause == null ? Health.HEALTHY : Health.UNHEALTHY, "", List.of(),
+                new Observation.Missed(0, false), Observation.Crashes.NONE, GuardStatus.NONE);
+        NoticeRules rules = new NoticeRules(mark, seen, now, now);
+        long since = rules.healthSince();
+        if (cause != null) {
+            rules.raise(problem.type, since, cause);
+            rules.remind();
+        } else if (now - since >= SETTLE) {
+            rules.resolve(since, problem.recovery, problem.type);
+        }
+        return rules.result(since, 0, List.of());
+    }
+
     private Result evaluate(long unhealthyAfter) {
-        long since = seen.health() == mark.health() && mark.healthSince() > 0 ? mark.healthSince() : now;
+        long since = healthSince();
         List<Long> crashes = Stream.concat(mark.crashes().stream(), seen.crashes().times().stream()).distinct()
                 .filter(time -> now - time <= (LOOP_CRASHES - 1) * LOOP_INTERVAL).sorted(Comparator.reverseOrder())
                 .limit(LOOP_CRASHES).toList();
@@ -64,6 +80,14 @@ final class NoticeRules {
             checkHealth(since, unhealthyAfter);
             remind();
         }
+        return result(since, failover, crashes);
+    }
+
+    private long healthSince() {
+        return seen.health() == mark.health() && mark.healthSince() > 0 ? mark.healthSince() : now;
+    }
+
+    private Result result(long since, long failover, List<Long> crashes) {
         long reported = changes.isEmpty() ? mark.reported() : now;
         return new Result(new WorkloadMark(List.copyOf(open), open.isEmpty() ? 0 : reported, seen.health(),
                 open.isEmpty() && seen.health() == Health.HEALTHY ? 0 : since, mark.runs().after(seen.runs()),

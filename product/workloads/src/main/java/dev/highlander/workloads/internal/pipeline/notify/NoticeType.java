@@ -5,7 +5,8 @@ enum NoticeType {
     RunFailed("failed"), RunTimedOut("timed out"), RunMissed("missed a run"), CrashLoop("crash-looping"),
     GaveUp("gave up"),
     Unhealthy("unhealthy"), FailoverBlocked("failover blocked"), Failover("failed over"), Reminder("not recovered"),
-    Recovered("recovered"), RunSucceeded("succeeded"), Test("test");
+    Recovered("recovered"), RunSucceeded("succeeded"), Test("test"),
+    ConfigRejected("config file rejected"), LowDisk("low on disk space"), LowMemory("low on memory");
 
     final String label;
 

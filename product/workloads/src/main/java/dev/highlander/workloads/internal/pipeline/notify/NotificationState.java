@@ -7,7 +7,7 @@ import java.util.Map;
  * What a tenant's leaders pass on to each other. The names of these components, and of those within them, are a stored format.
  *
  * @param enabled when a leader first had receivers
- * @param marks by workload
+ * @param marks by workload or {@link ServerProblem}
  * @param outboxes by receiver
  * @param misrouted some workloads whose annotation names an unknown receiver
  */

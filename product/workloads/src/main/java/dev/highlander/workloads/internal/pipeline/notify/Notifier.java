@@ -69,8 +69,12 @@ public final class Notifier {
         this.clock = clock;
     }
 
-    /** Takes the three steps once. Waits for the API server, but for no receiver. */
-    public Status tick(Sender sender) {
+    /**
+     * Takes the three steps once. Waits for the API server, but for no receiver.
+     *
+     * @param problems the server's present problems, with their causes
+     */
+    public Status tick(Sender sender, Map<ServerProblem, String> problems) {
         List<Receiver> receivers = sender.settings().receivers();
         long now = clock.instant().getEpochSecond();
         if (enabled == 0) {
@@ -78,6 +82,7 @@ public final class Notifier {
         }
         if (Math.abs(now - scanned) >= SCAN_SECONDS) {
             scan(sender.settings(), now);
+            scanServer(problems, receivers, now);
             scanned = now;
         }
         receivers.forEach(receiver -> advance(receiver, now));
@@ -104,7 +109,7 @@ public final class Notifier {
 
     private void scan(NotificationConfig settings, long now) {
         Set<WorkloadKey> keys = observer.keys();
-        marks.keySet().removeIf(observer.deleted(keys));
+        marks.keySet().removeIf(observer.deleted(keys).and(name -> !ServerProblem.isMarkName(name)));
         misrouted.clear();
         for (WorkloadKey key : keys) {
             try {
@@ -125,7 +130,18 @@ public final class Notifier {
         WorkloadMark mark = marks.getOrDefault(name, WorkloadMark.NONE);
         Observation seen = observer.observe(key, mark, () -> receivers.stream().anyMatch(Receiver::includeOutput)
                 && clock.instant().getEpochSecond() - now < LOG_SECONDS, Instant.ofEpochSecond(now));
-        NoticeRules.Result result = NoticeRules.apply(mark, seen, settings.unhealthyAfter(), enabled, now);
+        enqueue(name, NoticeRules.apply(mark, seen, settings.unhealthyAfter(), enabled, now), receivers, now);
+    }
+
+    private void scanServer(Map<ServerProblem, String> problems, List<Receiver> receivers, long now) {
+        List<Receiver> defaults = receivers.stream().filter(receiver -> receiver.workloads().isEmpty()).toList();
+        for (ServerProblem problem : ServerProblem.values()) {
+            WorkloadMark mark = marks.getOrDefault(problem.markName(), WorkloadMark.NONE);
+            enqueue(problem.markName(), NoticeRules.apply(mark, problem, problems.get(problem), now), defaults, now);
+        }
+    }
+
+    private void enqueue(String name, NoticeRules.Result result, List<Receiver> receivers, long now) {
         marks.put(name, result.mark());
         marks.remove(name, WorkloadMark.NONE);
         for (Receiver receiver : receivers) {

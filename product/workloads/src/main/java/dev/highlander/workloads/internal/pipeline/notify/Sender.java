@@ -39,16 +39,18 @@ public final class Sender implements AutoCloseable {
     private static final int MAX_RESPONSE = 1024;
 
     private final HighlanderConfig config;
-    private final String consoleUrl;
+    private final String ownConsole;
     private final Map<String, String> environment;
     private final Duration timeout;
     private final HttpClient http;
+    private volatile NotificationConfig settings;
 
     /** {@code ownConsole} is linked to unless the config has a {@code consoleUrl}. The timeout includes the response's body. */
     public Sender(HighlanderConfig config, String ownConsole, Map<String, String> environment, ProxySelector proxy,
             Duration timeout) {
         this.config = config;
-        this.consoleUrl = config.notifications().consoleUrl().orElse(ownConsole).replaceFirst("/+$", "");
+        this.ownConsole = ownConsole;
+        this.settings = config.notifications();
         this.environment = environment;
         this.timeout = timeout;
         this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
@@ -72,16 +74,22 @@ public final class Sender implements AutoCloseable {
         return Optional.of(send(receiver, List.of(notice)).error()).filter(error -> !error.isEmpty());
     }
 
+    /** Takes the settings of a reloaded config file. Requests in flight are not affected. */
+    public void configure(NotificationConfig reloaded) {
+        settings = reloaded;
+    }
+
     @Override
     public void close() {
         http.shutdownNow();
     }
 
     NotificationConfig settings() {
-        return config.notifications();
+        return settings;
     }
 
     Delivery send(Receiver receiver, List<Notice> notices) {
+        String consoleUrl = settings.consoleUrl().orElse(ownConsole).replaceFirst("/+$", "");
         Message message = new Message(config.cluster().name(), config.tenant(), consoleUrl, notices);
         try {
             return exchange(receiver,

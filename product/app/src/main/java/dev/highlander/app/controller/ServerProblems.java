@@ -1,0 +1,42 @@
+package dev.highlander.app.controller;
+
+import dev.highlander.console.model.ConfigurationView;
+import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Collects the problems that a leader reports of itself. Thread-safe. */
+final class ServerProblems {
+    private final String controller;
+    private final Supplier<Optional<ConfigurationView>> configuration;
+    private volatile Supplier<Map<ServerProblem, String>> machine = Map::of;
+
+    ServerProblems(String controller, Supplier<Optional<ConfigurationView>> configuration) {
+        this.controller = controller;
+        this.configuration = configuration;
+    }
+
+    void include(Supplier<Map<ServerProblem, String>> problems) {
+        machine = problems;
+    }
+
+    /** Each cause starts with the controller's id, because several servers may share a receiver. */
+    Map<ServerProblem, String> current() {
+        Map<ServerProblem, String> problems = new HashMap<>(machine.get());
+        configuration.get().filter(view -> !view.refused().isEmpty())
+                .ifPresent(view -> problems.put(ServerProblem.CONFIG_REJECTED, rejection(view)));
+        problems.replaceAll((_, cause) -> controller + ": " + cause);
+        return problems;
+    }
+
+    /** Gives only the line: the error quotes the file, which can hold secrets. */
+    private static String rejection(ConfigurationView view) {
+        Matcher line = Pattern.compile(Pattern.quote(view.file()) + ":(\\d+)").matcher(view.refused());
+        return view.file() + " is rejected" + (line.find() ? " at line " + line.group(1) : "")
+                + ", and the last accepted file is in use; `highlander status` shows why";
+    }
+}
