@@ -1,12 +1,14 @@
 # One machine's programs and cron jobs, for the unit highlander-up: copy it to /etc/k8-highlander/up.yaml.
-# Commands are this machine's, so the image is only a name.
+# Without an image, each is a plain process of this machine.
 
 storageType: memory
 
 workloads:
   processes:
     - name: worker
-      image: host
+      # user: www-data             # by default that of the unit, which is root
+      # workingDir: /srv/shop      # by default the user's home
+      # envFile: /etc/shop.env     # NAME=value lines, for passwords
       script:
         commands:
           - while true; do date '+%T working'; sleep 60; done
@@ -15,7 +17,6 @@ workloads:
 
   cronJobs:
     - name: disk-report
-      image: host
       schedule: "30 4 * * *"
       script:
         commands:
