@@ -151,13 +151,13 @@ final class ContainerStarter {
         Container container = start.container();
         if (HostProgram.of(pod.getSpec(), container).filter(host -> host.mode().isPlainProcess()).isPresent()) {
             return Launches.launch(pod, start, Environment.of(container, volumes.fields(pod), references), List.of(),
-                    Optional.empty(), home);
+                    Optional.empty(), home, Optional.empty());
         }
         Environment environment = Environment.of(container, volumes.fields(pod), references, network.variables(pod));
         var made = work.volumes == null ? Map.<String, Path>of() : work.volumes;
         return Launches.launch(pod, start, environment,
                 mounts(pod, start, Volumes.mounts(pod, container, made, environment)),
-                companion(pod, container), home);
+                companion(pod, container), home, runtime.imageUser(Launches.image(container, List.of())));
     }
 
     /** Returns the container's mounts, plus the node's files for paths that it does not mount itself. */

@@ -46,22 +46,25 @@ final class Launches {
      *
      * @param companion the running container whose PID namespace to join
      * @param home the home directory for containers that run as the agent's user
+     * @param imageUser see {@link dev.highlander.controlplane.node.runtime.ContainerRuntime#imageUser}
      * @throws StartRefused if the container would violate runAsNonRoot
      */
     static Launch launch(Pod pod, Action.Start start, Environment environment, List<Mount> mounts,
-            Optional<Attempt> companion, String home)
+            Optional<Attempt> companion, String home, Optional<String> imageUser)
             throws StartRefused {
         Container container = start.container();
-        RunAs runAs = runAs(pod, container);
+        RunAs runAs = runAs(pod, container, imageUser);
         Map<String, String> variables = new LinkedHashMap<>();
         Optional<HostProgram> host = HostProgram.of(pod.getSpec(), container);
         if (host.isPresent()) {
             checkHostProgram(pod, container, host.get());
         } else {
             // The runtime adds what depends on an account: another user's home, and all defaults of a host program.
-            variables.put("PATH", DEFAULT_PATH);
-            if (!runAs.changesIdentity()) {
-                variables.put("HOME", home);
+            if (imageUser.isEmpty()) { // an image has its own
+                variables.put("PATH", DEFAULT_PATH);
+                if (!runAs.changesIdentity()) {
+                    variables.put("HOME", home);
+                }
             }
             variables.put("HOSTNAME", HostsFile.hostName(pod));
         }
@@ -138,7 +141,7 @@ final class Launches {
         }, credentials);
     }
 
-    private static RunAs runAs(Pod pod, Container container) throws StartRefused {
+    static RunAs runAs(Pod pod, Container container, Optional<String> imageUser) throws StartRefused {
         PodSecurityContext common = pod.getSpec().getSecurityContext();
         SecurityContext own = container.getSecurityContext();
         OptionalLong uid = first(own == null ? null : own.getRunAsUser(),
@@ -152,7 +155,14 @@ final class Launches {
         if (Boolean.TRUE.equals(nonRoot) && uid.isPresent() && uid.getAsLong() == 0) {
             throw new StartRefused("CreateContainerConfigError", "container's runAsUser breaks non-root policy");
         }
-        if (Boolean.TRUE.equals(nonRoot) && uid.isEmpty() && "root".equals(System.getProperty("user.name"))) {
+        if (Boolean.TRUE.equals(nonRoot) && uid.isEmpty() && imageUser.isPresent()) {
+            // A name could stand for any ID.
+            if (!imageUser.get().matches("0*[1-9][0-9]*")) {
+                throw new StartRefused("CreateContainerConfigError",
+                        "container has runAsNonRoot and its image's user is \""
+                                + imageUser.get() + "\"; expected a number other than 0, or runAsUser");
+            }
+        } else if (Boolean.TRUE.equals(nonRoot) && uid.isEmpty() && "root".equals(System.getProperty("user.name"))) {
             throw new StartRefused("CreateContainerConfigError",
                     "container has runAsNonRoot and would run as root, the user of this node; set runAsUser");
         }

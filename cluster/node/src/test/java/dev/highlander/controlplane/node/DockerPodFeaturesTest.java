@@ -79,4 +79,23 @@ class DockerPodFeaturesTest extends PodFeaturesContract {
                 .endsWith(pod.getStatus().getPodIP() + "\tdb.stores.default.svc.cluster.local\tdb\n\n"
                         + "# Entries added by HostAliases.\n10.1.2.3\ta\tb\ndb\n");
     }
+
+    @Test
+    void aContainerRunsAsItsImagesUser() throws Exception {
+        world.create(
+                pod("hardened", "id -u; id -g; echo $HOME").editSpec().withNewSecurityContext().withRunAsNonRoot(true)
+                        .withRunAsGroup(3000L).endSecurityContext().editFirstContainer()
+                        .withImage(requireNonNull(engine).imageWithUser("65532:65532")).endContainer().endSpec());
+
+        world.awaitPhase("hardened", "Succeeded");
+        assertThat(world.log("hardened")).isEqualTo("65532\n3000\n/\n");
+    }
+
+    @Test
+    void runAsNonRootRefusesAnImageWithoutAUser() {
+        world.create(pod("refused", "true").editSpec().withNewSecurityContext().withRunAsNonRoot(true)
+                .endSecurityContext().endSpec());
+
+        world.awaitPod("refused", pod -> pod.getStatus().toString().contains("its image's user is \"0\""));
+    }
 }

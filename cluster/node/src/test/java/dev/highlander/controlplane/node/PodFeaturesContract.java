@@ -118,4 +118,29 @@ abstract class PodFeaturesContract {
     private ContainerStateTerminated terminated(String name, String phase) {
         return NodeFixture.main(world().awaitPhase(name, phase)).getState().getTerminated();
     }
+
+    @Test
+    void volumesFromTheApiAreReadOnlyAndCanHoldOtherMounts() throws Exception {
+        assumeMounts();
+        world().create(pod("writer",
+                "for v in map secret fields all map/deep/scratch; do (echo x > /srv/$v/file) 2>/dev/null && echo $v; done")
+                .editSpec()
+                .addNewVolume().withName("map").withNewConfigMap().withName("none").withOptional(true).endConfigMap()
+                .endVolume()
+                .addNewVolume().withName("secret").withNewSecret().withSecretName("none").withOptional(true).endSecret()
+                .endVolume()
+                .addNewVolume().withName("fields").withNewDownwardAPI().endDownwardAPI().endVolume()
+                .addNewVolume().withName("all").withNewProjected().endProjected().endVolume()
+                .addNewVolume().withName("scratch").withNewEmptyDir().endEmptyDir().endVolume()
+                .editFirstContainer()
+                .addNewVolumeMount().withName("map").withMountPath("/srv/map").endVolumeMount()
+                .addNewVolumeMount().withName("secret").withMountPath("/srv/secret").endVolumeMount()
+                .addNewVolumeMount().withName("fields").withMountPath("/srv/fields").endVolumeMount()
+                .addNewVolumeMount().withName("all").withMountPath("/srv/all").endVolumeMount()
+                .addNewVolumeMount().withName("scratch").withMountPath("/srv/map/deep/scratch").endVolumeMount()
+                .endContainer().endSpec());
+
+        world().awaitPhase("writer", "Succeeded");
+        assertThat(world().log("writer")).isEqualTo("map/deep/scratch\n");
+    }
 }

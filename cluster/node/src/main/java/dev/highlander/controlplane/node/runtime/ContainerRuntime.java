@@ -65,7 +65,8 @@ public interface ContainerRuntime extends AutoCloseable {
 
     /** The pods of one name that were opened and not removed. */
     default Collection<ObservedPod> list(String namespace, String name) throws IOException {
-        return list().stream().filter(pod -> pod.record().namespace().equals(namespace) && pod.record().name().equals(name)).toList();
+        return list().stream()
+                .filter(pod -> pod.record().namespace().equals(namespace) && pod.record().name().equals(name)).toList();
     }
 
     /** The directory for a pod's volumes; removed with the pod. */
@@ -96,6 +97,11 @@ public interface ContainerRuntime extends AutoCloseable {
      */
     default ImageState image(Attempt attempt, Image image) throws IOException {
         return new ImageState.Ready("");
+    }
+
+    /** The name or ID of the user that a pulled image runs as by default; empty if the runtime does not run images. */
+    default Optional<String> imageUser(Image image) throws IOException {
+        return Optional.empty();
     }
 
     /** The images on this machine that have a name; none if the runtime does not run images. */

@@ -1,27 +1,30 @@
 package dev.highlander.controlplane.node.volume;
 
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.volume.Projection.ProjectedFile;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * A directory whose files are updated atomically. Each version is a subdirectory, {@code ..data} links to the newest,
  * and each file is a link through it. A reader that opened {@code ..data} keeps seeing one version.
+ * Other entries stay: they are mount points, or a program without a read-only mount has written them.
  */
 final class AtomicDirectory {
     private static final String DATA = "..data";
@@ -45,7 +48,7 @@ final class AtomicDirectory {
         Optional<Path> before = Files.isSymbolicLink(data)
                 ? Optional.of(root.resolve(Files.readSymbolicLink(data)))
                 : Optional.empty();
-        boolean same = before.isPresent() && read(before.get()).equals(files);
+        boolean same = before.isPresent() && holds(before.get(), files);
         if (!same) {
             Path next = Files.createTempDirectory(root, "..set-");
             permit(next, 0755);
@@ -53,7 +56,10 @@ final class AtomicDirectory {
                 write(next, file.getKey(), file.getValue());
             }
             Path link = root.resolve("..data_new");
-            Files.deleteIfExists(link);
+            FileTree.delete(link);
+            if (before.isEmpty()) {
+                FileTree.delete(data);
+            }
             Files.createSymbolicLink(link, root.relativize(next));
             Files.move(link, data, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         }
@@ -73,18 +79,31 @@ final class AtomicDirectory {
         Set<String> names = new TreeSet<>();
         files.forEach(file -> names.add(file.contains("/") ? file.substring(0, file.indexOf('/')) : file));
         for (String name : names) {
-            if (!Files.exists(root.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
-                Files.createSymbolicLink(root.resolve(name), Path.of(DATA, name));
+            Path entry = root.resolve(name);
+            if (!isOwnLink(entry) && !mayBeMountPoint(entry)) {
+                FileTree.delete(entry); // an editor such as sed -i replaces the link with a file
+                Files.createSymbolicLink(entry, Path.of(DATA, name));
             }
         }
         try (var entries = Files.newDirectoryStream(root)) {
             for (Path entry : entries) {
                 String name = String.valueOf(entry.getFileName());
-                if (!name.startsWith("..") && !names.contains(name)) {
+                if (!names.contains(name) && isOwnLink(entry)) {
                     Files.delete(entry);
                 }
             }
         }
+    }
+
+    private static boolean isOwnLink(Path entry) throws IOException {
+        return Files.isSymbolicLink(entry)
+                && Files.readSymbolicLink(entry).equals(Path.of(DATA, String.valueOf(entry.getFileName())));
+    }
+
+    /** Deleting a mount point would take its volume away from a running container. */
+    private static boolean mayBeMountPoint(Path entry) throws IOException {
+        return Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
+                || (Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS) && Files.size(entry) == 0);
     }
 
     private void write(Path set, String name, ProjectedFile file) throws IOException {
@@ -94,8 +113,12 @@ final class AtomicDirectory {
             permit(above, 0755);
         }
         Files.write(path, file.bytes());
-        // The fsGroup gets read permission, as in Kubernetes.
-        permit(path, group.isPresent() ? file.mode() | 0040 : file.mode());
+        permit(path, mode(file));
+    }
+
+    /** The fsGroup gets read permission, as in Kubernetes. */
+    private int mode(ProjectedFile file) {
+        return group.isPresent() ? file.mode() | 0040 : file.mode();
     }
 
     private void permit(Path path, int mode) throws IOException {
@@ -115,20 +138,20 @@ final class AtomicDirectory {
         Files.setPosixFilePermissions(path, permissions);
     }
 
-    private Map<String, ProjectedFile> read(Path set) throws IOException {
-        Map<String, ProjectedFile> files = new TreeMap<>();
-        if (!Files.isDirectory(set)) {
-            return files;
-        }
-        Files.walkFileTree(set, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                int mode = (Integer) Files.getAttribute(file, "unix:mode") & 0777;
-                files.put(set.relativize(file).toString(), new ProjectedFile(Files.readAllBytes(file),
-                        group.isPresent() ? mode & ~0040 : mode));
-                return FileVisitResult.CONTINUE;
+    /** Whether a version has exactly these files. Opens no others, since one may be a pipe. */
+    private boolean holds(Path set, Map<String, ProjectedFile> files) throws IOException {
+        try (Stream<Path> walk = Files.walk(set)) {
+            List<Path> found = walk.filter(path -> Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)).toList();
+            for (Path path : found) {
+                ProjectedFile file = files.get(set.relativize(path).toString());
+                if (file == null || ((Integer) Files.getAttribute(path, "unix:mode") & 0777) != mode(file)
+                        || !Arrays.equals(Files.readAllBytes(path), file.bytes())) {
+                    return false;
+                }
             }
-        });
-        return files;
+            return found.size() == files.size();
+        } catch (UncheckedIOException | NoSuchFileException | AccessDeniedException _) {
+            return false; // a new version replaces the damaged one
+        }
     }
 }

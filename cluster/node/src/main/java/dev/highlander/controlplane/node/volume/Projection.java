@@ -15,7 +15,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -38,19 +37,9 @@ final class Projection {
     }
 
     /** A file's contents and permission bits. */
-    // equals and hashCode compare the contents.
+    // It is never compared.
     @SuppressWarnings("ArrayRecordComponent")
-    record ProjectedFile(byte[] bytes, int mode) {
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof ProjectedFile file && mode == file.mode && Arrays.equals(bytes, file.bytes);
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hash(Arrays.hashCode(bytes), mode);
-        }
-    }
+    record ProjectedFile(byte[] bytes, int mode) {}
 
     /** Files by relative path; empty when the volume is of another kind. */
     static Optional<Map<String, ProjectedFile>> of(Volume volume, PodFields fields, References references,

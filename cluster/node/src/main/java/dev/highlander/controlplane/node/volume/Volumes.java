@@ -1,5 +1,7 @@
 package dev.highlander.controlplane.node.volume;
 
+import java.nio.file.LinkOption;
+import java.util.Objects;
 import dev.highlander.controlplane.node.env.Environment;
 import dev.highlander.controlplane.node.env.PodFields;
 import dev.highlander.controlplane.node.env.References;
@@ -87,9 +89,42 @@ public final class Volumes {
                         + "\" at /: a process needs the machine's own root");
             }
             mounts.add(new Mount(mount.getName(), within(volume, subPath(mount, environment)), target.toString(),
-                    Boolean.TRUE.equals(mount.getReadOnly()) || ClaimedVolume.isReadOnly(pod, mount.getName())));
+                    Boolean.TRUE.equals(mount.getReadOnly()) || ClaimedVolume.isReadOnly(pod, mount.getName())
+                            || isProjected(pod, mount.getName())));
+        }
+        for (Mount mount : mounts) {
+            if (isProjected(pod, mount.volume())) {
+                createMountPoints(mount, mounts);
+            }
         }
         return mounts;
+    }
+
+    /** Whether the node writes the volume's files. A kubelet always mounts such a volume read-only. */
+    private static boolean isProjected(Pod pod, String name) {
+        return pod.getSpec().getVolumes().stream().anyMatch(volume -> volume.getName().equals(name)
+                && (volume.getConfigMap() != null || volume.getSecret() != null || volume.getDownwardAPI() != null
+                        || volume.getProjected() != null));
+    }
+
+    /** Docker cannot create a mount point inside a read-only mount. */
+    private static void createMountPoints(Mount outer, List<Mount> mounts) throws VolumeUnavailable, IOException {
+        for (Mount inner : mounts) {
+            if (!inner.target().startsWith(outer.target() + "/")) {
+                continue;
+            }
+            Path relative = Path.of(outer.target()).relativize(Path.of(inner.target()));
+            Path point = within(outer.source(), Objects.toString(relative.getParent(), ""))
+                    .resolve(String.valueOf(relative.getFileName()));
+            if (Files.exists(point, LinkOption.NOFOLLOW_LINKS)) {
+                continue;
+            }
+            if (Files.isDirectory(inner.source())) {
+                Files.createDirectory(point);
+            } else {
+                Files.createFile(point);
+            }
+        }
     }
 
     private Path claimed(Pod pod, Volume volume) throws VolumeUnavailable, IOException {

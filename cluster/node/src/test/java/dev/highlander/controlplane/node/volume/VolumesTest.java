@@ -96,6 +96,24 @@ class VolumesTest {
     }
 
     @Test
+    void foreignEntriesStopNoRefresh() throws Exception {
+        maps.put("conf", new ConfigMapBuilder().addToData("password", "old").addToData("dropped", "x").build());
+        prepare(mapVolume());
+        Path volume = root.resolve("conf");
+        Path cached = Files.writeString(Files.createDirectory(volume.resolve("__pycache__")).resolve("job.pyc"), "x");
+        Files.createSymbolicLink(volume.resolve("..data/dangling"), Path.of("nowhere"));
+        Files.delete(volume.resolve("password"));
+        Files.writeString(volume.resolve("password"), "edited");
+
+        maps.put("conf", new ConfigMapBuilder().addToData("password", "new").build());
+        prepare(mapVolume());
+
+        assertThat(volume.resolve("password")).hasContent("new");
+        assertThat(volume.resolve("dropped")).doesNotExist();
+        assertThat(cached).exists();
+    }
+
+    @Test
     void aClaimIsWhereItsVolumeIs() throws Exception {
         Path disk = Files.createDirectory(root.resolve("disk"));
         disk(disk, "node-a");

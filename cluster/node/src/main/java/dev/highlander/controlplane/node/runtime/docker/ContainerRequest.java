@@ -32,8 +32,10 @@ final class ContainerRequest {
      * @param owner see {@link Labels#OWNER}
      * @param companion the container whose PID namespace to join; empty for none
      * @param ipcMode in Docker's notation
+     * @param imageUser the image's user, since Docker takes no group without a user
      */
-    static void fill(CreateContainerCmd command, Launch launch, String owner, String companion, String ipcMode)
+    static void fill(CreateContainerCmd command, Launch launch, String owner, String companion, String ipcMode,
+            String imageUser)
             throws StartRefused {
         command.withName(Labels.name(launch.attempt())).withLabels(Labels.of(owner, launch))
                 .withEnv(launch.program().environment().entrySet().stream()
@@ -49,7 +51,7 @@ final class ContainerRequest {
         launch.program().workingDirectory().ifPresent(command::withWorkingDir);
         RunAs runAs = launch.runAs();
         if (runAs.uid().isPresent() || runAs.gid().isPresent()) {
-            String user = Long.toString(runAs.uid().orElse(0));
+            String user = runAs.uid().isPresent() ? Long.toString(runAs.uid().getAsLong()) : imageUser;
             command.withUser(runAs.gid().isPresent() ? user + ":" + runAs.gid().getAsLong() : user);
         }
     }

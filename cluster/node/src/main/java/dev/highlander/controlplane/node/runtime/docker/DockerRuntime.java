@@ -182,6 +182,22 @@ public final class DockerRuntime implements ContainerRuntime {
     }
 
     @Override
+    public Optional<String> imageUser(Image image) throws IOException {
+        try {
+            return Optional.of(userOf(image));
+        } catch (DockerException e) {
+            throw new IOException("cannot inspect image " + image.reference() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** The image's {@code USER}, without its group. */
+    private String userOf(Image image) {
+        var config = engine.inspectImageCmd(image.reference()).exec().getConfig();
+        String user = config == null || config.getUser() == null ? "" : config.getUser().split(":", -1)[0];
+        return user.isEmpty() ? "0" : user;
+    }
+
+    @Override
     public List<CachedImage> cachedImages() throws IOException {
         return pulls.cached();
     }
@@ -252,7 +268,8 @@ public final class DockerRuntime implements ContainerRuntime {
     private void create(Launch launch) throws StartRefused {
         String companion = launch.sharing().companion().map(Labels::name).orElse("");
         try (CreateContainerCmd command = engine.createContainerCmd(launch.program().image().reference())) {
-            ContainerRequest.fill(command, launch, owner, companion, networks.ipcMode(launch.attempt().pod()));
+            ContainerRequest.fill(command, launch, owner, companion, networks.ipcMode(launch.attempt().pod()),
+                    userOf(launch.program().image()));
             command.exec();
         } catch (ConflictException e) {
             throw new StartRefused("AlreadyStarted", "container " + launch.attempt() + " was started before", e);

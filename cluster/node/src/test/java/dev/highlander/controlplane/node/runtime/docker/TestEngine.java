@@ -130,6 +130,18 @@ public final class TestEngine {
         }
     }
 
+    /** Creates a copy of {@link #IMAGE} with a {@code USER}, and returns its name. */
+    public String imageWithUser(String user) throws IOException {
+        String name = IMAGE + "-" + user.replace(':', '-');
+        try (Engine engine = Engine.connect(socket())) {
+            DockerClient client = engine.client();
+            String container = client.createContainerCmd(IMAGE).withCmd("true").withUser(user).exec().getId();
+            client.commitCmd(container).withRepository(name).exec();
+            client.removeContainerCmd(container).exec();
+        }
+        return name;
+    }
+
     public void close() throws IOException {
         daemon.getOutputStream().close();
         try {
