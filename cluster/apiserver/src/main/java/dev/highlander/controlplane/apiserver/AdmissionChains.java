@@ -43,7 +43,8 @@ record AdmissionChains(AdmissionChain clients, AdmissionChain server) {
                 serviceAccounts ? new ServiceAccounts(random) : new AdmissionStep() {}, new Priorities(),
                 new NewObjects(), new RuntimeClasses());
         List<AdmissionStep> rules = List.of(new ServiceAddressing(services, random), new EpochFence(),
-                new RoleEscalation(authorizer), new NodeRestriction(), new PodSecurity(), new ClaimResize(),
+                new CreateOnUpdate(authorizer), new RoleEscalation(authorizer), new NodeRestriction(authorizer),
+                new PodSecurity(), new ClaimResize(),
                 new SigningRequests(authorizer));
         List<AdmissionStep> reviews = List.of(new AdmissionPolicies(store, authorizer),
                 new ValidatingWebhooks(store, reviewers, authorizer));

@@ -1,5 +1,8 @@
 package dev.highlander.controlplane.apiserver;
 
+import dev.highlander.controlplane.apiserver.internal.rbac.RbacIndex;
+import dev.highlander.controlplane.apiserver.objects.ObjectCodec;
+import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.identity.User;
@@ -24,8 +27,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Creates the default namespaces, PriorityClasses and RBAC objects if they are missing. They are defined in JSON
- * resources next to this class.
+ * Creates the default namespaces, PriorityClasses and RBAC objects if they are missing, and repairs the RBAC objects.
+ * They are defined in JSON resources next to this class.
  */
 final class Bootstrap {
     /** The objects that every cluster has. */
@@ -58,7 +61,7 @@ final class Bootstrap {
                             object.withObject("/metadata/" + shared).setAll(all);
                         }
                     }
-                    made.add(together.submit(() -> createIfMissing(kinds, verbs, kind, (ObjectNode) object)));
+                    made.add(together.submit(() -> ensure(kinds, verbs, kind, (ObjectNode) object)));
                 }
             }
             for (Future<?> one : made) {
@@ -80,16 +83,34 @@ final class Bootstrap {
         }
     }
 
-    private static void createIfMissing(Registry.Snapshot registry, ObjectVerbs verbs, Kind kind, ObjectNode object) {
-        WriteOptions options = WriteOptions.by("kube-apiserver");
+    private static void ensure(Registry.Snapshot registry, ObjectVerbs verbs, Kind kind, ObjectNode object) {
         object.put("kind", kind.names().kind()).put("apiVersion", kind.groupVersion().toString());
+        WriteRequest request = new WriteRequest(registry, kind, Metadata.of(object).namespace(),
+                Metadata.of(object).name(), "", SELF,
+                WriteOptions.by("kube-apiserver"), new ArrayList<>());
         try {
-            verbs.create(new WriteRequest(registry, kind, Metadata.of(object).namespace(), "", "", SELF, options,
-                    new ArrayList<>()), object);
+            ObjectNode stored = find(verbs, request);
+            if (stored == null) {
+                verbs.create(request, object);
+            } else if (kind.group().equals(RbacIndex.GROUP)) {
+                DefaultRoles.reconcile(verbs, request, stored, object);
+            }
         } catch (StatusException e) {
-            if (e.status().code() != 409) {
+            // Another server that starts on the same store may have been faster.
+            if (e.status().code() != 409 && e.status().code() != 404) {
                 throw e;
             }
+        }
+    }
+
+    private static @Nullable ObjectNode find(ObjectVerbs verbs, WriteRequest request) {
+        try {
+            return ObjectCodec.decode(verbs.get(request.kind(), request.namespace(), request.name()), request.kind());
+        } catch (StatusException e) {
+            if (e.status().code() != 404) {
+                throw e;
+            }
+            return null;
         }
     }
 }

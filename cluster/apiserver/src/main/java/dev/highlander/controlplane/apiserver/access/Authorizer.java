@@ -8,4 +8,16 @@ import dev.highlander.controlplane.apiserver.identity.User;
 @FunctionalInterface
 public interface Authorizer {
     Decision authorize(User user, Attributes attributes);
+
+    /**
+     * Returns only if the request is allowed.
+     *
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 403 if it is denied
+     */
+    default void require(User user, Attributes attributes) {
+        Decision decision = authorize(user, attributes);
+        if (!decision.allowed()) {
+            throw Refusals.forbidden(user, attributes, decision);
+        }
+    }
 }

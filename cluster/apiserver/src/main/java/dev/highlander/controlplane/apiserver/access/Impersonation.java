@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.apiserver.access;
 
+import dev.highlander.controlplane.apiserver.schema.NameFormats;
 import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.controlplane.apiserver.identity.User;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
@@ -51,46 +52,46 @@ public final class Impersonation {
             }
             return asking;
         }
-        allowName(asking, name);
+        List<String> account = serviceAccount(name);
+        if (account.isEmpty()) {
+            allow(asking, "", "users", "", "", name);
+        } else {
+            allow(asking, "", "serviceaccounts", "", account.getFirst(), account.getLast());
+        }
         groups.forEach(group -> allow(asking, "", "groups", "", "", group));
         if (uid != null) {
             allow(asking, AUTHENTICATION, "uids", "", "", uid);
         }
         extra.forEach((key, values) -> values
                 .forEach(value -> allow(asking, AUTHENTICATION, "userextras", key, "", value)));
-        return new User(name, uid == null ? "" : uid, withImplied(name, groups), extra);
+        return new User(name, uid == null ? "" : uid, withImplied(name, account, groups), extra);
     }
 
-    private void allowName(User asking, String name) {
-        if (!name.startsWith(ACCOUNT)) {
-            allow(asking, "", "users", "", "", name);
-            return;
+    /** The namespace and name of a service account's user; empty for any other user. */
+    private static List<String> serviceAccount(String user) {
+        if (!user.startsWith(ACCOUNT)) {
+            return List.of();
         }
-        String[] parts = name.substring(ACCOUNT.length()).split(":", -1);
-        if (parts.length != 2) {
-            throw ApiStatus.badRequest(USER + " '" + name + "': expected " + ACCOUNT + "NAMESPACE:NAME");
-        }
-        allow(asking, "", "serviceaccounts", "", parts[0], parts[1]);
+        String[] parts = user.substring(ACCOUNT.length()).split(":", -1);
+        boolean valid = parts.length == 2 && NameFormats.dnsLabel(parts[0]).isEmpty()
+                && NameFormats.dnsSubdomain(parts[1]).isEmpty();
+        return valid ? List.of(parts) : List.of();
     }
 
     private void allow(User asking, String group, String resource, String subresource, String namespace, String name) {
-        Attributes attributes = new Attributes("impersonate", group, resource, subresource, namespace, name, "");
-        Decision decision = authorizer.authorize(asking, attributes);
-        if (!decision.allowed()) {
-            throw Refusals.forbidden(asking, attributes, decision);
-        }
+        authorizer.require(asking, new Attributes("impersonate", group, resource, subresource, namespace, name, ""));
     }
 
     /** Adds the implied groups: authenticated or unauthenticated, and a service account's groups if none were given. */
-    private static List<String> withImplied(String name, List<String> groups) {
+    private static List<String> withImplied(String name, List<String> account, List<String> groups) {
         List<String> all = new ArrayList<>(groups);
-        if (groups.isEmpty() && name.startsWith(ACCOUNT)) {
+        if (groups.isEmpty() && !account.isEmpty()) {
             all.add("system:serviceaccounts");
-            all.add("system:serviceaccounts:" + name.substring(ACCOUNT.length(), name.lastIndexOf(':')));
+            all.add("system:serviceaccounts:" + account.getFirst());
         }
         boolean anonymous = name.equals(User.ANONYMOUS.name());
         String implied = anonymous ? User.UNAUTHENTICATED : User.AUTHENTICATED;
-        if (!all.contains(implied)) {
+        if (!all.contains(implied) && !all.contains(User.UNAUTHENTICATED)) {
             all.add(implied);
         }
         return all;

@@ -1,13 +1,12 @@
 package dev.highlander.controlplane.apiserver.access;
 
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.identity.User;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Kubernetes' Node authorizer. A node may manage its own Node, its Lease and the pods bound to it, and read the objects
@@ -18,21 +17,29 @@ import java.util.function.Predicate;
 public final class NodeAuthorizer implements Authorizer {
     /** The group of all nodes. */
     public static final String NODES = "system:nodes";
+    /** The annotation with the node that is to provision a claim. */
+    public static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
 
     private static final String USER = "system:node:";
     private static final String HOST_NAME = "kubernetes.io/hostname";
-    private static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
-    private static final Set<String> READ = Set.of("get", "list", "watch");
 
     private final ClusterReader cluster;
+    private final NodeRelations relations;
 
     public NodeAuthorizer(ClusterReader cluster) {
         this.cluster = cluster;
+        this.relations = new NodeRelations(cluster);
     }
 
     @Override
     public Decision authorize(User user, Attributes asked) {
-        return nodeOf(user).map(node -> authorize(node, asked)).orElseGet(() -> Decision.deny(""));
+        String node = nodeOf(user).orElse("");
+        if (node.isEmpty()) {
+            return Decision.deny("");
+        }
+        return kubeletMay(node, asked) || agentMay(node, asked)
+                ? Decision.allow("")
+                : Decision.deny("node '" + node + "' may use only its own objects and those that its pods need");
     }
 
     /** Returns the user's node name, or empty if the user is not a node. */
@@ -53,89 +60,70 @@ public final class NodeAuthorizer implements Authorizer {
                 && expression.path("values").size() == 1 && expression.path("values").path(0).asText().equals(node);
     }
 
-    private Decision authorize(String node, Attributes asked) {
-        return switch (asked.resource()) {
-            case "nodes" -> decide(asked.name().equals(node) || asked.verb().equals("create"),
-                    "node '" + node + "' can only read and change its own Node object");
-            case "leases" -> decide(asked.namespace().equals("kube-node-lease")
-                    && (asked.name().equals(node) || asked.verb().equals("create")),
-                    "node '" + node + "' can only use its own lease");
-            case "pods" -> pods(node, asked);
-            case "secrets", "configmaps" -> decide(READ.contains(asked.verb())
-                    && !asked.name().isEmpty() && isNeeded(node, asked),
-                    "no relationship found between node '" + node + "' and this object");
-            // Nodes provision local volumes. Claims and volumes hold no secrets, so a node may read all of them.
-            case "persistentvolumeclaims" -> decide(READ.contains(asked.verb())
-                    || (asked.verb().equals("patch") && asked.subresource().isEmpty() && isPlaced(node, asked)),
-                    "the claim is not assigned to node '" + node + "'");
-            case "persistentvolumes" -> decide(READ.contains(asked.verb()) || asked.verb().equals("create")
-                    || (asked.verb().equals("delete") && holdsVolume(node, asked.name())),
-                    "the volume is not a local volume of node '" + node + "'");
-            case "serviceaccounts" -> decide(asked.subresource().equals("token") && asked.verb().equals("create")
-                    && anyPod(node, asked.namespace(), pod -> pod.path("spec").path("serviceAccountName").asText()
-                            .equals(asked.name())),
-                    "node '" + node + "' runs no pod of this service account");
-            case "events" -> decide(!READ.contains(asked.verb()) && !asked.verb().startsWith("delete"), "");
-            // Nodes run the service proxy and cluster DNS.
-            case "services" -> decide(READ.contains(asked.verb())
-                    || (asked.verb().equals("create") && asked.namespace().equals("kube-system")), "");
-            case "endpointslices", "namespaces", "runtimeclasses", "csidrivers", "storageclasses" ->
-                decide(READ.contains(asked.verb()), "");
-            default -> Decision.deny("");
-        };
+    /** Whether the scheduler has chosen this node to provision a claim. */
+    public static boolean isProvisionerOf(String node, @Nullable JsonNode claim) {
+        return claim != null && claim.path("metadata").path("annotations").path(SELECTED_NODE).asText().equals(node);
     }
 
-    private static Decision decide(boolean allowed, String why) {
-        return allowed ? Decision.allow("") : Decision.deny(why);
-    }
-
-    private Decision pods(String node, Attributes asked) {
-        if (asked.name().isEmpty()) {
-            if (asked.verb().equals("create")) {
-                return Decision.allow(""); // NodeRestriction admits only mirror pods
-            }
-            // Require the node's own selector: other nodes' pods would reveal the names of their Secrets.
-            return decide(READ.contains(asked.verb()) && selectsNode(asked.fields(), node),
-                    "can only list and watch pods with field selector spec.nodeName=" + node);
-        }
-        ObjectNode pod = cluster.get("pods", asked.namespace(), asked.name());
-        boolean own = pod != null && isOn(node, pod);
-        boolean may = switch (asked.subresource()) {
-            case "" -> Set.of("get", "delete").contains(asked.verb());
-            case "status" -> Set.of("get", "update", "patch").contains(asked.verb());
-            case "eviction" -> asked.verb().equals("create");
+    /** Kubernetes' rules. {@code NodeRestriction} limits the writes to the node's own objects. */
+    private boolean kubeletMay(String node, Attributes asked) {
+        boolean own = asked.name().equals(node);
+        return switch (key(asked)) {
+            case ":nodes" -> is(asked, "create", "update", "patch") || (reads(asked) && own);
+            case ":nodes/status", ":pods/status" -> is(asked, "update", "patch");
+            case ":pods" -> is(asked, "create", "delete") || (reads(asked) && relations.isRelated(node, asked))
+                    || (is(asked, "list", "watch")
+                            && Attributes.selected(asked.fields(), "spec.nodeName").equals(node));
+            case ":secrets", ":configmaps" -> reads(asked) && relations.isRelated(node, asked);
+            case ":persistentvolumeclaims", ":serviceaccounts", "storage.k8s.io:volumeattachments" ->
+                is(asked, "get") && relations.isRelated(node, asked);
+            case ":persistentvolumeclaims/status" -> is(asked, "update", "patch") && relations.isRelated(node, asked);
+            case ":serviceaccounts/token" -> is(asked, "create") && relations.isRelated(node, asked);
+            case "coordination.k8s.io:leases" -> asked.namespace().equals("kube-node-lease") && managesOwn(asked, own);
+            case "storage.k8s.io:csinodes" -> managesOwn(asked, own);
+            case ":events" -> is(asked, "create", "update", "patch");
+            case ":endpoints" -> is(asked, "get");
+            case ":services", "storage.k8s.io:csidrivers", "node.k8s.io:runtimeclasses" -> reads(asked);
+            case "certificates.k8s.io:certificatesigningrequests" -> reads(asked) || is(asked, "create");
+            case ":pods/eviction", "authentication.k8s.io:tokenreviews", "authorization.k8s.io:subjectaccessreviews",
+                    "authorization.k8s.io:localsubjectaccessreviews" ->
+                is(asked, "create");
             default -> false;
         };
-        // Allow requests for a missing pod: the 404 reveals nothing.
-        return decide(may && (own || pod == null), "pod is not bound to node '" + node + "'");
     }
 
-    /** A backslash could escape a comma, and so hide the term in another term's value. */
-    private static boolean selectsNode(String selector, String node) {
-        return !selector.contains("\\") && List.of(selector.split(",", -1)).contains("spec.nodeName=" + node);
+    /** What our agent needs as Service proxy, cluster DNS and volume provisioner. docs/security.md lists these. */
+    private boolean agentMay(String node, Attributes asked) {
+        return switch (key(asked)) {
+            case ":namespaces", "discovery.k8s.io:endpointslices" -> is(asked, "list", "watch");
+            case ":services" -> is(asked, "create") && asked.namespace().equals("kube-system");
+            case "storage.k8s.io:storageclasses" -> is(asked, "get");
+            case ":persistentvolumeclaims" -> is(asked, "list", "watch") || (is(asked, "patch")
+                    && isProvisionerOf(node, cluster.get("persistentvolumeclaims", asked.namespace(), asked.name())));
+            case ":persistentvolumes" ->
+                reads(asked) || is(asked, "create") || (is(asked, "delete") && isReleasedDirectory(node, asked.name()));
+            default -> false;
+        };
     }
 
-    private boolean isNeeded(String node, Attributes asked) {
-        return anyPod(node, asked.namespace(),
-                pod -> References.of(pod).contains(asked.resource() + "/" + asked.name()));
-    }
-
-    private boolean isPlaced(String node, Attributes asked) {
-        ObjectNode claim = cluster.get("persistentvolumeclaims", asked.namespace(), asked.name());
-        return claim != null
-                && claim.path("metadata").path("annotations").path(SELECTED_NODE).asText().equals(node);
-    }
-
-    private boolean holdsVolume(String node, String name) {
+    private boolean isReleasedDirectory(String node, String name) {
         ObjectNode volume = cluster.get("persistentvolumes", "", name);
-        return volume != null && isDirectoryOf(node, volume);
+        return volume != null && isDirectoryOf(node, volume) && volume.at("/status/phase").asText().equals("Released");
     }
 
-    private boolean anyPod(String node, String namespace, Predicate<ObjectNode> condition) {
-        return cluster.list("pods", namespace).stream().anyMatch(pod -> isOn(node, pod) && condition.test(pod));
+    private static String key(Attributes asked) {
+        return asked.group() + ":" + asked.resourceAndSubresource();
     }
 
-    private static boolean isOn(String node, JsonNode pod) {
-        return pod.path("spec").path("nodeName").asText().equals(node);
+    private static boolean managesOwn(Attributes asked, boolean own) {
+        return is(asked, "create") || (own && is(asked, "get", "update", "patch", "delete"));
+    }
+
+    private static boolean reads(Attributes asked) {
+        return is(asked, "get", "list", "watch");
+    }
+
+    private static boolean is(Attributes asked, String... verbs) {
+        return Arrays.asList(verbs).contains(asked.verb());
     }
 }

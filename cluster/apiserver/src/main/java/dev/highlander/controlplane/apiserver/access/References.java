@@ -17,6 +17,9 @@ public final class References {
             add(found, "secrets", volume.path("secret").path("secretName"));
             add(found, "configmaps", volume.path("configMap").path("name"));
             add(found, "persistentvolumeclaims", volume.path("persistentVolumeClaim").path("claimName"));
+            add(found, "secrets", volume.path("azureFile").path("secretName"));
+            add(found, "secrets", volume.path("csi").path("nodePublishSecretRef").path("name"));
+            volume.forEach(source -> add(found, "secrets", source.path("secretRef").path("name")));
             if (volume.has("ephemeral")) {
                 found.add("persistentvolumeclaims/" + pod.path("metadata").path("name").asText() + "-"
                         + volume.path("name").asText());

@@ -16,9 +16,7 @@ public final class Refusals {
                     + attributes.path() + "\"" + why;
             return new ApiStatus(403, "Forbidden", message, ApiStatus.Details.EMPTY).exception();
         }
-        String resource = attributes.subresource().isEmpty()
-                ? attributes.resource()
-                : attributes.resource() + "/" + attributes.subresource();
+        String resource = attributes.resourceAndSubresource();
         String where = attributes.namespace().isEmpty()
                 ? " at the cluster scope"
                 : " in the namespace \"" + attributes.namespace() + "\"";

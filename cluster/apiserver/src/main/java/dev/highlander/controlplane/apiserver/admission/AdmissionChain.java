@@ -16,6 +16,13 @@ public final class AdmissionChain {
         this.cluster = cluster;
     }
 
+    /** Runs the checks on an update as it was sent. */
+    public void validateAsSent(AdmissionRequest request) {
+        for (AdmissionStep step : steps) {
+            step.validateAsSent(request, cluster);
+        }
+    }
+
     /** Runs the mutating phase. */
     public void mutate(AdmissionRequest request) {
         for (AdmissionStep step : steps) {

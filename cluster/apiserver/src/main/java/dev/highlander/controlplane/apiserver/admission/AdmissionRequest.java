@@ -24,10 +24,19 @@ import org.jspecify.annotations.Nullable;
  * @param registry the request's snapshot of the served kinds
  * @param options builds the options object, for example {@code CreateOptions}
  * @param warnings collects warnings for the client
+ * @param namedInUrl whether the URL names the object; a creation then comes from an update or an apply
  */
 public record AdmissionRequest(Operation operation, Kind kind, String namespace, String name, String subresource,
         @Nullable ObjectNode object, @Nullable ObjectNode old, User user, boolean dryRun, String fieldManager,
-        Registry.Snapshot registry, Supplier<ObjectNode> options, List<String> warnings) {
+        Registry.Snapshot registry, Supplier<ObjectNode> options, List<String> warnings, boolean namedInUrl) {
+    /** Describes any request but an update or apply that creates its object. */
+    public AdmissionRequest(Operation operation, Kind kind, String namespace, String name, String subresource,
+            @Nullable ObjectNode object, @Nullable ObjectNode old, User user, boolean dryRun, String fieldManager,
+            Registry.Snapshot registry, Supplier<ObjectNode> options, List<String> warnings) {
+        this(operation, kind, namespace, name, subresource, object, old, user, dryRun, fieldManager, registry, options,
+                warnings, operation != Operation.CREATE || !subresource.isEmpty());
+    }
+
     /** The operation under admission. */
     public enum Operation {
         CREATE,

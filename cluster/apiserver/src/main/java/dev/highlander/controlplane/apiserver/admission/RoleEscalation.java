@@ -1,17 +1,15 @@
 package dev.highlander.controlplane.apiserver.admission;
 
-import static java.util.Objects.requireNonNullElse;
+import dev.highlander.controlplane.apiserver.internal.rbac.RbacIndex;
+import java.util.Set;
+import dev.highlander.controlplane.apiserver.internal.rbac.Rule;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.access.Attributes;
 import dev.highlander.controlplane.apiserver.access.Authorizer;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.identity.User;
-import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -19,7 +17,10 @@ import java.util.List;
  * verb. To bind a role, a user needs all of its permissions or the {@code bind} verb.
  */
 public final class RoleEscalation implements AdmissionStep {
-    private static final String GROUP = "rbac.authorization.k8s.io";
+    private static final String GROUP = RbacIndex.GROUP;
+    private static final Set<String> ALL = Set.of("*");
+    private static final List<Rule> EVERYTHING = List.of(new Rule(ALL, ALL, ALL, Set.of(), Set.of()),
+            new Rule(ALL, Set.of(), Set.of(), Set.of(), ALL));
 
     private final Authorizer authorizer;
 
@@ -33,99 +34,66 @@ public final class RoleEscalation implements AdmissionStep {
         if (object == null || !request.kind().group().equals(GROUP) || !request.subresource().isEmpty()) {
             return;
         }
+        ObjectNode old = request.old();
+        // The garbage collector must be able to update roles that it does not hold.
+        if (old != null && withoutCollectorFields(object).equals(withoutCollectorFields(old))) {
+            return;
+        }
         switch (request.kind().plural()) {
-            case "roles", "clusterroles" -> {
-                JsonNode old = requireNonNullElse(request.old(), Json.object());
-                if (!object.path("rules").equals(old.path("rules"))) {
-                    require(request, "escalate", request.kind().plural(), request.name(), object.path("rules"));
-                }
-                // An aggregation rule can select any role, also one that is created later.
-                if (object.has("aggregationRule")
-                        && !object.path("aggregationRule").equals(old.path("aggregationRule"))) {
-                    require(request, "escalate", request.kind().plural(), request.name(), everything());
-                }
-            }
-            case "rolebindings", "clusterrolebindings" -> requireRole(request, object.path("roleRef"), cluster);
+            case "roles", "clusterroles" -> checkRole(request, object, cluster);
+            case "rolebindings", "clusterrolebindings" -> checkBinding(request, object, cluster);
             default -> {
             }
         }
     }
 
-    private void requireRole(AdmissionRequest request, JsonNode reference, ClusterReader cluster) {
-        String plural = reference.path("kind").asText().equals("Role") ? "roles" : "clusterroles";
-        String name = reference.path("name").asText();
-        ObjectNode role = cluster.get(plural + "." + GROUP, plural.equals("roles") ? request.namespace() : "", name);
-        if (role == null) {
-            // The role could be created later with any rules, so require `bind` on it or full access.
-            require(request, "bind", plural, name, everything());
-        } else {
-            require(request, "bind", plural, name, role.path("rules"));
-        }
+    private static ObjectNode withoutCollectorFields(ObjectNode object) {
+        ObjectNode copy = object.deepCopy();
+        copy.withObject("/metadata").remove(List.of("finalizers", "ownerReferences", "managedFields"));
+        return copy;
     }
 
-    private void require(AdmissionRequest request, String verb, String plural, String role, JsonNode rules) {
-        User user = request.user();
-        if (authorizer.authorize(user, new Attributes(verb, GROUP, plural, "", request.namespace(), role, ""))
-                .allowed()) {
+    /** Unchanged rules are checked too, because a label can aggregate them into another role. */
+    private void checkRole(AdmissionRequest request, ObjectNode role, ClusterReader cluster) {
+        if (may(request, "escalate", request.kind().plural(), request.namedInUrl() ? request.name() : "")) {
             return;
         }
-        List<String> missing = new ArrayList<>();
-        for (JsonNode rule : rules) {
-            if (!holds(user, request.namespace(), rule)) {
-                missing.add(rule.toString());
-            }
+        // An aggregation rule can select any role, also one that is created later.
+        boolean aggregates = role.has("aggregationRule")
+                || (request.old() != null && request.old().has("aggregationRule"));
+        requireHeld(request, aggregates ? EVERYTHING : Rule.listOf(role.path("rules")), new RbacIndex(cluster));
+    }
+
+    private void checkBinding(AdmissionRequest request, ObjectNode binding, ClusterReader cluster) {
+        String plural = binding.at("/roleRef/kind").asText().equals("Role") ? "roles" : "clusterroles";
+        String role = binding.at("/roleRef/name").asText();
+        if (may(request, "bind", plural, role)) {
+            return;
         }
+        RbacIndex index = new RbacIndex(cluster);
+        List<Rule> granted = index.grantedBy(binding);
+        if (granted == null) {
+            throw ApiStatus.notFound(GROUP, plural, role);
+        }
+        requireHeld(request, granted, index);
+    }
+
+    private boolean may(AdmissionRequest request, String verb, String plural, String role) {
+        return authorizer
+                .authorize(request.user(), new Attributes(verb, GROUP, plural, "", request.namespace(), role, ""))
+                .allowed();
+    }
+
+    /** Only roles count: a node cannot pass on what the node authorizer gives it. */
+    private static void requireHeld(AdmissionRequest request, List<Rule> granted, RbacIndex index) {
+        User user = request.user();
+        List<Rule> held = index.heldBy(user, request.namespace());
+        List<String> missing = granted.stream().filter(rule -> !rule.isCoveredBy(held))
+                .map(rule -> rule.document().toString()).toList();
         if (!missing.isEmpty()) {
             throw ApiStatus.forbidden(GROUP, request.kind().plural(), request.name(), "user \"" + user.name()
                     + "\" (groups=" + user.groups()
                     + ") is attempting to grant RBAC permissions not currently held:\n" + String.join("\n", missing));
         }
-    }
-
-    private boolean holds(User user, String namespace, JsonNode rule) {
-        for (JsonNode verb : rule.path("verbs")) {
-            for (JsonNode path : rule.path("nonResourceURLs")) {
-                if (!may(user, new Attributes(verb.asText(), "", "", "", "", "", path.asText()))) {
-                    return false;
-                }
-            }
-            for (JsonNode group : rule.path("apiGroups")) {
-                for (JsonNode resource : rule.path("resources")) {
-                    if (!holds(user, namespace, verb.asText(), group.asText(), resource.asText(),
-                            rule.path("resourceNames"))) {
-                        return false;
-                    }
-                }
-            }
-        }
-        return true;
-    }
-
-    private boolean holds(User user, String namespace, String verb, String group, String resource, JsonNode names) {
-        int slash = resource.indexOf('/');
-        String plural = slash < 0 ? resource : resource.substring(0, slash);
-        String subresource = slash < 0 ? "" : resource.substring(slash + 1);
-        if (names.isEmpty()) {
-            return may(user, new Attributes(verb, group, plural, subresource, namespace, "", ""));
-        }
-        for (JsonNode name : names) {
-            if (!may(user, new Attributes(verb, group, plural, subresource, namespace, name.asText(), ""))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private boolean may(User user, Attributes attributes) {
-        return authorizer.authorize(user, attributes).allowed();
-    }
-
-    private static JsonNode everything() {
-        ArrayNode rules = Json.object().putArray("rules");
-        ObjectNode all = rules.addObject();
-        all.putArray("verbs").add("*");
-        all.putArray("apiGroups").add("*");
-        all.putArray("resources").add("*");
-        return rules;
     }
 }

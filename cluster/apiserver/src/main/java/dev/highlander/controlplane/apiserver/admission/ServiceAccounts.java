@@ -1,5 +1,10 @@
 package dev.highlander.controlplane.apiserver.admission;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.controlplane.apiserver.kinds.rules.PodParts;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.admission.AdmissionRequest.Operation;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
@@ -17,6 +22,8 @@ import java.util.random.RandomGenerator;
 public final class ServiceAccounts implements AdmissionStep {
     private static final String LETTERS = "bcdfghjklmnpqrstvwxz2456789";
     private static final int SUFFIX_LENGTH = 5;
+    private static final String ENFORCE_SECRETS = "kubernetes.io/enforce-mountable-secrets";
+    private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "True", "TRUE");
 
     private final RandomGenerator random;
 
@@ -29,7 +36,7 @@ public final class ServiceAccounts implements AdmissionStep {
     public void mutate(AdmissionRequest request, ClusterReader cluster) {
         ObjectNode pod = request.object();
         if (request.operation() != Operation.CREATE || !request.isAbout("", "pods") || pod == null
-                || pod.path("metadata").path("annotations").has("kubernetes.io/config.mirror")) {
+                || pod.path("metadata").path("annotations").has(NodePodRules.MIRROR)) {
             return;
         }
         String name = PodAdmission.serviceAccountName(pod);
@@ -39,6 +46,52 @@ public final class ServiceAccounts implements AdmissionStep {
                     + request.namespace() + "/" + name + ": serviceaccount \"" + name + "\" not found");
         }
         PodAdmission.serviceAccount(pod, account, suffix());
+    }
+
+    @Override
+    public void validate(AdmissionRequest request, ClusterReader cluster) {
+        ObjectNode pod = request.object();
+        boolean created = request.operation() == Operation.CREATE && request.isAbout("", "pods");
+        if (pod == null || !(created || request.subresource().equals(PodParts.EPHEMERAL))) {
+            return;
+        }
+        if (pod.path("metadata").path("annotations").has(NodePodRules.MIRROR)) {
+            Set<String> referenced = NodePodRules.referencedResources(pod);
+            if (referenced.contains("serviceaccounts") || referenced.contains("secrets")) {
+                throw ApiStatus.forbidden("", "pods", request.name(),
+                        "a mirror pod may not reference service accounts or secrets");
+            }
+            return;
+        }
+        ObjectNode account = cluster.get("serviceaccounts", request.namespace(), PodAdmission.serviceAccountName(pod));
+        if (account != null
+                && TRUE.contains(account.path("metadata").path("annotations").path(ENFORCE_SECRETS).asText())) {
+            JsonNode spec = pod.path("spec");
+            for (JsonNode container : created ? containers(spec) : spec.path("ephemeralContainers")) {
+                requireListed(request, container.path("env"), "/valueFrom/secretKeyRef/name", account, "secrets");
+                requireListed(request, container.path("envFrom"), "/secretRef/name", account, "secrets");
+            }
+            if (created) {
+                requireListed(request, spec.path("volumes"), "/secret/secretName", account, "secrets");
+                requireListed(request, spec.path("imagePullSecrets"), "/name", account, "imagePullSecrets");
+            }
+        }
+    }
+
+    private static List<JsonNode> containers(JsonNode spec) {
+        return Stream.concat(spec.path("initContainers").valueStream(), spec.path("containers").valueStream()).toList();
+    }
+
+    /** Requires the Secret that each item names at a JSON pointer to be in one of the account's lists. */
+    private static void requireListed(AdmissionRequest request, JsonNode items, String pointer, JsonNode account,
+            String list) {
+        for (JsonNode item : items) {
+            String secret = item.at(pointer).asText();
+            if (!secret.isEmpty() && !account.path(list).findValuesAsText("name").contains(secret)) {
+                throw ApiStatus.forbidden("", "pods", request.name(), "secret \"" + secret + "\" is not in the " + list
+                        + " of service account " + account.at("/metadata/name") + ", which has " + ENFORCE_SECRETS);
+            }
+        }
     }
 
     private String suffix() {

@@ -1,5 +1,8 @@
 package dev.highlander.controlplane.apiserver.certificates;
 
+import dev.highlander.controlplane.apiserver.access.GroupAuthorizer;
+import dev.highlander.controlplane.apiserver.aggregation.FrontProxy;
+import dev.highlander.controlplane.apiserver.identity.User;
 import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import java.util.Collection;
 import java.util.List;
@@ -10,11 +13,18 @@ import java.util.Set;
  * {@code kubernetes.io/legacy-unknown} is not available in this API version.
  */
 enum BuiltInSigner {
-    /** Client certificates for the API server. */
+    /** Client certificates for the API server, except for identities whose rights no role binding could revoke. */
     CLIENT("kubernetes.io/kube-apiserver-client", "client auth") {
         @Override
         String rejection(SigningRequest request) {
-            return "";
+            for (String group : List.of(User.MASTERS, GroupAuthorizer.COMPONENTS)) {
+                if (request.groups().contains(group)) {
+                    return "use of " + id() + " signer with " + group + " group is not allowed";
+                }
+            }
+            return SERVER_USERS.contains(request.user())
+                    ? "the user name " + request.user() + " is reserved for the API server"
+                    : "";
         }
     },
     /** Kubelet client certificates. */
@@ -28,10 +38,15 @@ enum BuiltInSigner {
     NODE_SERVER("kubernetes.io/kubelet-serving", "server auth") {
         @Override
         String rejection(SigningRequest request) {
+            if (!request.namesOnlyHosts()) {
+                return "subject alternative names must be DNS names or IP addresses";
+            }
             return request.hasFurtherNames() ? notANode(request) : "a DNS name or an IP address is required";
         }
     };
 
+    /** Nodes and aggregated API servers trust these names. */
+    private static final Set<String> SERVER_USERS = Set.of("kube-apiserver", FrontProxy.NAME);
     private static final Set<String> OF_KEYS = Set.of("digital signature", "key encipherment");
 
     private final String id;

@@ -1,5 +1,7 @@
 package dev.highlander.controlplane.apiserver.certificates;
 
+import dev.highlander.controlplane.apiserver.internal.renewal.NodeRenewalSigner;
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
@@ -80,7 +82,9 @@ public final class RequestSigner {
             if (isOld(request)) {
                 String uid = request.path("metadata").path("uid").asText();
                 write(request, "", write -> verbs.delete(write, new DeleteOptions(-1, null, uid, "", false)));
-            } else if (isWaiting(request.path("status"))) {
+            } else if (isOpen(request) && request.at("/spec/signerName").asText().equals(NodeRenewalSigner.NAME)) {
+                renew(request);
+            } else if (isOpen(request) && isApproved(request)) {
                 signerOf(request).ifPresent(signer -> answer(request, signer));
             }
         }
@@ -99,19 +103,30 @@ public final class RequestSigner {
         return since.plus(answered ? ANSWERED : PENDING).isBefore(clock.instant());
     }
 
-    /** Whether the CSR is approved and has been neither signed nor rejected. */
-    private static boolean isWaiting(JsonNode status) {
-        return status.path("certificate").asText().isEmpty() && has(status, "Approved") && !has(status, "Denied")
-                && !has(status, "Failed");
+    /** Whether the CSR has been neither signed nor rejected. */
+    private static boolean isOpen(JsonNode request) {
+        return request.at("/status/certificate").asText().isEmpty()
+                && SigningStatus.condition(request, "Denied") == null
+                && SigningStatus.condition(request, "Failed") == null;
     }
 
-    private static boolean has(JsonNode status, String type) {
-        for (JsonNode condition : status.path("conditions")) {
-            if (condition.path("type").asText().equals(type)) {
-                return true;
-            }
+    private static boolean isApproved(JsonNode request) {
+        JsonNode approval = SigningStatus.condition(request, "Approved");
+        return approval != null && approval.path("status").asText().equals("True");
+    }
+
+    private void renew(ObjectNode request) {
+        try {
+            String certificate = Pem.encode(NodeRenewalSigner.sign(request, authority));
+            modifyOpen(request, SigningRequests.APPROVAL, now -> {
+                if (!isApproved(now)) {
+                    addCondition(now, "Approved", "AutoApproved", "a node renews its own certificate");
+                }
+            });
+            updateStatus(request, certificate, "");
+        } catch (PkiException e) {
+            updateStatus(request, "", String.valueOf(e.getMessage()));
         }
-        return false;
     }
 
     private static Optional<BuiltInSigner> signerOf(ObjectNode request) {
@@ -142,19 +157,28 @@ public final class RequestSigner {
     }
 
     private void updateStatus(ObjectNode request, String certificate, String rejection) {
-        write(request, Subresource.STATUS, write -> verbs.modify(write, now -> {
-            ObjectNode status = now.withObject("/status");
-            if (!isWaiting(status)) {
-                return now; // another server was faster
-            }
+        modifyOpen(request, Subresource.STATUS, now -> {
             if (rejection.isEmpty()) {
-                status.put("certificate", Base64.getEncoder()
-                        .encodeToString(certificate.getBytes(StandardCharsets.US_ASCII)));
+                now.withObject("/status").put("certificate",
+                        Base64.getEncoder().encodeToString(certificate.getBytes(StandardCharsets.US_ASCII)));
             } else {
-                String time = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
-                status.withArray("/conditions").addObject().put("type", "Failed").put("status", "True")
-                        .put("reason", "SignerValidationFailure").put("message", rejection)
-                        .put("lastUpdateTime", time).put("lastTransitionTime", time);
+                addCondition(now, "Failed", "SignerValidationFailure", rejection);
+            }
+        });
+    }
+
+    private void addCondition(ObjectNode request, String type, String reason, String message) {
+        String time = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
+        request.withArray("/status/conditions").addObject().put("type", type).put("status", "True")
+                .put("reason", reason)
+                .put("message", message).put("lastUpdateTime", time).put("lastTransitionTime", time);
+    }
+
+    /** Changes a CSR, unless another server has answered it, or it has been replaced. */
+    private void modifyOpen(ObjectNode request, String subresource, Consumer<ObjectNode> change) {
+        write(request, subresource, write -> verbs.modify(write, now -> {
+            if (isOpen(now) && now.at("/metadata/uid").equals(request.at("/metadata/uid"))) {
+                change.accept(now);
             }
             return now;
         }));

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.access.Attributes;
 import dev.highlander.controlplane.apiserver.access.Authorizer;
 import dev.highlander.controlplane.apiserver.admission.AdmissionRequest;
-import dev.highlander.controlplane.apiserver.admission.AdmissionRequest.Operation;
 import dev.highlander.controlplane.apiserver.admission.AdmissionStep;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.http.pki.PkiException;
@@ -17,7 +16,7 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 
 /**
  * Admission for CertificateSigningRequests. It records the requesting user, keeps the spec immutable, requires the
- * {@code approve} or {@code sign} permission on the signer, and rejects client certificates for {@code system:masters}.
+ * {@code approve} or {@code sign} permission on the signer, and rejects client certificates for superusers.
  *
  * <p>This combines Kubernetes' CSR strategy with its plugins {@code CertificateApproval}, {@code CertificateSigning}
  * and {@code CertificateSubjectRestriction}.
@@ -25,7 +24,7 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 public final class SigningRequests implements AdmissionStep {
     static final String GROUP = "certificates.k8s.io";
     static final String PLURAL = "certificatesigningrequests";
-    private static final String APPROVAL = "approval";
+    static final String APPROVAL = "approval";
 
     private final Authorizer authorizer;
 
@@ -53,7 +52,11 @@ public final class SigningRequests implements AdmissionStep {
             object.set("status", status);
             if (conditions.isArray()) {
                 status.set("conditions", conditions);
+            } else {
+                status.remove("conditions");
             }
+        } else if (request.subresource().equals(Subresource.STATUS)) {
+            SigningStatus.keepDecision(object, old);
         }
     }
 
@@ -86,24 +89,27 @@ public final class SigningRequests implements AdmissionStep {
             return;
         }
         String signer = object.path("spec").path("signerName").asText();
-        if (request.operation() == Operation.CREATE) {
-            refuseMasters(request, signer, object.path("spec").path("request").asText());
+        ObjectNode old = request.old();
+        if (old == null) {
+            refuseSuperusers(request, signer, object.path("spec").path("request").asText());
         } else if (request.subresource().equals(APPROVAL)) {
+            SigningStatus.validate(object, old, true);
             require("approve", signer, request);
-        } else if (request.subresource().equals(Subresource.STATUS) && !object.path("status").path("certificate")
-                .equals(request.old() == null ? null : request.old().path("status").path("certificate"))) {
+        } else if (request.subresource().equals(Subresource.STATUS)
+                && !object.path("status").equals(old.path("status"))) {
+            SigningStatus.validate(object, old, false);
             require("sign", signer, request);
         }
     }
 
-    private void refuseMasters(AdmissionRequest request, String signer, String encoded) {
+    private static void refuseSuperusers(AdmissionRequest request, String signer, String encoded) {
         if (!signer.equals(BuiltInSigner.CLIENT.id())) {
             return;
         }
         try {
-            if (SigningRequest.read(encoded).groups().contains(User.MASTERS)) {
-                throw ApiStatus.forbidden(GROUP, PLURAL, request.name(), "use of " + signer
-                        + " signer with system:masters group is not allowed");
+            String rejection = BuiltInSigner.CLIENT.rejection(SigningRequest.read(encoded));
+            if (!rejection.isEmpty()) {
+                throw ApiStatus.forbidden(GROUP, PLURAL, request.name(), rejection);
             }
         } catch (PkiException e) {
             throw ApiStatus.badRequest("spec.request: " + e.getMessage());

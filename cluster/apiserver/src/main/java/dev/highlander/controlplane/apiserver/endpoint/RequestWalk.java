@@ -2,10 +2,8 @@ package dev.highlander.controlplane.apiserver.endpoint;
 
 import dev.highlander.controlplane.apiserver.access.Attributes;
 import dev.highlander.controlplane.apiserver.access.Authorizer;
-import dev.highlander.controlplane.apiserver.access.Decision;
 import dev.highlander.controlplane.apiserver.access.Impersonation;
 import dev.highlander.controlplane.apiserver.access.LeaseFence;
-import dev.highlander.controlplane.apiserver.access.Refusals;
 import dev.highlander.controlplane.apiserver.access.ShardFence;
 import dev.highlander.controlplane.apiserver.aggregation.RemoteApis;
 import dev.highlander.controlplane.apiserver.fairness.BodyBudget;
@@ -40,6 +38,7 @@ public final class RequestWalk implements Handler {
     private static final Logger log = LoggerFactory.getLogger(RequestWalk.class);
 
     private static final int REQUEST_TIMEOUT = 408;
+    private static final Set<String> POD_STREAMS = Set.of("pods/exec", "pods/attach", "pods/portforward");
 
     private final Registry registry;
     private final Authenticator authenticator;
@@ -183,9 +182,12 @@ public final class RequestWalk implements Handler {
 
     private void authorize(User user, RequestInfo request) {
         Attributes attributes = Attributes.of(request);
-        Decision decision = authorizer.authorize(user, attributes);
-        if (!decision.allowed()) {
-            throw Refusals.forbidden(user, attributes, decision);
+        authorizer.require(user, attributes);
+        // A WebSocket begins with a GET, which a read-only role allows.
+        if (attributes.verb().equals("get") && attributes.group().isEmpty()
+                && POD_STREAMS.contains(attributes.resourceAndSubresource())) {
+            authorizer.require(user, new Attributes("create", "", "pods", attributes.subresource(),
+                    attributes.namespace(), attributes.name(), ""));
         }
     }
 

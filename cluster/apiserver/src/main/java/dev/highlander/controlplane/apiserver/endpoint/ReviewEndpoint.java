@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.apiserver.endpoint;
 
+import dev.highlander.controlplane.apiserver.access.NodeAuthorizer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -64,13 +65,14 @@ final class ReviewEndpoint {
         WriteRequest write = new WriteRequest(registry, kind, request.namespace(), "", "", user, options,
                 new ArrayList<>());
         ObjectNode review = RequestBodies.decode(kind, exchange, write);
+        WriteRequests.checkNamespace(write, review);
         WriteRequests.updateManagedFields(write, review, kind.schema(), clock);
         JsonNode spec = review.path("spec");
         ObjectNode status = switch (kind.names().kind()) {
             case "SelfSubjectReview" -> whoAmI(user, review);
-            case "SelfSubjectAccessReview" -> verdict(user, attributes(spec, kind));
+            case "SelfSubjectAccessReview" -> verdict(user, AccessReviews.attributes(review, request));
             case "SubjectAccessReview", "LocalSubjectAccessReview" ->
-                verdict(subject(spec, kind), attributes(spec, kind));
+                verdict(subject(spec, kind), AccessReviews.attributes(review, request));
             case "SelfSubjectRulesReview" -> rules(user, spec.path("namespace").asText());
             case "TokenReview" -> tokenVerdict(spec);
             default -> throw new ApiStatus(405, "MethodNotAllowed",
@@ -95,7 +97,12 @@ final class ReviewEndpoint {
         if (audiences.isEmpty()) {
             audiences.add(ServiceAccountTokens.ISSUER);
         }
-        User user = tokens.user(spec.path("token").asText(), audiences);
+        String token = spec.path("token").asText();
+        if (token.isEmpty()) {
+            throw ApiStatus.badRequest("spec.token is required in a TokenReview");
+        }
+        audiences.removeIf(audience -> tokens.user(token, List.of(audience)) == null);
+        User user = tokens.user(token, audiences);
         ObjectNode status = Json.object();
         if (user == null) {
             status.putObject("user");
@@ -135,30 +142,17 @@ final class ReviewEndpoint {
     }
 
     private ObjectNode rules(User user, String namespace) {
+        if (namespace.isEmpty()) {
+            throw ApiStatus.badRequest("spec.namespace is required in a SelfSubjectRulesReview");
+        }
         ObjectNode status = Json.object();
         ArrayNode resources = status.putArray("resourceRules");
         ArrayNode paths = status.putArray("nonResourceRules");
         for (ObjectNode rule : roles.rules(user, namespace)) {
             (rule.has("nonResourceURLs") ? paths : resources).add(rule);
         }
-        return status.put("incomplete", false);
-    }
-
-    private static Attributes attributes(JsonNode spec, Kind kind) {
-        JsonNode resource = spec.path("resourceAttributes");
-        JsonNode path = spec.path("nonResourceAttributes");
-        if (resource.isMissingNode() == path.isMissingNode()) {
-            Problems problems = new Problems();
-            problems.invalid(FieldPath.of("spec", "resourceAttributes"), resource,
-                    "exactly one of nonResourceAttributes or resourceAttributes must be specified");
-            throw ApiStatus.invalid(kind.group(), kind.names().kind(), "", problems.all());
-        }
-        if (resource.isMissingNode()) {
-            return new Attributes(path.path("verb").asText(), "", "", "", "", "", path.path("path").asText());
-        }
-        return new Attributes(resource.path("verb").asText(), resource.path("group").asText(),
-                resource.path("resource").asText(), resource.path("subresource").asText(),
-                resource.path("namespace").asText(), resource.path("name").asText(), "");
+        // What the node authorizer allows cannot be written as rules.
+        return status.put("incomplete", NodeAuthorizer.nodeOf(user).isPresent());
     }
 
     private static User subject(JsonNode spec, Kind kind) {

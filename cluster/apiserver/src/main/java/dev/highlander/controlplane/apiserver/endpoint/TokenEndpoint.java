@@ -56,6 +56,10 @@ final class TokenEndpoint {
             throw ApiStatus.noSuchResource();
         }
         ObjectNode wanted = RequestBodies.decode(requests, exchange, write);
+        WriteRequests.checkNamespace(write, wanted);
+        if (!Metadata.of(wanted).name().isEmpty()) {
+            ObjectVerbs.checkName(write, wanted);
+        }
         verbs.admit(write, true, wanted);
         WriteRequests.updateManagedFields(write, wanted, requests.schema(), clock);
         ObjectNode spec = wanted.withObject("/spec");
@@ -112,7 +116,7 @@ final class TokenEndpoint {
         }
         String kind = reference.path("kind").asText();
         String name = reference.path("name").asText();
-        if (!kind.equals("Pod") && !kind.equals("Secret") && !kind.equals("Node")) {
+        if (!List.of("Pod", "Secret", "Node").contains(kind) || reference.path("apiVersion").asText().contains("/")) {
             throw ApiStatus
                     .badRequest("cannot bind token to object of type " + kind
                             + "; it may be bound to a Pod, Secret or Node");
@@ -121,9 +125,13 @@ final class TokenEndpoint {
         if (target == null) {
             throw ApiStatus.noSuchResource();
         }
-        String uid = ObjectCodec.decode(verbs.get(target, request.namespace(), name), target).path("metadata")
-                .path("uid")
-                .asText();
+        ObjectNode object = ObjectCodec.decode(verbs.get(target, request.namespace(), name), target);
+        if (kind.equals("Pod") && !object.at("/spec/serviceAccountName").asText().equals(request.name())) {
+            throw ApiStatus
+                    .badRequest("cannot bind a token of service account \"" + request.name() + "\" to pod \"" + name
+                            + "\", which runs with another account");
+        }
+        String uid = Metadata.of(object).uid();
         String wanted = reference.path("uid").asText();
         if (!wanted.isEmpty() && !wanted.equals(uid)) {
             throw ApiStatus.conflict("", target.plural(), name, "the UID in the bound object reference (" + wanted

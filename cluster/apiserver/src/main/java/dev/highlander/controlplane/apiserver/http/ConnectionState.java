@@ -1,8 +1,10 @@
 package dev.highlander.controlplane.apiserver.http;
 
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
-/** Per-connection state: the client's identity, verified once, and whether a request is in progress. */
+/** Per-connection state: the client's identity, verified until its certificate expires, and whether a request is in progress. */
 final class ConnectionState {
     /** The name of the connection attribute that holds this state. */
     static final String KEY = ConnectionState.class.getName();
@@ -24,6 +26,20 @@ final class ConnectionState {
     @Nullable
     String certificateProblem() {
         return certificateProblem;
+    }
+
+    /** Asks the JDK, so that the answer agrees with its verification of the chain. */
+    boolean hasExpiredCertificate() {
+        X509Certificate certificate = peer.certificate();
+        if (certificate == null) {
+            return false;
+        }
+        try {
+            certificate.checkValidity();
+            return false;
+        } catch (CertificateException _) {
+            return true;
+        }
     }
 
     /** Records the start of a request. */

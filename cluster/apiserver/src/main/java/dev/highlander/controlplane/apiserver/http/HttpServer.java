@@ -232,7 +232,8 @@ public final class HttpServer implements AutoCloseable {
         }
 
         private ConnectionState state(ConnectionMetaData connection) {
-            if (connection.getAttribute(ConnectionState.KEY) instanceof ConnectionState known) {
+            if (connection.getAttribute(ConnectionState.KEY) instanceof ConnectionState known
+                    && !known.hasExpiredCertificate()) {
                 return known;
             }
             EndPoint.SslSessionData secure = connection.getConnection().getEndPoint().getSslSessionData();

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.apiserver.identity;
 
+import dev.highlander.controlplane.apiserver.http.pki.internal.SubjectName;
 import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.security.GeneralSecurityException;
@@ -10,17 +11,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Authenticates requests. In order, it uses an in-process caller's identity, a bearer token, or a client certificate
- * (CN is the user, and each O a group). A request without credentials is anonymous, and invalid credentials are
- * rejected.
+ * Authenticates requests. In order, it uses an in-process caller's identity, a client certificate (CN is the user, and
+ * each O a group), or a bearer token. A request without credentials is anonymous, and invalid credentials are rejected.
  */
 public final class Authenticator {
     private static final Logger log = LoggerFactory.getLogger(Authenticator.class);
@@ -59,6 +56,9 @@ public final class Authenticator {
         if (peer.user() != null) {
             return authenticated(peer.user().name(), peer.user().groups(), Map.of());
         }
+        if (peer.certificate() != null) {
+            return cachedSubject(peer.certificate());
+        }
         String authorization = exchange.header("Authorization");
         if (authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
             User user = tokens.user(authorization.substring(BEARER.length()).trim());
@@ -66,9 +66,6 @@ public final class Authenticator {
                 throw ApiStatus.unauthorized();
             }
             return user;
-        }
-        if (peer.certificate() != null) {
-            return cachedSubject(peer.certificate());
         }
         if (exchange.certificateProblem() != null) {
             log.info("event=certificate-refused address={} problem=\"{}\"", peer.address(),
@@ -96,23 +93,17 @@ public final class Authenticator {
      * @throws dev.highlander.controlplane.apiserver.status.StatusException 401 if it names none
      */
     public static User subject(X509Certificate certificate) {
-        String name = "";
-        List<String> groups = new ArrayList<>();
+        SubjectName name;
         try {
-            for (Rdn rdn : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
-                if (rdn.getType().equalsIgnoreCase("CN")) {
-                    name = rdn.getValue().toString();
-                } else if (rdn.getType().equalsIgnoreCase("O")) {
-                    groups.add(rdn.getValue().toString());
-                }
-            }
-        } catch (InvalidNameException e) {
+            name = SubjectName.of(certificate.getSubjectX500Principal());
+        } catch (IllegalArgumentException e) {
+            log.info("event=certificate-refused problem=\"{}\"", e.getMessage());
             throw ApiStatus.unauthorized();
         }
-        if (name.isEmpty()) {
+        if (name.user().isEmpty()) {
             throw ApiStatus.unauthorized();
         }
-        return authenticated(name, groups,
+        return authenticated(name.user(), name.groups(),
                 Map.of(User.CREDENTIAL_ID, List.of("X509SHA256=" + fingerprint(certificate))));
     }
 
@@ -126,7 +117,8 @@ public final class Authenticator {
 
     private static User authenticated(String name, List<String> groups, Map<String, List<String>> extra) {
         List<String> all = new ArrayList<>(groups);
-        if (!all.contains(User.AUTHENTICATED)) {
+        if (!all.contains(User.AUTHENTICATED) && !all.contains(User.UNAUTHENTICATED)
+                && !name.equals(User.ANONYMOUS.name())) {
             all.add(User.AUTHENTICATED);
         }
         return new User(name, "", all, extra);

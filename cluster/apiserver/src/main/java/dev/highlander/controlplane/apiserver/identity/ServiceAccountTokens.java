@@ -42,6 +42,8 @@ public final class ServiceAccountTokens {
     private static final String CLAIMS = "kubernetes.io";
     private static final String PREFIX = "system:serviceaccount:";
     private static final int MOST_VERIFIED = 8192;
+    /** Kubernetes' allowance for clock skew between servers. */
+    private static final Duration LEEWAY = Duration.ofMinutes(1);
 
     private final KeyPair key;
     private final String keyId;
@@ -171,7 +173,7 @@ public final class ServiceAccountTokens {
         for (JsonNode audience : claims.path("aud")) {
             meant |= audiences.contains(audience.asText());
         }
-        if (!meant || now >= claims.path("exp").asLong() || now < claims.path("nbf").asLong()) {
+        if (!meant || now >= claims.path("exp").asLong() || now + LEEWAY.toSeconds() < claims.path("nbf").asLong()) {
             return null;
         }
         JsonNode own = claims.path(CLAIMS);
@@ -202,10 +204,14 @@ public final class ServiceAccountTokens {
         return extra;
     }
 
-    /** Whether the referenced object still exists with the same UID. */
+    /** Whether the referenced object still exists with the same UID. A finalizer does not keep a token valid. */
     private boolean isThere(String collection, String namespace, JsonNode reference) {
         ObjectNode found = cluster.get(collection, namespace, reference.path("name").asText());
-        return found != null && found.path("metadata").path("uid").equals(reference.path("uid"));
+        if (found == null || !found.path("metadata").path("uid").equals(reference.path("uid"))) {
+            return false;
+        }
+        String deleted = found.path("metadata").path("deletionTimestamp").asText("");
+        return deleted.isEmpty() || !Instant.parse(deleted).plus(LEEWAY).isBefore(clock.instant());
     }
 
     private @Nullable JsonNode claims(String token) {

@@ -127,6 +127,8 @@ final class WritePipeline {
         Metadata before = Metadata.of(old);
         metadata.keepSystemFieldsOf(before);
         metadata.keepField("resourceVersion", before);
+        AdmissionRequest admitted = admission(request, Operation.UPDATE, object, old);
+        admission.validateAsSent(admitted);
         if (!kind.custom()) {
             keepOtherParts(object, old, kind, status, own);
         }
@@ -137,7 +139,6 @@ final class WritePipeline {
             // Only now, because a custom resource's managedFields are computed from the whole request body.
             keepOtherParts(object, old, kind, status, own);
         }
-        AdmissionRequest admitted = admission(request, Operation.UPDATE, object, old);
         admission.mutate(admitted);
         Problems problems = new Problems();
         if (status) {
@@ -246,7 +247,7 @@ final class WritePipeline {
         return new AdmissionRequest(operation, request.kind(), request.namespace(), name, request.subresource(), object,
                 old, request.user(), request.options().dryRun(), request.options().requestedFieldManager(),
                 request.registry(), () -> request.options().document(operation == Operation.CREATE),
-                request.warnings());
+                request.warnings(), !request.name().isEmpty());
     }
 
     /**

@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ResourceQuota usage that one write adds.
  *
- * @param pod whether the object is a pod
+ * @param group the object's API group
+ * @param plural its resource name
  * @param object the new object
- * @param usage the added usage; for an update, the difference from the old object
+ * @param old the stored object; null for a creation
  */
-record Charge(boolean pod, ObjectNode object, ResourceList usage) {
+record Charge(String group, String plural, ObjectNode object, @Nullable ObjectNode old) {
     /** If a quota limits one of these, every container must specify it. */
     private static final Set<String> MUST_BE_SPECIFIED = Set.of("cpu", "memory", "requests.cpu", "requests.memory",
             "limits.cpu", "limits.memory");
@@ -45,30 +46,36 @@ record Charge(boolean pod, ObjectNode object, ResourceList usage) {
         String name = quota.path("metadata").path("name").asText();
         // As in Kubernetes, a quota is not enforced until its controller has set status.hard.
         ResourceList hard = ResourceList.read(quota.path("status").path("hard"));
-        ResourceList bounded = hard.only(usage.all().keySet());
+        boolean pod = group.isEmpty() && plural.equals("pods");
         if (!QuotaScopes.match(quota, pod, object)) {
             return null;
         }
         if (pod) {
             requireSpecified(name, hard);
         }
-        ResourceList added = usage.withoutZeros().only(bounded.all().keySet());
-        if (added.isEmpty()) {
-            return null;
+        ResourceList usage = ObjectUsage.of(group, plural, object);
+        if (old != null && QuotaScopes.match(quota, pod, old)) {
+            usage = usage.minus(ObjectUsage.of(group, plural, old));
         }
-        Set<String> uncounted = new TreeSet<>(bounded.all().keySet());
+        ResourceList bounded = hard.only(usage.all().keySet());
+        // A decrease releases nothing here, because the write may still fail.
+        ResourceList added = usage.positive().only(bounded.all().keySet());
+        Set<String> uncounted = new TreeSet<>(hard.all().keySet());
+        uncounted.removeIf(resource -> !ObjectUsage.canUse(group, plural, resource));
         uncounted.removeAll(used.all().keySet());
         if (!uncounted.isEmpty()) {
             throw new RefusedException(
                     "status unknown for quota: " + name + ", resources: " + String.join(",", uncounted));
+        }
+        if (added.isEmpty()) {
+            return null;
         }
         ResourceList after = used.plus(added);
         Set<String> exceeded = new TreeSet<>();
         for (Map.Entry<String, Quantity> one : added.all().entrySet()) {
             Quantity limit = bounded.all().get(one.getKey());
             Quantity sum = after.all().get(one.getKey());
-            // A decrease is allowed even if usage stays above the limit.
-            if (one.getValue().signum() > 0 && limit != null && sum != null && sum.compareTo(limit) > 0) {
+            if (limit != null && sum != null && sum.compareTo(limit) > 0) {
                 exceeded.add(one.getKey());
             }
         }

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.apiserver.quota;
 
+import dev.highlander.controlplane.apiserver.kinds.rules.PodParts;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.admission.AdmissionRequest;
@@ -47,7 +48,7 @@ public final class LimitRanges implements AdmissionStep {
     public void validate(AdmissionRequest request, ClusterReader cluster) {
         ObjectNode object = request.object();
         boolean claim = request.isAbout("", "persistentvolumeclaims");
-        if (object == null || !(isNewPod(request) || claim)) {
+        if (object == null || !(isNewPod(request) || claim || request.subresource().equals(PodParts.RESIZE))) {
             return;
         }
         List<String> problems = new ArrayList<>();
@@ -63,7 +64,6 @@ public final class LimitRanges implements AdmissionStep {
         }
     }
 
-    /** Only new pods are checked, because ordinary updates cannot change container resources. */
     private static boolean isNewPod(AdmissionRequest request) {
         return request.operation() == Operation.CREATE && request.isAbout("", "pods");
     }

@@ -30,7 +30,7 @@ final class ObjectUsage {
      */
     static ResourceList of(String group, String plural, ObjectNode object) {
         Map<String, Quantity> used = new HashMap<>();
-        used.put("count/" + plural + (group.isEmpty() ? "" : "." + group), ResourceList.ONE);
+        used.put(count(group, plural), ResourceList.ONE);
         if (group.isEmpty() && KNOWN_BY_NAME.contains(plural)) {
             used.put(plural, ResourceList.ONE);
             switch (plural) {
@@ -45,7 +45,30 @@ final class ObjectUsage {
         return new ResourceList(used);
     }
 
+    /** Whether objects of a kind can count towards one of a quota's resources. */
+    static boolean canUse(String group, String plural, String resource) {
+        if (resource.startsWith("count/") || !group.isEmpty()) {
+            return resource.equals(count(group, plural));
+        }
+        boolean storage = resource.equals("requests.storage") || resource.contains(".storageclass.storage.k8s.io/");
+        return resource.equals(plural) || switch (plural) {
+            case "persistentvolumeclaims" -> storage;
+            case "services" -> resource.equals("services.nodeports") || resource.equals("services.loadbalancers");
+            case "pods" -> !storage && (resource.startsWith("requests.") || resource.startsWith(HUGE_PAGES)
+                    || STANDARD.contains(resource.replace("limits.", "")));
+            default -> false;
+        };
+    }
+
+    private static String count(String group, String plural) {
+        return "count/" + plural + (group.isEmpty() ? "" : "." + group);
+    }
+
     private static void pod(ObjectNode pod, Map<String, Quantity> used) {
+        if (List.of("Succeeded", "Failed").contains(pod.path("status").path("phase").asText())) {
+            used.remove("pods");
+            return;
+        }
         PodResources resources = PodResources.of(pod);
         compute(resources.requests(), resources.limits(), used);
     }
@@ -83,9 +106,8 @@ final class ObjectUsage {
     }
 
     private static void claim(ObjectNode claim, Map<String, Quantity> used) {
-        String storageClass = claim.path("spec").path("storageClassName")
-                .asText(claim.path("metadata").path("annotations").path("volume.beta.kubernetes.io/storage-class")
-                        .asText());
+        String storageClass = claim.path("metadata").path("annotations").path("volume.beta.kubernetes.io/storage-class")
+                .asText(claim.path("spec").path("storageClassName").asText());
         String ofClass = storageClass + ".storageclass.storage.k8s.io/";
         if (!storageClass.isEmpty()) {
             used.put(ofClass + "persistentvolumeclaims", ResourceList.ONE);

@@ -3,8 +3,8 @@ package dev.highlander.controlplane.apiserver.quota;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * A pod's effective requests and limits: the sum over its containers and sidecars, or the peak during initialization if
- * that is higher, plus overhead.
+ * A pod's effective requests and limits: the sum over its containers and sidecars, or the peak during initialization or
+ * the pod-level amount if that is higher, plus overhead.
  *
  * @param requests the effective requests
  * @param limits the effective limits; omits resources that no container limits
@@ -35,7 +35,7 @@ record PodResources(ResourceList requests, ResourceList limits) {
                 beginning = beginning.max(running.plus(own));
             }
         }
-        return together.max(beginning);
+        return together.max(beginning).max(of(spec, side));
     }
 
     /** Returns a container's {@code requests} or {@code limits}. */

@@ -64,7 +64,7 @@ final class QuotaScopes {
             for (JsonNode container : spec.path(list)) {
                 for (String side : List.of("requests", "limits")) {
                     ResourceList amounts = PodResources.of(container, side).only(List.of("cpu", "memory"));
-                    if (!amounts.withoutZeros().isEmpty()) {
+                    if (!amounts.positive().isEmpty()) {
                         return false;
                     }
                 }

@@ -1,13 +1,13 @@
 package dev.highlander.controlplane.apiserver.quota;
 
+import dev.highlander.controlplane.apiserver.kinds.Kind;
+import dev.highlander.controlplane.apiserver.kinds.rules.PodParts;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.admission.AdmissionRequest;
-import dev.highlander.controlplane.apiserver.admission.AdmissionRequest.Operation;
 import dev.highlander.controlplane.apiserver.admission.AdmissionStep;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Kubernetes' {@code ResourceQuota} admission plugin. Rejects writes that would exceed a quota, and adds the others to
@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Quotas implements AdmissionStep {
     private static final String QUOTAS = "resourcequotas";
-    /** The resources whose usage can grow on update. */
-    private static final Set<String> GROWING = Set.of("services", "persistentvolumeclaims");
+    private static final Set<String> EVENT_GROUPS = Set.of("", "events.k8s.io");
 
     private final QuotaEvaluator evaluator;
 
@@ -30,14 +29,10 @@ public final class Quotas implements AdmissionStep {
     @Override
     public void validate(AdmissionRequest request, ClusterReader cluster) {
         ObjectNode object = request.object();
-        if (object == null || !request.subresource().isEmpty() || !request.kind().namespaced()
-                || request.kind().plural().equals("events") || cluster.list(QUOTAS, request.namespace()).isEmpty()) {
+        if (object == null || !canAddUsage(request, object) || cluster.list(QUOTAS, request.namespace()).isEmpty()) {
             return;
         }
-        Charge charge = charge(request, object);
-        if (charge == null) {
-            return;
-        }
+        Charge charge = new Charge(request.kind().group(), request.kind().plural(), object, request.old());
         try {
             evaluator.add(request.namespace(), charge, request.dryRun());
         } catch (Charge.RefusedException e) {
@@ -46,18 +41,21 @@ public final class Quotas implements AdmissionStep {
         }
     }
 
-    private static @Nullable Charge charge(AdmissionRequest request, ObjectNode object) {
-        String group = request.kind().group();
-        String plural = request.kind().plural();
-        ResourceList usage = ObjectUsage.of(group, plural, object);
-        boolean pod = request.isAbout("", "pods");
-        if (request.operation() == Operation.CREATE) {
-            return new Charge(pod, object, usage);
+    private static boolean canAddUsage(AdmissionRequest request, ObjectNode object) {
+        Kind kind = request.kind();
+        ObjectNode old = request.old();
+        if (old == null) {
+            boolean event = kind.plural().equals("events") && EVENT_GROUPS.contains(kind.group());
+            return kind.namespaced() && request.subresource().isEmpty() && !event;
         }
-        if (request.old() == null || !group.isEmpty() || !GROWING.contains(plural)) {
-            return null;
-        }
-        ResourceList more = usage.minus(ObjectUsage.of(group, plural, request.old())).withoutZeros();
-        return more.isEmpty() ? null : new Charge(pod, object, more);
+        return switch (kind.storage().collection()) {
+            case "services", "persistentvolumeclaims" ->
+                !ObjectUsage.of("", kind.plural(), object).equals(ObjectUsage.of("", kind.plural(), old));
+            // A deadline moves a pod into the scope Terminating.
+            case "pods" -> request.subresource().equals(PodParts.RESIZE)
+                    || object.path("spec").has("activeDeadlineSeconds") != old.path("spec")
+                            .has("activeDeadlineSeconds");
+            default -> false;
+        };
     }
 }

@@ -61,9 +61,9 @@ record ResourceList(Map<String, Quantity> all) {
         return new ResourceList(all);
     }
 
-    ResourceList withoutZeros() {
+    ResourceList positive() {
         Map<String, Quantity> all = new TreeMap<>(this.all);
-        all.values().removeIf(amount -> amount.signum() == 0);
+        all.values().removeIf(amount -> amount.signum() <= 0);
         return new ResourceList(all);
     }
 

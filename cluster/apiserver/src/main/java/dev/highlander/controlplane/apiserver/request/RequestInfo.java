@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.apiserver.request;
 
+import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
 import java.util.Arrays;
 import java.util.List;
@@ -68,23 +69,33 @@ public sealed interface RequestInfo {
      */
     record Remote(String path, String verb, Query query, String group, String version, String resource,
             String namespace, String name, String subresource) implements RequestInfo {
-        /** Parses a request whose path starts with {@code /apis/GROUP/VERSION} and is not served locally. */
+        /** Parses a request whose path starts with {@code /apis/GROUP/VERSION} or {@code /api/VERSION} and is not served locally. */
         public static Remote of(NonResource request) {
             List<String> parts = Arrays.stream(request.path().substring(1).split("/", -1))
                     .filter(part -> !part.isEmpty()).toList();
-            List<String> rest = parts.subList(3, parts.size());
-            boolean watch = request.query().flag("watch") || (rest.size() > 1 && rest.getFirst().equals("watch"));
-            if (rest.size() > 1 && rest.getFirst().equals("watch")) {
+            boolean core = parts.getFirst().equals("api");
+            int prefix = core ? 2 : 3;
+            if (parts.size() < prefix) {
+                throw ApiStatus.noSuchResource(); // a segment was an encoded slash
+            }
+            List<String> rest = parts.subList(prefix, parts.size());
+            boolean watchPath = rest.size() > 1 && rest.getFirst().equals("watch");
+            if (watchPath) {
                 rest = rest.subList(1, rest.size());
             }
             String namespace = "";
-            if (rest.size() > 2 && rest.getFirst().equals("namespaces")) {
+            if (rest.size() > 2 && rest.getFirst().equals("namespaces")
+                    && !List.of("status", "finalize").contains(rest.get(2))) {
                 namespace = rest.get(1);
                 rest = rest.subList(2, rest.size());
             }
             String name = rest.size() > 1 ? rest.get(1) : "";
-            return new Remote(request.path(), rest.isEmpty() ? request.verb() : verb(request.verb(), name, watch),
-                    request.query(), parts.get(1), parts.get(2), rest.isEmpty() ? "" : rest.getFirst(), namespace, name,
+            String verb = watchPath
+                    ? "watch"
+                    : verb(request.verb(), name, name.isEmpty() && request.query().flag("watch"));
+            return new Remote(request.path(), rest.isEmpty() ? request.verb() : verb,
+                    request.query(), core ? "" : parts.get(1), parts.get(prefix - 1),
+                    rest.isEmpty() ? "" : rest.getFirst(), namespace, name,
                     rest.size() > 2 ? rest.get(2) : "");
         }
 

@@ -40,7 +40,7 @@ public final class RequestReader {
         if (parts.size() >= 4 && parts.getFirst().equals("apis")) {
             return resource(method, path, query, parts.get(1), parts.get(2), parts.subList(3, parts.size()), registry);
         }
-        return new RequestInfo.NonResource(path, method.toLowerCase(Locale.ROOT), query, null);
+        return new RequestInfo.NonResource(path, exchange.method().toLowerCase(Locale.ROOT), query, null);
     }
 
     private static RequestInfo resource(String method, String path, Query query, String group, String version,
@@ -62,10 +62,11 @@ public final class RequestReader {
                 || (!subresource.isEmpty() && !kind.subresources().containsKey(subresource))) {
             return missing(method, path, query, knowsGroup(registry, group) ? Missing.RESOURCE : Missing.GROUP);
         }
-        String verb = verb(method, kind, name, subresource, watchPath || query.flag("watch"));
+        String verb = verb(method, kind, name, subresource, watchPath || (name.isEmpty() && query.flag("watch")));
         boolean acrossNamespaces = kind.namespaced() && namespace.isEmpty() && subresource.isEmpty();
         // Requests across all namespaces are read-only.
-        if (verb == null || (acrossNamespaces && (verb.equals("create") || verb.equals("deletecollection")))) {
+        if (verb == null || (watchPath && !verb.equals("watch"))
+                || (acrossNamespaces && (verb.equals("create") || verb.equals("deletecollection")))) {
             return missing(method, path, query, Missing.METHOD);
         }
         return new RequestInfo.Resource(path, verb, query, kind, namespace, name, subresource);

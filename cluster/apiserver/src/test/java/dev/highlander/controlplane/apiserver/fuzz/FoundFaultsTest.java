@@ -120,7 +120,7 @@ class FoundFaultsTest {
 
     @Test
     void aHeadOfAWatchEndsAtOnce() throws IOException {
-        for (String path : new String[]{"/api/v1/pods", "/api/v1/namespaces/fuzz/pods/any"}) {
+        for (String path : new String[]{"/api/v1/pods", "/api/v1/watch/namespaces/fuzz/pods/any"}) {
             assertThat(client.ask(WireRequest.of("HEAD", path + "?watch=true")).status()).isEqualTo(200);
             assertThat(client.ask(WireRequest.of("GET", "/readyz")).text()).isEqualTo("ok");
         }

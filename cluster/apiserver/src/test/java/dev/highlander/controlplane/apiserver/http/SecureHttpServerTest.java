@@ -1,5 +1,10 @@
 package dev.highlander.controlplane.apiserver.http;
 
+import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import javax.security.auth.x500.X500Principal;
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -113,6 +118,19 @@ class SecureHttpServerTest {
                 assertThat(answer.statusCode()).isEqualTo(404);
                 assertThat(answer.body()).isEqualTo("nothing here");
             }
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void anOpenConnectionDoesNotOutliveItsCertificate() throws Exception {
+        KeyPair keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
+        SigningRequest request = SigningRequest.read(SigningRequest.create(new X500Principal("CN=jane"), keys));
+        Credential brief = new Credential(keys.getPrivate(),
+                pki.authority.answer(request, false, Duration.ofSeconds(4)));
+        try (HttpClient client = client(brief, HttpClient.Version.HTTP_2)) {
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> get(client).body().startsWith("nobody | certificate of CN=jane"));
         }
     }
 

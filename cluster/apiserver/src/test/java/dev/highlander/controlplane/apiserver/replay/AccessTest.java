@@ -1,5 +1,7 @@
 package dev.highlander.controlplane.apiserver.replay;
 
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicReference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -28,7 +30,8 @@ class AccessTest {
 
     private final SystemTime time = new SystemTime("access");
     private final Store store = MemoryStore.open(StoreOptions.defaults());
-    private final ApiServer server = ApiServer.over(store, ApiServerOptions.defaults(time));
+    private final AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+    private final ApiServer server = ApiServer.over(store, ApiServerOptions.defaults(time).withClock(now::get));
 
     @BeforeEach
     void makeAServiceAccount() throws IOException {
@@ -147,34 +150,51 @@ class AccessTest {
     }
 
     @Test
-    void aNodeMakesNothingThatCouldReachBeyondIt() throws Exception {
-        TrustedUser a = new TrustedUser("system:node:a", List.of("system:nodes"));
-        String mirror = "{'metadata':{'name':'%s','annotations':{'kubernetes.io/config.mirror':'x'}},'spec':{%s"
-                + "'nodeName':'%s','containers':[{'name':'main','image':'i'}]}}";
-        assertThat(ask(a, "POST", CORE + "pods", mirror.formatted("mirror", "", "a"), Map.of()).status())
-                .isEqualTo(201);
-        assertThat(ask(a, "POST", CORE + "pods", mirror.formatted("there", "", "b"), Map.of()).answer())
-                .contains("can only create pods with spec.nodeName set to itself");
-        assertThat(ask(a, "POST", CORE + "pods",
-                mirror.formatted("thief", "'volumes':[{'name':'v','secret':{'secretName':'s'}}],", "a"), Map.of())
-                .answer()).contains("can not create pods that reference secrets");
-        assertThat(ask(a, "POST", CORE + "pods",
-                "{'metadata':{'name':'own'},'spec':{'nodeName':'a','containers':[{'name':'main','image':'i'}]}}",
-                Map.of()).answer()).contains("can only create mirror pods");
+    void aStartRepairsDefaultRolesUnlessTheyOptOut() throws Exception {
+        String extra = "{'verbs':['get'],'nonResourceURLs':['/metrics']}";
+        admin("PATCH", RBAC + "clusterroles/system:discovery", "{'rules':[" + extra + "]}", 200);
+        admin("PATCH", RBAC + "clusterrolebindings/system:discovery", "{'subjects':null}", 200);
+        admin("PATCH", RBAC + "clusterroles/view", "{'metadata':{'labels':null},'aggregationRule':null}", 200);
+        admin("PATCH", RBAC + "clusterroles/system:basic-user",
+                "{'metadata':{'annotations':{'rbac.authorization.kubernetes.io/autoupdate':'false'}},'rules':null}",
+                200);
+        admin("DELETE", RBAC + "clusterrolebindings/system:monitoring", "", 200);
+        admin("POST", RBAC + "clusterrolebindings",
+                "{'metadata':{'name':'system:monitoring'},'roleRef':{'kind':'ClusterRole','name':'edit'}}", 201);
+        bind("edit", "{'kind':'User','name':'jane'}");
+        assertThat(List.of(jane("GET", "/apis", ""), jane("GET", CORE + "pods", ""))).containsOnly(403);
 
-        String volume = "{'metadata':{'name':'%s'},'spec':{'capacity':{'storage':'1Gi'},'accessModes':['ReadWriteOnce'],"
-                + "'local':{'path':'/v'},'nodeAffinity':{'required':{'nodeSelectorTerms':[{'matchExpressions':"
-                + "[{'key':'kubernetes.io/hostname','operator':'In','values':['%s']}]}]}}}}";
-        assertThat(ask(a, "POST", "/api/v1/persistentvolumes", volume.formatted("va", "a"), Map.of()).status())
-                .isEqualTo(201);
-        assertThat(ask(a, "POST", "/api/v1/persistentvolumes", volume.formatted("vb", "b"), Map.of()).status())
-                .isEqualTo(403);
-        TrustedUser b = new TrustedUser("system:node:b", List.of("system:nodes"));
-        assertThat(ask(b, "DELETE", "/api/v1/persistentvolumes/va", "", Map.of()).status()).isEqualTo(403);
-        assertThat(ask(a, "DELETE", "/api/v1/persistentvolumes/va", "", Map.of()).status()).isEqualTo(200);
-        assertThat(ask(a, "POST", "/api/v1/nodes", "{'metadata':{'name':'c'}}", Map.of()).status()).isEqualTo(403);
-        assertThat(ask(a, "POST", "/api/v1/namespaces/kube-system/services",
-                "{'metadata':{'name':'other'},'spec':{'ports':[{'port':53}]}}", Map.of()).status()).isEqualTo(403);
+        ApiServer.over(store, ApiServerOptions.defaults(time)).close();
+
+        assertThat(List.of(jane("GET", "/apis", ""), jane("GET", CORE + "pods", ""), jane("GET", "/metrics", "")))
+                .containsOnly(200);
+        assertThat(admin("GET", RBAC + "clusterroles/system:basic-user", "", 200).path("rules")).isEmpty();
+        assertThat(admin("GET", RBAC + "clusterrolebindings/system:monitoring", "", 200).at("/roleRef/name").asText())
+                .isEqualTo("system:monitoring");
+    }
+
+    @Test
+    void aStartLeavesIntactRolesAlone() throws Exception {
+        for (String plural : List.of("clusterroles", "clusterrolebindings")) {
+            var before = admin("GET", RBAC + plural, "", 200).path("items");
+            ApiServer.over(store, ApiServerOptions.defaults(time)).close();
+            assertThat(admin("GET", RBAC + plural, "", 200).path("items")).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void aFinalizerKeepsTheTokensOfADeletedAccountValidForOnlyAMinute() throws Exception {
+        admin("POST", CORE + "serviceaccounts", "{'metadata':{'name':'held','finalizers':['example.com/f']}}", 201);
+        String token = admin("POST", CORE + "serviceaccounts/held/token", "{'spec':{}}", 201).at("/status/token")
+                .asText();
+        String review = "{'spec':{'token':'" + token + "'}}";
+        String reviews = "/apis/authentication.k8s.io/v1/tokenreviews";
+        admin("DELETE", CORE + "serviceaccounts/held", "", 200);
+        assertThat(admin("POST", reviews, review, 201).at("/status/authenticated").asBoolean()).isTrue();
+
+        now.set(now.get().plusSeconds(61));
+
+        assertThat(admin("POST", reviews, review, 201).at("/status/authenticated").asBoolean()).isFalse();
     }
 
     @Test

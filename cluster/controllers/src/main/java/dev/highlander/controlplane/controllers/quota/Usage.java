@@ -75,9 +75,9 @@ final class Usage {
     static Map<String, Quantity> of(PersistentVolumeClaim claim) {
         Map<String, Quantity> used = new HashMap<>(
                 Map.of("count/persistentvolumeclaims", ONE, "persistentvolumeclaims", ONE));
-        String storageClass = requireNonNullElse(claim.getSpec().getStorageClassName(),
-                requireNonNullElse(claim.getMetadata().getAnnotations(), Map.<String, String>of())
-                        .getOrDefault("volume.beta.kubernetes.io/storage-class", ""));
+        String storageClass = requireNonNullElse(claim.getMetadata().getAnnotations(), Map.<String, String>of())
+                .getOrDefault("volume.beta.kubernetes.io/storage-class",
+                        requireNonNullElse(claim.getSpec().getStorageClassName(), ""));
         String ofClass = storageClass + ".storageclass.storage.k8s.io/";
         Quantity storage = claim.getSpec().getResources() == null
                 ? null
@@ -124,6 +124,9 @@ final class Usage {
             }
         }
         merge(together, beginning, Usage::larger);
+        if (pod.getSpec().getResources() != null) {
+            merge(together, amounts(side.apply(pod.getSpec().getResources())), Usage::larger);
+        }
         merge(together, overhead, Quantity::add);
         return together;
     }

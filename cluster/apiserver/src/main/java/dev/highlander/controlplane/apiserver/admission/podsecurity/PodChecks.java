@@ -79,6 +79,9 @@ final class PodChecks {
             hostPaths();
         }
         hostPorts();
+        if (minor >= 34) {
+            probeHosts();
+        }
         add("privileged",
                 mustNot(containersWith(c -> c.path("privileged").asBoolean()), "securityContext.privileged=true"));
         procMount();
@@ -169,6 +172,19 @@ final class PodChecks {
         if (!users.isEmpty()) {
             add("hostPort", named("container", users) + uses(users) + plural("hostPort", numbers) + " "
                     + String.join(", ", numbers));
+        }
+    }
+
+    private void probeHosts() {
+        Function<JsonNode, Stream<String>> hosts = container -> Stream
+                .of("livenessProbe", "readinessProbe", "startupProbe", "lifecycle")
+                .flatMap(field -> container.path(field).findValuesAsText("host").stream())
+                .filter(host -> !host.isEmpty());
+        List<JsonNode> users = containers.stream().filter(any(hosts)).toList();
+        List<String> names = users.stream().flatMap(hosts).distinct().sorted().toList();
+        if (!users.isEmpty()) {
+            add("probe or lifecycle host", named("container", users) + uses(users)
+                    + plural("probe or lifecycle host", names) + " " + quoted(names));
         }
     }
 

@@ -111,7 +111,10 @@ final class ClusterRules {
         int slash = signer.indexOf('/');
         if (signer.isEmpty()) {
             problems.required(SPEC.field("signerName"), "");
-        } else if (slash < 0 || slash == signer.length() - 1) {
+        } else if (signer.equals("kubernetes.io/legacy-unknown")) {
+            problems.invalid(SPEC.field("signerName"), signer,
+                    "the legacy signer is not available in this API version");
+        } else if (slash < 0 || slash != signer.lastIndexOf('/') || slash == signer.length() - 1) {
             problems.invalid(SPEC.field("signerName"), signer, "must be a fully qualified domain and path of the form "
                     + "'example.com/signer-name'");
         } else {

@@ -27,7 +27,7 @@ final class StatusRules {
                 Check.each(updated.path("status"), "conditions", STATUS,
                         (condition, path) -> Check.required(condition, "type", path, problems));
             }
-            case "APIService", "CertificateSigningRequest" -> Check.each(updated.path("status"), "conditions", STATUS,
+            case "APIService" -> Check.each(updated.path("status"), "conditions", STATUS,
                     (condition, path) -> Check.oneOf(condition, "status", path, problems,
                             List.of("False", "True", "Unknown")));
             case "Service", "Ingress" -> loadBalancer(updated, problems);

@@ -1,5 +1,8 @@
 package dev.highlander.controlplane.apiserver.http.pki;
 
+import dev.highlander.tls.Der;
+import java.security.cert.CertificateException;
+import java.util.Date;
 import dev.highlander.controlplane.apiserver.http.pki.CertificateEncoding.Purpose;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -23,6 +26,8 @@ public final class CertificateAuthority {
     static final Duration LEAF_VALIDITY = Duration.ofDays(365);
     /** Certificates are backdated by this much to tolerate clock skew. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
+    private static final String ALTERNATIVE_NAMES = "2.5.29.17";
+    private static final List<String> SERVER_AND_CLIENT = List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
 
     private final Credential own;
     private final InstantSource clock;
@@ -140,6 +145,27 @@ public final class CertificateAuthority {
         } catch (GeneralSecurityException | IOException e) {
             throw new PkiException("cannot sign the certificate request of " + request.user() + ": " + e.getMessage(),
                     e);
+        }
+    }
+
+    /**
+     * Renews a {@link #member} certificate for the key of a CSR. The subject and addresses are the old certificate's.
+     *
+     * @throws PkiException if the old one is no valid member certificate of this CA
+     */
+    public X509Certificate renewMember(X509Certificate old, SigningRequest request) throws PkiException {
+        try {
+            old.verify(own.certificate().getPublicKey());
+            old.checkValidity(Date.from(clock.instant()));
+            byte[] addresses = old.getExtensionValue(ALTERNATIVE_NAMES);
+            if (addresses == null || !SERVER_AND_CLIENT.equals(old.getExtendedKeyUsage())) {
+                throw new CertificateException("it is not both a server and a client certificate");
+            }
+            return issue(old.getSubjectX500Principal().getEncoded(), request.key(), LEAF_VALIDITY,
+                    List.of(Purpose.SERVER, Purpose.CLIENT), Der.content(addresses));
+        } catch (GeneralSecurityException e) {
+            throw new PkiException(
+                    "cannot renew the certificate of " + old.getSubjectX500Principal() + ": " + e.getMessage(), e);
         }
     }
 

@@ -24,7 +24,7 @@ public record Credential(PrivateKey key, X509Certificate certificate) {
     }
 
     /** A fresh key pair on P-256. */
-    static KeyPair newKeys() throws GeneralSecurityException {
+    public static KeyPair newKeys() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"));
         return generator.generateKeyPair();

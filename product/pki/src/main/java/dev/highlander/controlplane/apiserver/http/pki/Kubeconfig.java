@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.apiserver.http.pki;
 
+import java.nio.file.Files;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -54,6 +55,27 @@ public record Kubeconfig(URI server, X509Certificate authority, Credential user)
     public void write(Path file) throws PkiException {
         try {
             OwnerOnlyFiles.write(file, text().getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException e) {
+            throw new PkiException("cannot write the kubeconfig " + file + ": " + e, e);
+        }
+    }
+
+    /**
+     * Atomically replaces a certificate and key that are embedded in any kubeconfig, and keeps the rest of its text.
+     *
+     * @param certificateData the present {@code client-certificate-data}
+     * @param keyData the present {@code client-key-data}
+     */
+    public static void replaceCredential(Path file, String certificateData, String keyData, Credential next)
+            throws PkiException {
+        try {
+            String text = Files.readString(file);
+            if (!text.contains(certificateData) || !text.contains(keyData)) {
+                throw new IOException("expected client-certificate-data and client-key-data, each on one line");
+            }
+            String replaced = text.replace(certificateData, base64(Pem.encode(next.certificate())))
+                    .replace(keyData, base64(Pem.encode(next.key(), next.certificate().getPublicKey())));
+            OwnerOnlyFiles.write(file.toRealPath(), replaced.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new PkiException("cannot write the kubeconfig " + file + ": " + e, e);
         }

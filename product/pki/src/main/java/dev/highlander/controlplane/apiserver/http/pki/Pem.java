@@ -43,7 +43,7 @@ public final class Pem {
                         : block("PRIVATE KEY", key.getEncoded());
     }
 
-    private static String block(String label, byte[] content) {
+    static String block(String label, byte[] content) {
         return "-----BEGIN " + label + "-----\n" + LINES.encodeToString(content) + "\n-----END " + label + "-----\n";
     }
 

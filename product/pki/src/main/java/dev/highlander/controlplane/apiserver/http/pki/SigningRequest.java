@@ -1,5 +1,11 @@
 package dev.highlander.controlplane.apiserver.http.pki;
 
+import dev.highlander.controlplane.apiserver.http.pki.internal.SubjectName;
+import java.security.KeyPair;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
+import org.bouncycastle.asn1.x509.GeneralName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -8,9 +14,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import org.bouncycastle.asn1.ASN1Encoding;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.x500.style.BCStyle;
-import org.bouncycastle.asn1.x500.style.IETFUtils;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.Extensions;
 import org.bouncycastle.asn1.x509.GeneralNames;
@@ -26,9 +29,11 @@ public final class SigningRequest {
     private static final String END = "-----END CERTIFICATE REQUEST-----";
 
     private final JcaPKCS10CertificationRequest request;
+    private final SubjectName name;
 
-    private SigningRequest(JcaPKCS10CertificationRequest request) {
+    private SigningRequest(JcaPKCS10CertificationRequest request) throws IOException {
         this.request = request;
+        this.name = SubjectName.of(new X500Principal(subject()));
     }
 
     /**
@@ -59,20 +64,33 @@ public final class SigningRequest {
         }
     }
 
+    /** Creates a CSR for a subject and an EC key, in the form that {@link #read} takes. */
+    public static String create(X500Principal subject, KeyPair keys) throws PkiException {
+        try {
+            byte[] request = new JcaPKCS10CertificationRequestBuilder(subject, keys.getPublic())
+                    .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate())).getEncoded();
+            return Base64.getEncoder()
+                    .encodeToString(Pem.block("CERTIFICATE REQUEST", request).getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException | OperatorCreationException e) {
+            throw new PkiException("cannot create a certificate request for " + subject + ": " + e.getMessage(), e);
+        }
+    }
+
     /** The requested user name (CN), or empty. */
     public String user() {
-        List<String> names = values(BCStyle.CN);
-        return names.isEmpty() ? "" : names.getFirst();
+        return name.user();
     }
 
     /** The requested groups (O). */
     public List<String> groups() {
-        return values(BCStyle.O);
+        return name.groups();
     }
 
-    private List<String> values(ASN1ObjectIdentifier type) {
-        return Arrays.stream(request.getSubject().getRDNs(type))
-                .map(name -> IETFUtils.valueToString(name.getFirst().getValue())).toList();
+    /** Whether every subject alternative name is a DNS name or an IP address. */
+    public boolean namesOnlyHosts() {
+        GeneralNames names = alternativeNames();
+        return names == null || Arrays.stream(names.getNames())
+                .allMatch(each -> each.getTagNo() == GeneralName.dNSName || each.getTagNo() == GeneralName.iPAddress);
     }
 
     /** Whether the request has subject alternative names. */

@@ -1,5 +1,8 @@
-package dev.highlander.controlplane.apiserver.access;
+package dev.highlander.controlplane.apiserver.internal.rbac;
 
+import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.identity.User;
@@ -16,8 +19,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** An immutable snapshot of all RBAC roles and bindings, indexed by subject. */
-final class RbacIndex {
-    static final String GROUP = "rbac.authorization.k8s.io";
+public final class RbacIndex {
+    public static final String GROUP = "rbac.authorization.k8s.io";
+
+    // Separate constants, because the reader caches results per function instance.
+    private static final Function<ObjectNode, ObjectNode> CLUSTER_ROLE = Function.identity();
+    private static final Function<ObjectNode, Role> ROLE = Role::of;
+    private static final Function<ObjectNode, Binding> CLUSTER_BINDING = Binding::of;
+    private static final Function<ObjectNode, Binding> BINDING = Binding::of;
+
+    /** Rules by {@link Binding#role}. */
+    private final Map<String, List<Rule>> roles = new HashMap<>();
 
     /** Grants by {@code User name} and {@code Group name}. */
     private final Map<String, List<Grant>> grants = new HashMap<>();
@@ -28,7 +40,7 @@ final class RbacIndex {
      * @param namespace where they apply; empty for cluster-wide
      * @param reason the authorization reason, in Kubernetes' wording
      */
-    record Grant(String namespace, List<Rule> rules, String reason) {
+    public record Grant(String namespace, List<Rule> rules, String reason) {
         boolean holdsIn(String place) {
             return namespace.isEmpty() || namespace.equals(place);
         }
@@ -77,19 +89,20 @@ final class RbacIndex {
         }
     }
 
-    /** The lists may have any order. A binding to a role that does not exist gives nothing. */
-    RbacIndex(List<ObjectNode> clusterRoles, List<Role> roles, List<Binding> clusterBindings, List<Binding> bindings) {
-        List<ObjectNode> sorted = clusterRoles.stream().sorted(Comparator.comparing(RbacIndex::name)).toList();
-        Map<String, List<Rule>> known = new HashMap<>();
-        sorted.forEach(role -> known.put("ClusterRole " + name(role), rules(role, sorted)));
-        roles.forEach(role -> known.put(role.id, role.rules));
-        Stream.concat(clusterBindings.stream(), bindings.stream())
+    /** Reads the current roles and bindings. A binding to a role that does not exist gives nothing. */
+    public RbacIndex(ClusterReader cluster) {
+        List<ObjectNode> sorted = cluster.summaries("clusterroles." + GROUP, CLUSTER_ROLE).stream()
+                .sorted(Comparator.comparing(RbacIndex::name)).toList();
+        sorted.forEach(role -> roles.put("ClusterRole " + name(role), rules(role, sorted)));
+        cluster.summaries("roles." + GROUP, ROLE).forEach(role -> roles.put(role.id, role.rules));
+        Stream.concat(cluster.summaries("clusterrolebindings." + GROUP, CLUSTER_BINDING).stream(),
+                cluster.summaries("rolebindings." + GROUP, BINDING).stream())
                 .sorted(Comparator.comparing(Binding::namespace).thenComparing(Binding::name))
-                .forEach(binding -> bind(binding, known));
+                .forEach(this::bind);
     }
 
-    private void bind(Binding binding, Map<String, List<Rule>> known) {
-        List<Rule> rules = known.get(binding.role);
+    private void bind(Binding binding) {
+        List<Rule> rules = roles.get(binding.role);
         if (rules != null) {
             binding.reasons.forEach((subject, reason) -> grants.computeIfAbsent(subject, _ -> new ArrayList<>())
                     .add(new Grant(binding.namespace, rules, reason)));
@@ -118,8 +131,18 @@ final class RbacIndex {
         }
     }
 
+    /** The rules that a binding would grant, aggregated ones included; null if its role does not exist. */
+    public @Nullable List<Rule> grantedBy(ObjectNode binding) {
+        return roles.get(Binding.of(binding).role);
+    }
+
+    /** The rules that a user holds in a namespace, cluster-wide ones included. */
+    public List<Rule> heldBy(User user, String namespace) {
+        return of(user, namespace).stream().flatMap(grant -> grant.rules.stream()).distinct().toList();
+    }
+
     /** Returns a user's cluster-wide grants and those in the namespace. */
-    List<Grant> of(User user, String namespace) {
+    public List<Grant> of(User user, String namespace) {
         List<Grant> found = new ArrayList<>();
         add(found, "User " + user.name(), namespace);
         user.groups().forEach(group -> add(found, "Group " + group, namespace));
