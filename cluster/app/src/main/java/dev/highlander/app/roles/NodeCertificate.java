@@ -1,5 +1,6 @@
 package dev.highlander.app.roles;
 
+import java.util.function.Supplier;
 import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.controlplane.apiserver.http.HttpServer;
@@ -7,7 +8,6 @@ import dev.highlander.controlplane.apiserver.http.Tls;
 import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.reconcile.connection.Kubeconfigs;
 import io.fabric8.kubernetes.client.Config;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,14 +35,14 @@ final class NodeCertificate {
     }
 
     /** Has the node's server present a renewed certificate once the kubeconfig holds one. */
-    static Periodic follow(Path kubeconfig, Tls first, HttpServer server, TimeSource time) {
+    static Periodic follow(Path kubeconfig, Supplier<Config> reread, Tls first, HttpServer server, TimeSource time) {
         AtomicReference<Tls> presented = new AtomicReference<>(first);
         return Periodic.start("node-certificate", REREAD, time, () -> {
             if (!Files.isRegularFile(kubeconfig)) {
                 return;
             }
             try {
-                Tls now = read(Kubeconfigs.read(kubeconfig), kubeconfig);
+                Tls now = read(reread.get(), kubeconfig);
                 if (!now.chain().equals(presented.get().chain())
                         && new Credential(now.key(), now.chain().getFirst()).belongsTogether()) {
                     server.renew(now);

@@ -1,5 +1,6 @@
 package dev.highlander.app.roles;
 
+import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.Version;
@@ -114,16 +115,20 @@ public final class NodeCommand implements Callable<Integer> {
             InstantSource clock = InstantSource.system();
             try (Closing closing = new Closing()) {
                 SystemTime time = closing.add("time", new SystemTime("node-timer"));
-                KubernetesClient client = closing.add("client", ConnectionOptions.connect(config));
                 Tls tls = NodeCertificate.read(config, kubeconfig);
                 String name = name(tls.chain().getFirst());
+                NodeRenewal.requireUnexpired(tls.chain().getFirst(), kubeconfig, clock.instant());
+                KubernetesClient client = closing.add("client", ConnectionOptions.connect(config));
+                closing.add("renewal", Periodic.start("node-renewal", NodeRenewal.INTERVAL, time,
+                        new NodeRenewal(client, kubeconfig, connection::config, clock)));
                 Path directory = dataDirectory != null
                         ? dataDirectory
                         : HomeDirectory.current().resolve(".highlander-node-" + name);
                 Files.createDirectories(directory);
                 LocalNodes self = new LocalNodes(clock);
                 HttpServer kubeletServer = closing.add("door", kubeletServer(tls, name, self));
-                closing.add("certificate", NodeCertificate.follow(kubeconfig, tls, kubeletServer, time));
+                closing.add("certificate",
+                        NodeCertificate.follow(kubeconfig, connection::config, tls, kubeletServer, time));
                 ServiceNetwork services = closing.add("services",
                         ServiceNetwork.start(client, name, serviceRange.range(), clock, time));
                 ContainerRuntime containers = closing.add("runtime",

@@ -37,7 +37,8 @@ class NodeCertificateTest {
         Tls tls = NodeCertificate.read(Kubeconfigs.read(kubeconfig), kubeconfig);
         try (HttpServer server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), tls,
                 HttpLimits.defaults(), exchange -> exchange.respond(200, Map.of(), new byte[0]));
-                Periodic _ = NodeCertificate.follow(kubeconfig, tls, server, time)) {
+                Periodic _ = NodeCertificate.follow(kubeconfig, () -> Kubeconfigs.read(kubeconfig), tls, server,
+                        time)) {
             assertThat(presented(pki, server)).isEqualTo(first.certificate());
 
             Credential second = write(pki, kubeconfig);

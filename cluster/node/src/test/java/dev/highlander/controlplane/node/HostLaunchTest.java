@@ -27,7 +27,9 @@ class HostLaunchTest {
         pod.getSpec().setHostNetwork(false);
         Action.Start start = new Action.Start(main, new Attempt(new PodUid("1"), "main", 0), 0, false);
 
-        assertThatThrownBy(() -> Launches.launch(pod, start, new Environment(Map.of(), List.of("true"), List.of()), List.of(),
-                Optional.empty(), "/", Optional.empty())).isInstanceOf(StartRefused.class).hasMessageContaining("hostNetwork");
+        assertThatThrownBy(
+                () -> Launches.launch(pod, start, new Environment(Map.of(), List.of("true"), List.of()), List.of(),
+                        Optional.empty(), "/", Optional.empty()))
+                .isInstanceOf(StartRefused.class).hasMessageContaining("hostNetwork");
     }
 }
