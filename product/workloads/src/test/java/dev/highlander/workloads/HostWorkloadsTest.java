@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunHistory;
@@ -12,6 +13,7 @@ import dev.highlander.workloads.cron.CronRules;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.RenderIdentity;
 import dev.highlander.workloads.render.Renderer;
@@ -91,6 +93,17 @@ class HostWorkloadsTest {
                 .with(new RunHistory.Schedule("* * * * *", "", NOW.minusSeconds(30).toString(), ""));
         assertThat(CronRules.decide(new CronState(cron, runs, List.of(), history, Set.of(), NOW, ZoneOffset.UTC)))
                 .map(decided -> decided.getClass().getSimpleName()).contains(action);
+    }
+
+    @Test
+    void anActiveRunNamesTheProcessesThatItWaitsFor() {
+        Pod pod = new PodBuilder().withNewMetadata().withName("p").endMetadata().withNewStatus().addNewContainerStatus()
+                .withName("main").withNewState().withNewRunning(NOW.toString()).endState().endContainerStatus()
+                .endStatus().build();
+        PodNotice.PROCESSES_REMAIN.set(pod.getStatus(), "PID 7");
+        Job job = new JobBuilder().withNewMetadata().withName("w-1").endMetadata().withNewSpec().withNewTemplate().withNewMetadata().endMetadata().endTemplate().endSpec().build();
+        assertThat(new Run(JobAttempts.with(job, Attempts.current(pod).stream())).recorded().message())
+                .isEqualTo("PID 7");
     }
 
     private static HasMetadata render(WorkloadKind kind, String fields) {

@@ -46,7 +46,6 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     private static final ParseCache<Map.Entry<String, ZoneId>, WallClockSchedule> SCHEDULES = new ParseCache<>(256,
             inZone -> new WallClockSchedule(inZone.getKey(), inZone.getValue()));
 
-
     /** Orders the runs by their start. */
     public CronState {
         runs = runs.stream().sorted(Comparator.comparing(Run::startedAt).thenComparing(Run::name)).toList();

@@ -143,7 +143,7 @@ public record Run(Job job) {
         RunOutcome outcome = outcome();
         RunResult result = needsRepeat() && mayRetry() ? RunResult.Running : outcome.result();
         RecordedRun run = new RecordedRun(runName(), scheduledTime().map(Instant::toString).orElse(""),
-                runStartedAt().toString(), "", result, "", outcome.attemptCount(), outcome.attempts());
+                runStartedAt().toString(), "", result, outcome.waitsFor(), outcome.attemptCount(), outcome.attempts());
         return result.hasEnded()
                 ? run.with(result, outcome.message(), outcome.end().orElseGet(this::finishedAt).toString())
                 : run;

@@ -36,13 +36,11 @@ record RunOutcome(Run run, List<Attempt> attempts) {
                 : deciding().map(Attempt::result).orElse(RunResult.Failed);
     }
 
-    /** Why it has not succeeded; empty if it has. While it runs, the processes that it still waits for, if any. */
+    /** Why it has not succeeded; empty if it has, or has not ended. */
     String message() {
         String cause = deciding().map(Attempt::message).orElse("its pod was gone before a controller saw why");
         return switch (result()) {
-            case Waiting, Succeeded -> "";
-            case Running ->
-                attempts.isEmpty() || attempts.getLast().result().hasEnded() ? "" : attempts.getLast().message();
+            case Waiting, Running, Succeeded -> "";
             case Stopped -> "it was stopped on request";
             case TimedOut -> deciding().filter(attempt -> attempt.result() == RunResult.TimedOut).isPresent()
                     ? cause
@@ -51,6 +49,11 @@ record RunOutcome(Run run, List<Attempt> attempts) {
             case Interrupted -> "it was interrupted, and backoffLimit allows no further try: " + cause;
             case Failed -> cause;
         };
+    }
+
+    /** Names the background processes that a host program's active attempt waits for; otherwise empty. */
+    String waitsFor() {
+        return attempts.isEmpty() || attempts.getLast().result().hasEnded() ? "" : attempts.getLast().message();
     }
 
     /** Whether Kubernetes has completed the Job because a program exited with 0 when it was told to stop. */

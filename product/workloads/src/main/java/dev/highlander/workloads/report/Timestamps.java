@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** RFC 3339 times in objects, where a field may be absent or hold something else. */
 public final class Timestamps {
-    private static final ParseCache<String, Instant> PARSED = new ParseCache<>(1024, text -> OffsetDateTime.parse(text).toInstant());
+    private static final ParseCache<String, Instant> PARSED = new ParseCache<>(1024,
+            text -> OffsetDateTime.parse(text).toInstant());
 
     private Timestamps() {}
 

@@ -184,7 +184,8 @@ public final class JobController implements ControlLoop {
             return;
         }
         Job job = snapshot.job();
-        String path = "/apis/batch/v1/namespaces/" + job.getMetadata().getNamespace() + "/jobs/" + job.getMetadata().getName();
+        String path = "/apis/batch/v1/namespaces/" + job.getMetadata().getNamespace() + "/jobs/"
+                + job.getMetadata().getName();
         statuses.written(name, name, requests.replace(path + "/status",
                 new Job(job.getApiVersion(), job.getKind(), job.getMetadata(), job.getSpec(), status)));
         JobEvent.between(snapshot.status(), status, snapshot.settings())

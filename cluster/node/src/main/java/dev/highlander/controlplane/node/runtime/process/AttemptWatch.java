@@ -37,7 +37,8 @@ final class AttemptWatch implements AutoCloseable {
     private final Thread thread;
 
     /** One attempt under watch. */
-    private record Watched(AttemptDirectory directory, OutputCollector output, WatchKey key, AtomicBoolean warned, AtomicBoolean settling) {}
+    private record Watched(AttemptDirectory directory, OutputCollector output, WatchKey key, AtomicBoolean warned,
+            AtomicBoolean settling) {}
 
     AttemptWatch(WatchService service, Supervision supervision) {
         this.service = service;
@@ -57,7 +58,8 @@ final class AttemptWatch implements AutoCloseable {
         }
         WatchKey key = directory.path().register(service, StandardWatchEventKinds.ENTRY_CREATE,
                 StandardWatchEventKinds.ENTRY_MODIFY);
-        Watched watched = new Watched(directory, new OutputCollector(directory), key, new AtomicBoolean(), new AtomicBoolean());
+        Watched watched = new Watched(directory, new OutputCollector(directory), key, new AtomicBoolean(),
+                new AtomicBoolean());
         live.put(directory.attempt(), watched);
         byKey.put(key, watched);
         return watched.output();

@@ -33,7 +33,9 @@ record ProcStat(long pid, char state, long parent, long session, long terminal, 
         try (InputStream file = new FileInputStream("/proc/" + pid + "/stat")) {
             byte[] line = new byte[MAX_LINE_BYTES];
             int length = file.read(line);
-            return length <= 0 ? Optional.empty() : Optional.of(parse(new String(line, 0, length, StandardCharsets.ISO_8859_1)));
+            return length <= 0
+                    ? Optional.empty()
+                    : Optional.of(parse(new String(line, 0, length, StandardCharsets.ISO_8859_1)));
         } catch (IOException _) {
             return Optional.empty(); // gone before or while we read
         }
