@@ -10,7 +10,7 @@ start_node() { # CLUSTER_FOLDER N
   sed "s|$model|/disk|; s|10.244.1.0|10.244.2$n.0|" "$model/cni/pods.conflist" | jq 'del(.plugins[] | select(.type == "portmap"))' >cni/pods.conflist
   grep -v -e cgroupRoot -e syncFrequency "$model/kubelet.yaml" >kubelet.yaml
   echo 'makeIPTablesUtilChains: false' >>kubelet.yaml
-  containerd -c containerd.toml >containerd.log 2>&1 &
+  PATH=$cluster/runtime:$PATH containerd -c containerd.toml >containerd.log 2>&1 &
   until [ -S containerd.sock ]; do sleep 1; done
   "$cluster/programs/kubelet" --config kubelet.yaml --kubeconfig "$cluster/kubeconfig" --root-dir /disk/kubelet --cert-dir /disk/pki \
     --container-runtime-endpoint unix:///disk/containerd.sock --node-ip "10.250.0.2$n" --node-labels machine=yes >kubelet.log 2>&1 &
