@@ -31,7 +31,7 @@ spec:
 {{- $object := replace "label.highlander.plexobject.io" $name $text | fromYaml }}
 {{- $_ := set $object.metadata "labels" (merge (fromYaml $labels) (default dict $object.metadata.labels)) }}
 {{- range $webhook := $object.webhooks }}
-{{- $_ := set $webhook "clientConfig" (merge (dict "service" (dict "namespace" $.Release.Namespace "name" $service)) (default dict $webhook.clientConfig)) }}
+{{- $_ := set $webhook "clientConfig" (dict "service" (dict "namespace" $.Release.Namespace "name" $service)) }}
 {{- /* AKS would edit the namespaceSelector, and the next server-side apply would conflict with that. */}}
 {{- $_ := set $object.metadata "annotations" (dict "admissions.enforcer/disabled" "true") }}
 {{- if $certManager }}
@@ -46,10 +46,6 @@ spec:
 {{- end }}
 {{- $_ := set $webhook "namespaceSelector" $served }}
 {{- end }}
-{{- end }}
-{{- if and ($object.spec).paramKind (not $.Values.allNamespaces) }}
-{{- /* This policy relies on a webhook's annotation, so it applies only where that webhook does. */}}
-{{- $_ := set $object.spec.matchConstraints "namespaceSelector" $served }}
 {{- end }}
 ---
 {{ toYaml $object }}
@@ -81,10 +77,10 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 rules:
-  # The template from which a labelled pod is made, and the images of earlier revisions.
+  # The template from which a labelled pod is made.
   - apiGroups: ["apps"]
     resources: ["replicasets", "controllerrevisions"]
-    verbs: ["get", "list"]
+    verbs: ["get"]
   {{- if not .Values.allNamespaces }}
   # Whether another group serves a namespace.
   - apiGroups: ["admissionregistration.k8s.io"]

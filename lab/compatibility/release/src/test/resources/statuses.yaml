@@ -37,7 +37,7 @@ reasons:
     Creating: ["its objects do not exist yet"]
     DetachFailed: ["its volume cannot be [detached](../guard/volumes.md#how-a-volume-moves) from a lost node", "the message has the API server's error; run `highlander doctor`"]
     DetachPending: ["`FailoverBlocked`: its volume has not been [detached](../guard/volumes.md#a-detach-that-hangs) from the old node. Also an event", "the message has the driver's error; check the driver's controller and the machine"]
-    DowngradeRisk: ["the spec [removes a pinned digest](../guard/guard.md#without-a-command), and a node may have an older image under the tag", "set `imagePullPolicy: Always`, or name the digest from the message"]
+    DowngradeRisk: ["a controller of 0.6.0 refuses to remove a pinned digest; later versions do not", "upgrade the controllers"]
     EgressRestricted: ["no pod holds the lease, and a NetworkPolicy restricts the pod's egress", "allow egress to the API server"]
     Ending: ["it waits until an old pod or object is gone", "if that lasts, check [the pod's node](../controller/workloads.md#when-a-node-does-not-answer) and finalizers"]
     FailedAttachVolume: ["Kubernetes cannot attach a volume to the pod's node", "check whether another node still has it"]

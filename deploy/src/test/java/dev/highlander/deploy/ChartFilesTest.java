@@ -97,7 +97,6 @@ class ChartFilesTest {
                     .containsExactlyInAnyOrder("epoch", "fence", "agent.guard", "token.guard", "renewal.guard",
                             "lease.guard", "packaged-k8-highlander.packaged.volumes",
                             "packaged-k8-highlander-webhook.packaged",
-                            "standbys.packaged-k8-highlander-webhook.packaged",
                             "packaged-k8-highlander.packaged.ca-bundle");
             assertThat(release.manifest()).extracting(GenericKubernetesResource::getKind).contains("FlowSchema",
                     "PriorityLevelConfiguration");

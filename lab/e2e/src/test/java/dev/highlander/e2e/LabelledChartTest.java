@@ -75,9 +75,6 @@ class LabelledChartTest {
                 () -> Command.run("", List.of("helm", "rollback", "app", "1", "-n", release.namespace())).succeeded());
         assertThat(cluster.kubectl("get pod app-0 -o yaml -n " + release.namespace())).contains("highlander-gate");
 
-        Cluster.await("the leader has checked the nodes' images").until(
-                () -> cluster.kubectl("get statefulset app -o yaml -n " + release.namespace())
-                        .contains("safe-to-unpin"));
         release.controllers().stop();
         step("label removed without a controller", app, 1, () -> upgrade("version: 1"));
         assertThat(cluster.kubectl("get pod app-0 -o yaml -n " + release.namespace()))
@@ -137,12 +134,12 @@ class LabelledChartTest {
     }
 
     @Test
-    void neitherTheLabelsRemovalNorARollbackStartsAnOlderImageOfAMovedTag() throws IOException {
+    void aRollbackAndTheRemovalOfAPinNeedNoControllerAfterATagHasMoved() throws IOException {
         writeChart("StatefulSet", "serviceName: app");
+        scheduleOnlyOn(Cluster.NODE);
         upgrade("version: stable");
         EpochService app = new EpochService(cluster, release.namespace(), "app");
-        Cluster.await("a node reports the tag")
-                .until(() -> cluster.kubectl("get nodes -o yaml").contains(Testbed.VERSIONED_IMAGE + "stable"));
+        app.awaitEpochAbove(0);
         Controllers controllers = release.controllers();
         Supplier<String> inject = () -> VersionedRegistry.inject(controllers,
                 manifest("twin", "StatefulSet", "serviceName: twin", "", "stable", new Witness(cluster)), "--image",
@@ -151,23 +148,20 @@ class LabelledChartTest {
         release.apply(first);
 
         registry.setStable(2);
-        step("label added after the tag has moved", app, 2, () -> upgrade(LABELLED + "version: stable"));
+        step("label added after the tag has moved", app, 2, () -> {
+            cluster.kubectl("annotate statefulset/app inject.highlander.plexobject.io/pin-image=true -n " + release.namespace());
+            upgrade(LABELLED + "version: stable");
+        });
         release.apply(inject.get());
-        new EpochService(cluster, release.namespace(), "twin").awaitEpochAbove(1);
-
-        assertThatThrownBy(() -> upgrade("version: stable")).hasMessageContaining("has another image under that tag");
-        assertThat(cluster.tryKubectl("rollout undo statefulset/twin -n " + release.namespace()).errors())
-                .contains("is the image of an earlier revision");
-        cluster.kubectl("delete controllerrevisions -l app=twin -n " + release.namespace());
-        assertThatThrownBy(() -> release.apply(first)).hasMessageContaining("is the image of an earlier revision");
+        EpochService twin = new EpochService(cluster, release.namespace(), "twin");
+        twin.awaitEpochAbove(1);
         controllers.assertNoCrashOrDenial();
 
-        release.controllers().stop();
-        assertThatThrownBy(() -> upgrade("version: stable")).hasMessageContaining("failed calling webhook");
-        assertThatThrownBy(() -> release.apply(first)).hasMessageContaining("failed calling webhook");
-        step("label removed", app, 2, () -> cluster.kubectl("patch statefulset/app -n " + release.namespace(), """
-                --patch={"spec": {"template": {"metadata": {"labels": {"highlander.plexobject.io/guard": null}},
-                "spec": {"containers": [{"name": "main", "imagePullPolicy": "Always"}]}}}}"""));
+        controllers.stop();
+        release.apply(first);
+        Cluster.await("the injected twin is rolled back").until(() -> twin.request().orElse(0) == 1);
+        step("label removed, so the node's cached tag runs", app, 1, () -> upgrade("version: stable"));
+        cluster.kubectl("uncordon -l kubernetes.io/hostname");
     }
 
     /** Returns how much longer than its twin the labelled workload was down. */

@@ -2,7 +2,6 @@ package dev.highlander.e2e;
 
 import static dev.highlander.e2e.Cluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.e2e.generated.Testbed;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -57,36 +56,12 @@ class OutdatedStandbyTest {
         awaitReadyPods(2);
 
         registry.setStable(2);
+        cluster.kubectl("annotate deployment/web inject.highlander.plexobject.io/pin-image=true -n " + release.namespace());
         release.apply(deployment(LABEL));
         awaitServing(2);
         stopControllers();
         stopVersion2("app=web,!" + STANDBY);
         assertOnlyVersion2Follows();
-    }
-
-    /** The agent of 0.5.0 would take over, so its standby must not be created. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void anOldManifestAddsNoStandbyWhileNoControllerRuns(boolean labelled) throws IOException {
-        String old = inject(deployment(""), "--image", IMAGE_0_5_0, "--standbys", "1");
-        release.apply(inject(deployment(""), "--image", IMAGE_0_5_0));
-        awaitServing(1);
-        registry.setStable(2);
-        release.apply(labelled ? deployment(LABEL) : inject(deployment(""), "--image", IMAGE_0_5_0));
-        awaitServing(2);
-        String fresh = inject(deployment(""), "--image", IMAGE_0_5_0, "--standbys", "1");
-
-        stopControllers();
-        assertThatThrownBy(() -> release.apply(old)).hasMessageContaining("failed calling webhook")
-                .hasMessageContaining("no Highlander controller has checked");
-        assertThat(cluster.kubectl("get deployments -o name -n " + release.namespace())).doesNotContain("web-standby");
-
-        release.controllers().start(1);
-        await("a controller admits the standbys of version 2").ignoreExceptions()
-                .untilAsserted(() -> release.apply(fresh));
-        awaitReadyPods(2);
-        awaitServing(2);
-        assertThat(versions()).isSorted();
     }
 
     @ParameterizedTest
@@ -102,8 +77,6 @@ class OutdatedStandbyTest {
                 .of(NodeProcesses.agentOf(cluster, release.namespace(), Cluster.name(pods(STANDBY).getFirst())));
         NodeProcesses.signal("STOP", agent);
         try {
-            cluster.kubectl(
-                    "annotate " + kind + "/web highlander.plexobject.io/allow-digest=any -n " + release.namespace());
             Command.run(update, List.of("kubectl", "apply", "-f", "-", "-n", release.namespace(), "-l", "!" + STANDBY))
                     .succeeded();
             awaitServing(2);
@@ -116,11 +89,11 @@ class OutdatedStandbyTest {
 
     @Test
     void anOldPodThatAStalledRolloutHasKeptDoesNotTakeOver() throws IOException {
-        release.apply(declared("", ""));
+        release.apply(service("", ""));
         awaitReadyPods(3);
         registry.setStable(2);
         // Only one pod with this port fits on the node, so the rollout replaces two of the three.
-        release.apply(declared(VERSION_2_FITS, "{containerPort: 8001, hostPort: 18001}"));
+        release.apply(service(VERSION_2_FITS, "{containerPort: 8001, hostPort: 18001}"));
         awaitServing(2);
         await("the rollout stalls")
                 .until(() -> pods("app=web").stream().anyMatch(pod -> pod.getSpec().getNodeName() == null));
@@ -133,12 +106,12 @@ class OutdatedStandbyTest {
     /** The next pod of version 2 stays at its scheduling gate, so the rollout keeps a pod of version 1. */
     @Test
     void anOldPodOfADeclaredServiceDoesNotTakeOverIfTheUpdateServesWithoutAController() throws IOException {
-        release.apply(declared("", ""));
+        release.apply(service("", ""));
         awaitReadyPods(3);
         awaitServing(1);
         Path delay = Files.createFile(witness.directory().resolve("delay"));
         registry.setStable(2);
-        release.apply(declared(VERSION_2_FITS, ""));
+        release.apply(service(VERSION_2_FITS, ""));
         awaitStarted("2");
         stopControllers();
         Files.delete(delay);
@@ -163,7 +136,6 @@ class OutdatedStandbyTest {
         registry.setStable(2);
         String update = inject(manifest(kind, stall, VERSION_2_FITS, VERSION_2_FITS), options);
         stopControllers();
-        cluster.kubectl("annotate " + object + " highlander.plexobject.io/allow-digest=any");
         release.apply(update);
         awaitServing(2);
 
@@ -292,44 +264,36 @@ class OutdatedStandbyTest {
                 nodeSelector, witness.volume(), Testbed.VERSIONED_IMAGE, arguments(), witness.mount());
     }
 
-    /** The node selector is also a label of its pods. */
-    private String declared(String nodeSelector, String ports) {
-        return """
-                apiVersion: highlander.plexobject.io/v1
-                kind: WorkloadService
-                metadata: {name: web, labels: {highlander.plexobject.io/tenant: %s}}
-                spec:
-                  image: %sstable
-                  args: %s
+    private String service(String nodeSelector, String ports) {
+        return declared("WorkloadService", nodeSelector, ports) + """
                   replicas: 1
-                  gracePeriod: 2s
                   guard: {standbys: 2}
                   healthCheckPath: /
                   ports: [{name: http, containerPort: 8000, servicePort: 8000}]
-                  template:
-                    metadata: {labels: {%4$s}}
-                    spec: {nodeSelector: {%4$s}, volumes: [%5$s], containers: [{name: main, ports: [%6$s], volumeMounts: [%7$s]}]}
-                """
-                .formatted(release.name(), Testbed.VERSIONED_IMAGE, arguments(), nodeSelector, witness.volume(), ports,
-                        witness.mount());
+                """;
     }
 
     private String process(String nodeSelector) {
+        return declared("WorkloadProcess", nodeSelector, "") + """
+                  restartPolicy: Always
+                  guard: {standbys: 1}
+                """;
+    }
+
+    /** The node selector is also a label of its pods. */
+    private String declared(String kind, String nodeSelector, String ports) {
         return """
                 apiVersion: highlander.plexobject.io/v1
-                kind: WorkloadProcess
+                kind: %s
                 metadata: {name: web, labels: {highlander.plexobject.io/tenant: %s}}
                 spec:
                   image: %sstable
                   args: %s
-                  restartPolicy: Always
                   gracePeriod: 2s
-                  guard: {standbys: 1}
                   template:
-                    metadata: {labels: {%4$s}}
-                    spec: {nodeSelector: {%4$s}, volumes: [%5$s], containers: [{name: main, volumeMounts: [%6$s]}]}
-                """.formatted(release.name(), Testbed.VERSIONED_IMAGE, arguments(), nodeSelector, witness.volume(),
-                witness.mount());
+                    metadata: {labels: {%5$s}}
+                    spec: {nodeSelector: {%5$s}, volumes: [%6$s], containers: [{name: main, ports: [%7$s], volumeMounts: [%8$s]}]}
+                """.formatted(kind, release.name(), Testbed.VERSIONED_IMAGE, arguments(), nodeSelector, witness.volume(), ports, witness.mount());
     }
 
     /** The program does not serve while the file {@code delay} exists. */

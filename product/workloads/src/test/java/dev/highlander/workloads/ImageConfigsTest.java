@@ -242,7 +242,7 @@ class ImageConfigsTest {
             PERSISTENT | replicas: 1, persistentVolumes: [{name: data, mountPath: /data, size: 1Gi}]
             CRON_JOB   | schedule: "1 * * * *"
             """)
-    void aPinIsNotRemovedWhileANodeHasAnotherImageUnderTheTag(WorkloadKind kind, String fields) throws Exception {
+    void aPinIsRemovedAlthoughANodeHasAnotherImageUnderTheTag(WorkloadKind kind, String fields) throws Exception {
         String unpinned = "image: 'registry.test/web:1', args: [first], " + fields;
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             cacheOnNode(cluster, "a");
@@ -253,12 +253,6 @@ class ImageConfigsTest {
             awaitImages(cluster, pinned("b"));
 
             cluster.apply(kind, "web", unpinned);
-            cluster.until("it is refused", () -> cluster.status("web").conditions().toString()
-                    .contains("node node has another image under that tag"));
-            cluster.idle();
-            assertRuns(await(cluster, "first"), "b");
-
-            cacheOnNode(cluster, "b");
             cluster.until("the tag is applied", () -> {
                 cluster.pass(Duration.ofSeconds(2));
                 return Stream.concat(cluster.all(Pod.class).stream(), cluster.all(CronJob.class).stream())

@@ -76,6 +76,10 @@ abstract class LabelFixture {
                 ObjectNode.class);
     }
 
+    ObjectNode pinnedOwner(String kind, String name) {
+        return with(owner(kind, name), OPTION + "pin-image", "true");
+    }
+
     static ObjectNode with(ObjectNode object, String path, Object value) {
         JsonPointer pointer = JsonPointer.compile(path);
         object.withObject(pointer.head()).set(pointer.last().getMatchingProperty(), JSON.valueToTree(value));

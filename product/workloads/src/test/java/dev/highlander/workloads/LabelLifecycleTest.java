@@ -70,6 +70,25 @@ class LabelLifecycleTest extends LabelFixture {
     }
 
     @Test
+    void anObjectWithAnUnmarkedRecordStaysPinnedUntilItIsUnpinnedOrLosesTheLabel() throws IOException {
+        ObjectNode set = owner("StatefulSet", "db");
+        create(set);
+        WorkloadRecord old = record();
+        old.getMetadata().getAnnotations().put(RESOLUTIONS, ((ObjectNode) stored(set)).without("keepsTags").toString());
+        cluster.client.resource(old).update();
+
+        apply(with(set, MAIN + "image", "db:2"));
+        assertThat(main(guard(awaitPod("db", pod -> main(pod).getImage().equals("db:2")))).getImage())
+                .isEqualTo("db:2@sha256:a");
+        apply(with(with(set, MAIN + "image", "db:3"), OPTION + "pin-image", "false"));
+        assertThat(main(guard(awaitPod("db", pod -> main(pod).getImage().equals("db:3")))).getImage()).isEqualTo("db:3");
+
+        store(with(set, "/spec/template/metadata/labels/highlander.plexobject.io~1guard", "false"));
+        lead();
+        cluster.until("the next label pins nothing", () -> stored(set).path("keepsTags").asBoolean());
+    }
+
+    @Test
     void theRightsDependOnNoCustomResourceAndAreCreatedAgain() throws IOException {
         create(owner("StatefulSet", "db"));
         assertThat(Stream.of(cluster.all(ServiceAccount.class), cluster.all(Role.class), cluster.all(RoleBinding.class))
@@ -115,7 +134,7 @@ class LabelLifecycleTest extends LabelFixture {
 
     @Test
     void aPodThatCannotPullItsDigestIsReplacedOnlyOnceTheTagHasAnother() throws IOException {
-        create(owner("Deployment", "db"));
+        create(pinnedOwner("Deployment", "db"));
         Pod plain = awaitPod("db", _ -> true);
         cluster.kubelet.prune("db:1@sha256:a");
         Pod stuck = cluster.client.resource(new PodBuilder().withNewMetadata().withName("stuck")

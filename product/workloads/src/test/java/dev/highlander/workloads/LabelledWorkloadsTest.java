@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.guard.label.LabelWebhooks;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Container;
@@ -31,8 +33,8 @@ class LabelledWorkloadsTest extends LabelFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"Deployment", "StatefulSet"})
-    void anImageNameNeverGoesBackAndAllItsContainersHaveOneDigest(String kind) throws IOException {
-        ObjectNode info = with(owner(kind, "db"), "/spec/template/spec/initContainers",
+    void aPinnedImageHasOneDigestInAllContainersAndRevisions(String kind) throws IOException {
+        ObjectNode info = with(pinnedOwner(kind, "db"), "/spec/template/spec/initContainers",
                 List.of(Map.of("name", "migrate", "image", "docker.io/library/db:1", "command", List.of("migrate"))));
         ObjectNode debug = with(info.deepCopy(), "/spec/template/metadata/annotations/level", "debug");
         create(info);
@@ -48,7 +50,7 @@ class LabelledWorkloadsTest extends LabelFixture {
         digest = "401";
         assertThat(review(info, false).at("/status/message").asText()).contains("rejects the credentials");
         digest = "";
-        assertThat(apply(info).path("warnings").toString()).contains("keeps its digest");
+        assertThat(apply(info).path("warnings").toString()).contains("any pinned digest");
 
         lookups.clear();
         Pod third = guard(first);
@@ -58,15 +60,33 @@ class LabelledWorkloadsTest extends LabelFixture {
         assertThat(GuardedPod.lease(third)).contains("guard." + kind.toLowerCase(Locale.ROOT) + ".db");
         assertThat(guard(third)).isEqualTo(third);
         assertThat(lookups).isEmpty();
+    }
 
-        store(with(debug, "/spec/template/metadata/labels/highlander.plexobject.io~1guard", "false"));
-        assertThat(review(info, false).at("/status/message").asText())
-                .as("an unguarded pod may have pulled a newer one").contains("the registry is down");
+    @ParameterizedTest
+    @ValueSource(strings = {"sha256:b", "", "401"})
+    void aTagStaysATagThroughAChangeAndItsRollbackWhateverTheRegistrySays(String response) throws IOException {
+        ObjectNode set = owner("StatefulSet", "db");
+        create(set);
+        Pod first = awaitPod("db", _ -> true);
+        assertThat(main(guard(first)).getImage()).isEqualTo("db:1");
+
+        digest = response;
+        apply(with(set.deepCopy(), MAIN + "workingDir", "/data"));
+        assertThat(main(guard(awaitPod("db", pod -> main(pod).getWorkingDir() != null))).getImage()).isEqualTo("db:1");
+        apply(set);
+        assertThat(main(guard(first)).getImage()).isEqualTo("db:1");
+        assertThat(main(guard(first)).getCommand()).endsWith("--", "/start");
+    }
+
+    @Test
+    void theWebhookForImagesThatAnUpgradeHasYetToRemoveAllowsEverything() throws IOException {
+        JsonNode response = review(with(owner("Deployment", "web"), "/spec/replicas", 2), false, LabelWebhooks.IMAGES_PATH);
+        assertThat(response).isEqualTo(JSON.createObjectNode().put("allowed", true).put("uid", "1"));
     }
 
     @Test
     void madeUpReviewsStoreLittleReadLittleAndBlockNoUpdate() throws IOException {
-        ObjectNode set = owner("StatefulSet", "db");
+        ObjectNode set = pinnedOwner("StatefulSet", "db");
         create(set);
         review(owner("StatefulSet", "ghost"), false);
         for (int i = 0; i < 70; i++) {
@@ -127,8 +147,8 @@ class LabelledWorkloadsTest extends LabelFixture {
     }
 
     @Test
-    void theChangesOfOtherWebhooksSurviveAndATagCanStayUnpinned() throws IOException {
-        create(with(owner("StatefulSet", "db"), OPTION + "pin-image", "false"));
+    void theChangesOfOtherWebhooksSurvive() throws IOException {
+        create(owner("StatefulSet", "db"));
         Container proxy = new ContainerBuilder().withName("proxy").withImage("mesh").withCommand("proxy")
                 .withRestartPolicy("Always").build();
 

@@ -63,10 +63,22 @@ public final class LocalWebhook implements AutoCloseable {
                 for (ObjectNode object : objects()) {
                     register(object);
                 }
+                deleteObsoletePolicy();
                 registered = true;
             }
         } catch (IOException e) {
             LOG.warn("cannot set up the webhooks of the guard's label; trying again error=\"{}\"", e.getMessage());
+        }
+    }
+
+    /** A store of 0.6.0 has a policy that rejects standbys unless a webhook of that version has annotated them. */
+    private void deleteObsoletePolicy() throws IOException {
+        for (String resource : List.of("validatingadmissionpolicybindings", "validatingadmissionpolicies")) {
+            KubernetesApi.Response response = api.send("DELETE",
+                    "/apis/" + CaBundles.API_VERSION + "/" + resource + "/standbys.label.highlander.plexobject.io", "");
+            if (response.status() != 404) {
+                String _ = response.succeeded();
+            }
         }
     }
 
@@ -79,8 +91,7 @@ public final class LocalWebhook implements AutoCloseable {
 
     private void register(ObjectNode object) throws IOException {
         for (JsonNode webhook : object.path("webhooks")) {
-            String path = webhook.at("/clientConfig/service/path").asText("/");
-            webhook.withObject("/clientConfig").removeAll().put("url", "https://" + HOST + ":" + server.port() + path)
+            webhook.withObject("/clientConfig").put("url", "https://" + HOST + ":" + server.port() + "/")
                     .put("caBundle", CaBundles.encode(certificate.authority().stream().toList()));
         }
         String plural = object.path("kind").asText().toLowerCase(Locale.ROOT).replaceFirst("y$", "ie") + "s";

@@ -66,8 +66,8 @@ final class Annotations {
     }
 
     /** Whether an image whose entry point is read from its registry gets that digest. */
-    boolean pinsImage() {
-        return flag("pin-image").orElse(true);
+    Optional<Boolean> pinImage() {
+        return flag("pin-image");
     }
 
     boolean allowsWrapper() {

@@ -129,7 +129,7 @@ final class Entrypoints {
     private void apply(ManifestObject object, Container container, Consumer<Container> config) {
         String image = container.getImage();
         config.accept(container);
-        if (!pinned || !new Annotations(object).pinsImage()) {
+        if (!pinned || !new Annotations(object).pinImage().orElse(true)) {
             container.setImage(image);
             warnings.accept(object + ": container " + container.getName() + " keeps the entry point of " + image
                     + " under every later tag; inject again when the image's ENTRYPOINT, CMD or STOPSIGNAL changes");

@@ -29,6 +29,7 @@ public final class LabelInjector {
     private final Annotations annotations;
     private final PodSpec template;
     private final Container main;
+    private final boolean pinned;
 
     /**
      * For the pods of one template.
@@ -36,8 +37,14 @@ public final class LabelInjector {
      * @throws ManifestException if they cannot be guarded
      */
     public LabelInjector(ManifestObject owner) {
+        this(owner, true);
+    }
+
+    /** {@code keepsTags} decides for an owner without the annotation {@code pin-image}. */
+    public LabelInjector(ManifestObject owner, boolean keepsTags) {
         this.owner = owner;
         this.annotations = new Annotations(owner);
+        this.pinned = annotations.pinImage().orElse(!keepsTags);
         this.template = owner.podSpec();
         this.main = Injector.checkedMain(owner, template, Optional.empty(), List.of());
     }
@@ -88,7 +95,7 @@ public final class LabelInjector {
 
     /** Whether the pods run an image of the template by a stored digest. */
     public boolean pins(String image) {
-        return annotations.pinsImage() && !image.contains("@") && imagesToRead().contains(image)
+        return pinned && !image.contains("@") && imagesToRead().contains(image)
                 && !ImagePins.isNeverPulled(template, image);
     }
 
@@ -149,7 +156,6 @@ public final class LabelInjector {
         if (counterpart(pod, main).getCommand().isEmpty()) {
             annotations.entrypoint().ifPresent(counterpart(pod, main)::setCommand);
         }
-        boolean pinned = annotations.pinsImage();
         for (Container declared : commandless()) {
             Container container = counterpart(pod, declared);
             if (!container.getCommand().isEmpty()) {

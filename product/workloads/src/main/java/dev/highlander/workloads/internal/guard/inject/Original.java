@@ -5,8 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -15,7 +13,7 @@ import java.util.stream.Stream;
  * <p>The record is a tree along the changed fields. A leaf is {@code null} for a field that was absent, or a list whose one item is the old value. The
  * items of a list that all have names are addressed by name, as the fields of a mapping are.
  */
-public final class Original {
+final class Original {
     static final String ANNOTATION = "highlander.plexobject.io/original";
 
     private Original() {}
@@ -23,12 +21,6 @@ public final class Original {
     static void record(JsonNode before, ManifestObject object) {
         String changes = changes(before, object.tree()).toString();
         object.mapping("/metadata/annotations").put(ANNOTATION, changes);
-    }
-
-    /** The images as the user wrote them, of the containers whose image {@code inject} has changed. */
-    public static Set<String> images(ManifestObject object) throws JsonProcessingException {
-        return ManifestObject.JSON.readTree(object.texts("/metadata/annotations").getOrDefault(ANNOTATION, "{}"))
-                .findValues("image").stream().map(old -> old.path(0).asText()).collect(Collectors.toSet());
     }
 
     static void restore(ManifestObject object) {

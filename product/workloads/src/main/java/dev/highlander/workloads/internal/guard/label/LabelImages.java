@@ -99,13 +99,12 @@ record LabelImages(LeaderApi leader, Resolver resolver, LabelRecords records, Ma
             return false;
         }
         if (!digest.get().equals(pinned.digest())) {
-            return new LabelInjector(owner).pins(image);
+            return new LabelInjector(owner, known.keepsTags()).pins(image);
         }
         Optional<ImageConfig> now = resolver.replacementOf(owner, image, pinned);
         if (now.isEmpty()) {
             return false;
         }
-        SafeToUnpinAnnotator.revoke(leader, subject.main().orElseThrow());
         if (!records.update(known, stored -> stored.moved(image, now.get()))) {
             return false;
         }

@@ -23,7 +23,6 @@ import dev.highlander.workloads.internal.guard.inject.ManifestException;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
-import dev.highlander.workloads.internal.guard.provision.NodeImages;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
@@ -31,7 +30,6 @@ import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
 import dev.highlander.workloads.internal.pipeline.snapshot.UnchangedTimer;
-import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -57,7 +55,6 @@ import org.jspecify.annotations.Nullable;
  * <li>It keeps the agent's rights present: after each change, while an agent does not reach its Lease, and once a minute.
  * <li>It keeps the {@link LabelImages} of the stored template, and drops hints that have not come true.
  * <li>It has a missing pod created by a {@link CreationRetry}.
- * <li>It runs the {@link SafeToUnpinAnnotator}, for injected objects too.
  * <li>It deletes the record and the rights a while after the last guarded pod and the label are gone.
  * </ol>
  */
@@ -87,8 +84,6 @@ public final class LabelReconciler implements AutoCloseable {
         final UnchangedTimer warning = new UnchangedTimer(time);
         final UnchangedTimer hints = new UnchangedTimer(time);
         final CreationRetry creation = new CreationRetry(leader, time);
-        final SafeToUnpinAnnotator safeToUnpin = new SafeToUnpinAnnotator(leader, new NodeImages(api), time);
-        final Step unpinning = new Step();
         final Step rights = new Step();
         final Step images = new Step();
         final Step pulls = new Step();
@@ -175,17 +170,13 @@ public final class LabelReconciler implements AutoCloseable {
         if (workload != null && workload.object().filter(InjectedMarks::hasGuardLabel).isPresent()) {
             return follow(workload, record, state);
         }
-        if (workload != null && workload.object().isPresent()) {
-            return Outcome.again(
-                    annotateSafeToUnpin(new EventSubject(key, Optional.empty(), workload.object()), Resolutions.NONE,
-                            state));
-        }
         if (workload == null && record != null) {
-            if (isLabelled(key)) {
+            Optional<? extends HasMetadata> object = readObject(key);
+            if (object.filter(InjectedMarks::hasGuardLabel).isPresent()) {
                 return Outcome.again(KEPT_UNUSED);
             }
             if (unchanged.compareTo(KEPT_UNUSED) < 0) {
-                update(record, Resolutions::outdated);
+                update(record, known -> object.isPresent() ? known.outdated().keepingTags() : known.outdated());
                 return Outcome.again(KEPT_UNUSED.minus(unchanged));
             }
             new RightsOwner(leader, key.namespace(), record.getMetadata().getName()).delete();
@@ -196,11 +187,10 @@ public final class LabelReconciler implements AutoCloseable {
     }
 
     /** The cache shows neither another tenant's object, nor one that has only just been labelled. */
-    private boolean isLabelled(WorkloadKey key) {
+    private Optional<? extends HasMetadata> readObject(WorkloadKey key) {
         return leader.reader()
                 .get(new ObjectName(key.kind() == WorkloadKind.SERVICE ? Deployment.class : StatefulSet.class,
-                        key.namespace(), key.name()))
-                .filter(InjectedMarks::hasGuardLabel).isPresent();
+                        key.namespace(), key.name()));
     }
 
     private Outcome follow(InjectedWorkload workload, @Nullable WorkloadRecord record, State state) {
@@ -226,7 +216,6 @@ public final class LabelReconciler implements AutoCloseable {
                 () -> provideRights(owner, workload.pods(), record, upgraded));
         next = shorter(next, state.images.run(inputs, RESYNC, subject, "its entry points cannot be stored",
                 () -> images.store(workload.pods())));
-        next = shorter(next, annotateSafeToUnpin(subject, known, state));
         GuardTarget target = workloads.target(workload.key());
         Optional<Pod> stuck = target.pods().stream().filter(pod -> !ImagePins.unpullable(pod).isEmpty()
                 && target.blockingOrdinal(pod, _ -> false).isEmpty()).findFirst();
@@ -243,17 +232,6 @@ public final class LabelReconciler implements AutoCloseable {
         warn(workload, subject, state);
         next = shorter(next, state.creation.run(workload, inputs).orElse(REPAIR));
         return Outcome.again(next.isPositive() ? shorter(next, REPAIR) : SOON);
-    }
-
-    /** Returns when it is due again. */
-    private static Duration annotateSafeToUnpin(EventSubject subject, Resolutions known, State state) {
-        HasMetadata object = subject.main().orElseThrow();
-        List<Object> inputs = List.of(String.valueOf(object.getMetadata().getGeneration()),
-                new MarkedObject(object).annotation(SafeToUnpinAnnotator.ANNOTATION), known.withHints(List.of()));
-        return state.unpinning.run(inputs, RESYNC, subject, "its images cannot be compared with the nodes'", () -> {
-            state.safeToUnpin.run(object, known);
-            return true;
-        });
     }
 
     private void warn(InjectedWorkload workload, EventSubject subject, State state) {

@@ -112,7 +112,7 @@ record LabelRecords(KubernetesApi api, String namespace, String name) {
         } catch (JsonProcessingException e) {
             log.warn("stored entry points are invalid, and are read again record={} error=\"{}\"", record,
                     e.getOriginalMessage());
-            return new Resolutions(List.of(), null, List.of(), false);
+            return new Resolutions(List.of(), null, List.of(), false, true);
         }
     }
 }

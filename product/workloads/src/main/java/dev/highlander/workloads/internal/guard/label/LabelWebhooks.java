@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Responds to the AdmissionReviews of the webhooks for pods, for their owners, and for the owners' images. Callers are
+ * Responds to the AdmissionReviews of the webhooks for pods and for their owners. Callers are
  * not authenticated, so all that they can cause has a limit. Thread-safe.
  */
 public class LabelWebhooks {
-    /** The path of the webhook for images. The other two are told apart by the kind of the object. */
+    /** The path of 0.6.0's webhook for images, which may still be registered during an upgrade. It allows everything. */
     public static final String IMAGES_PATH = "/images";
 
     private static final Logger log = LoggerFactory.getLogger(LabelWebhooks.class);
@@ -35,7 +35,6 @@ public class LabelWebhooks {
 
     private final PodAdmission pods;
     private final OwnerAdmission owners;
-    private final DowngradeCheck downgrades;
     private final ReviewQueue podQueue = new ReviewQueue(Duration.ofSeconds(2));
     private final ReviewQueue ownerQueue = new ReviewQueue(Duration.ofSeconds(20));
     private final RegistryBudget budget;
@@ -51,7 +50,6 @@ public class LabelWebhooks {
         KubernetesApi api = new ClientApi(client, REQUEST_TIMEOUT);
         this.pods = new PodAdmission(api, settings);
         this.owners = new OwnerAdmission(api, settings, new Resolver(settings, registries), pullSecrets);
-        this.downgrades = new DowngradeCheck(api);
         this.budget = new RegistryBudget(clock);
     }
 
@@ -61,7 +59,7 @@ public class LabelWebhooks {
         Pod pod = PodTrial.podOf(owner);
         new LabelInjector(owner).guard(pod, "sample", List.of(), Map.of(), List.of());
         Resolutions _ = ManifestObject.JSON.readValue(ManifestObject.JSON.writeValueAsBytes(
-                new Resolutions(List.of(), Resolutions.Version.of(owner), List.of(), true)), Resolutions.class);
+                new Resolutions(List.of(), Resolutions.Version.of(owner), List.of(), true, true)), Resolutions.class);
         Pod _ = ManifestObject.JSON.treeToValue(ManifestObject.JSON.valueToTree(pod), Pod.class);
     }
 
@@ -79,7 +77,7 @@ public class LabelWebhooks {
      */
     public byte[] respond(byte[] body, String caller, String path) throws IOException {
         Review review = Review.scan(body);
-        ObjectNode response = path.equals(IMAGES_PATH) ? reviewImages(review, caller) : reviewLabel(review, caller);
+        ObjectNode response = path.equals(IMAGES_PATH) ? allowed() : reviewLabel(review, caller);
         return ManifestObject.JSON
                 .writeValueAsBytes(ManifestObject.JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1")
                         .put("kind", "AdmissionReview").set("response", response.put("uid", review.uid())));
@@ -90,22 +88,6 @@ public class LabelWebhooks {
         return review.excess().map(why -> rejection(413, why))
                 .or(() -> queue.run(caller, review.namespace(), () -> decide(review, caller)))
                 .orElseGet(() -> rejection(429, "too many labelled objects are being reviewed; try again"));
-    }
-
-    private ObjectNode reviewImages(Review review, String caller) {
-        return review.excess().map(_ -> cannotCheckImages(413, "the object is too large"))
-                .or(() -> ownerQueue.run(caller, review.namespace(), () -> checkImages(review)))
-                .orElseGet(() -> cannotCheckImages(429, "too many objects are being reviewed"));
-    }
-
-    private ObjectNode checkImages(Review review) {
-        try {
-            return admitted(downgrades.admit(review.object()));
-        } catch (ManifestException e) {
-            return rejection(403, e.getMessage());
-        } catch (IOException e) {
-            return cannotCheckImages(500, String.valueOf(e.getMessage()));
-        }
     }
 
     private ObjectNode decide(Review review, String caller) {
@@ -126,7 +108,7 @@ public class LabelWebhooks {
         if (review.isPod()) {
             return admitted(pods.patch(object, review.dryRun()));
         }
-        ObjectNode response = ManifestObject.JSON.createObjectNode().put("allowed", true);
+        ObjectNode response = allowed();
         for (String warning : owners.admit(object, review.dryRun(),
                 reads -> budget.take(caller, review.namespace(), reads))) {
             // The API server drops a warning that has a line break.
@@ -136,15 +118,14 @@ public class LabelWebhooks {
     }
 
     private static ObjectNode admitted(ArrayNode patch) throws IOException {
-        ObjectNode response = ManifestObject.JSON.createObjectNode().put("allowed", true);
+        ObjectNode response = allowed();
         return patch.isEmpty()
                 ? response
                 : response.put("patchType", "JSONPatch").put("patch", ManifestObject.JSON.writeValueAsBytes(patch));
     }
 
-    private static ObjectNode cannotCheckImages(int code, String why) {
-        return rejection(code, "cannot check whether this change starts an older image: " + why + ". To skip the check,"
-                + " give the object the annotation " + DowngradeCheck.ALLOW + "=" + DowngradeCheck.ANY);
+    private static ObjectNode allowed() {
+        return ManifestObject.JSON.createObjectNode().put("allowed", true);
     }
 
     private static ObjectNode rejection(int code, String message) {

@@ -9,9 +9,7 @@ import dev.highlander.workloads.internal.guard.inject.ManifestException;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
 import dev.highlander.workloads.internal.guard.inject.Preflight;
 import dev.highlander.workloads.internal.guard.inject.RelatedObjects;
-import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
-import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.internal.guard.storage.VolumeClassifier;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
@@ -51,21 +49,19 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
         Owners owners = new Owners(api);
         Optional<ManifestObject> before = owners.stored(owner);
         before.ifPresent(old -> OwnerRules.checkMove(old, owner));
-        LabelInjector injector = new LabelInjector(owner);
+        LabelRecords records = new LabelRecords(api, owner);
+        Resolutions known = records.read();
+        LabelInjector injector = new LabelInjector(owner, known.keepsTags());
         injector.checkOptions(settings.identity().tenant());
         List<ManifestObject> siblings = owners.siblings(owner);
         OwnerRules.checkSiblings(owner, siblings);
 
         List<String> warnings = new ArrayList<>(injector.ignoredOptions());
-        LabelRecords records = new LabelRecords(api, owner);
-        Resolutions known = records.read();
         String template = Resolution.hashOf(owner);
         boolean changed = before.filter(old -> Resolution.hashOf(old).equals(template)).isEmpty();
         Map<String, ImageConfig> images = known.pins(template);
         images.keySet().retainAll(injector.imagesToRead());
-        images.keySet()
-                .removeIf(image -> injector.pins(image) && before.filter(old -> runsUnpinned(old, image)).isPresent());
-        boolean read = readImages(owner, images, changed, mayRead, warnings);
+        boolean read = readImages(owner, injector, images, changed, mayRead, warnings);
 
         Pod pod = PodTrial.podOf(owner);
         warnings.addAll(injector.guard(pod, settings.guardImage(), settings.guard().architectures(), images, siblings));
@@ -91,10 +87,10 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
     }
 
     /** Adds the missing images to the known ones, and reads all again for a changed template. False if the caller may not. */
-    private boolean readImages(ManifestObject owner, Map<String, ImageConfig> images, boolean changed,
+    private boolean readImages(ManifestObject owner, LabelInjector injector, Map<String, ImageConfig> images, boolean changed,
             IntPredicate mayRead, List<String> warnings)
             throws IOException {
-        Set<String> names = new LabelInjector(owner).imagesToRead();
+        Set<String> names = injector.imagesToRead();
         names.removeIf(image -> images.containsKey(image) && (!changed || image.contains("@")));
         // A hint without a read counts too, or its writes could crowd out those of the leader.
         int cost = Math.max(names.size(), changed ? images.size() : 0);
@@ -104,15 +100,10 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
             }
             throw new IOException("too many images were read for this namespace or caller; try again in a minute");
         }
+        // Rejected credentials would keep a pinned image at its digest for good.
         images.putAll(resolver.read(owner, names, (image, failure) -> Optional.ofNullable(images.get(image))
-                .filter(_ -> !(failure instanceof ImageConfig.UnauthorizedException)), warnings::add));
+                .filter(_ -> !(injector.pins(image) && failure instanceof ImageConfig.UnauthorizedException)), warnings::add));
         return true;
-    }
-
-    /** Such a pod may have pulled a newer version than the stored one. */
-    private static boolean runsUnpinned(ManifestObject stored, String image) {
-        return PodContainers.all(stored.podSpec()).anyMatch(container -> image.equals(ImagePins.nameOf(container)))
-                && !OwnerRules.isPinned(stored, image);
     }
 
     private static void leaveHint(LabelRecords records, Resolutions known, Resolutions.Hint hint) {

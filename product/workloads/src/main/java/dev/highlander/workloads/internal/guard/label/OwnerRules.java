@@ -1,7 +1,6 @@
 package dev.highlander.workloads.internal.guard.label;
 
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.guard.inject.LabelInjector;
 import dev.highlander.workloads.internal.guard.inject.ManifestException;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
@@ -112,15 +111,6 @@ final class OwnerRules {
         if (OrdinalLeases.lease(pod, 0).isEmpty() || PodContainers.of(null, pod).guarded().isEmpty()) {
             throw object
                     .error("it has an init container " + GuardedPod.AGENT + ", but no guard; rename that container");
-        }
-    }
-
-    /** Whether the label runs an image of this object by a stored digest. */
-    static boolean isPinned(ManifestObject owner, String image) {
-        try {
-            return owner.hasGuardLabel() && new LabelInjector(owner).pins(image);
-        } catch (ManifestException _) {
-            return false; // It was labelled before the install, and could never be guarded.
         }
     }
 }

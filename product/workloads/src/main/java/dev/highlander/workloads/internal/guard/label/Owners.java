@@ -50,34 +50,7 @@ record Owners(KubernetesApi api) {
 
     /** What is stored under the name of an owner. The old object in a review could be forged. */
     Optional<ManifestObject> stored(ManifestObject owner) throws IOException {
-        return get(owner.namespace(), switch (owner.kind()) {
-            case ManifestObject.DEPLOYMENT -> "deployments";
-            case ManifestObject.CRON_JOB -> "cronjobs";
-            default -> "statefulsets";
-        }, owner.name());
-    }
-
-    /** For the Deployment of an injected object's standbys, what is stored under that object's name. */
-    Optional<ManifestObject> primaryOf(ManifestObject object) throws IOException {
-        if (!object.podLabels().containsKey(StandbyObject.LABEL)) {
-            return Optional.empty();
-        }
-        String name = object.name().replaceFirst(StandbyObject.SUFFIX + "$", "");
-        Optional<ManifestObject> deployment = get(object.namespace(), "deployments", name);
-        return deployment.isPresent() ? deployment : get(object.namespace(), "statefulsets", name);
-    }
-
-    /** The images in the ReplicaSets, ControllerRevisions or Jobs that Kubernetes keeps of an object. */
-    List<String> imagesOfRevisions(ManifestObject stored) throws IOException {
-        String resource = switch (stored.kind()) {
-            case ManifestObject.DEPLOYMENT -> "replicasets";
-            case ManifestObject.CRON_JOB -> "jobs";
-            default -> "controllerrevisions";
-        };
-        return selected(path(stored.namespace(), resource), stored).valueStream()
-                .filter(item -> item.at("/metadata/ownerReferences/0/uid").asText()
-                        .equals(stored.text("/metadata/uid")))
-                .flatMap(item -> item.findValuesAsText("image").stream()).toList();
+        return get(owner.namespace(), owner.is(ManifestObject.DEPLOYMENT) ? "deployments" : "statefulsets", owner.name());
     }
 
     /** The other Deployments whose pods a Deployment's selector matches too, one for each of their ReplicaSets. */
@@ -171,7 +144,7 @@ record Owners(KubernetesApi api) {
     }
 
     private static String path(String namespace, String resource) {
-        return "/apis/" + (resource.endsWith("jobs") ? "batch" : "apps") + "/v1/namespaces/" + namespace + "/"
+        return "/apis/apps/v1/namespaces/" + namespace + "/"
                 + resource;
     }
 }

@@ -39,13 +39,13 @@ record PodAdmission(KubernetesApi api, WorkloadSettings settings) {
                 .orElseThrow(() -> request.error("the label " + InjectedMarks.GUARD
                         + " guards only the pods of a Deployment or StatefulSet that has it in spec.template; set it there"));
         ManifestObject owner = found.revision();
-        LabelInjector injector = new LabelInjector(owner);
-        Set<String> needed = injector.imagesToRead();
-        Map<String, ImageConfig> images = needed.isEmpty() ? Map.of() : pins(found, needed, dryRun);
+        Set<String> needed = new LabelInjector(owner).imagesToRead();
+        Resolutions known = needed.isEmpty() ? Resolutions.NONE : new LabelRecords(api, found.stored()).read();
+        Map<String, ImageConfig> images = storedImages(found, known, needed, dryRun);
         if (!images.keySet().containsAll(needed)) {
             throw owner.error("its entry points have not been read yet; if this lasts, its events say why");
         }
-        injector.guard(pod, settings.guardImage(), settings.guard().architectures(), images,
+        new LabelInjector(owner, known.keepsTags()).guard(pod, settings.guardImage(), settings.guard().architectures(), images,
                 owners.siblings(owner).stream().filter(other -> !Owners.haveSameLabels(owner, other)).toList());
 
         JsonNode guarded = ManifestObject.JSON.valueToTree(pod);
@@ -58,9 +58,8 @@ record PodAdmission(KubernetesApi api, WorkloadSettings settings) {
      * The stored images; none while the leader has yet to read them for a new template. The first pod of such a template may come before the leader. It then
      * confirms the hint, which could otherwise be displaced after this pod has run its digest.
      */
-    private Map<String, ImageConfig> pins(Owners.Owner owner, Set<String> needed, boolean dryRun) throws IOException {
+    private Map<String, ImageConfig> storedImages(Owners.Owner owner, Resolutions known, Set<String> needed, boolean dryRun) throws IOException {
         LabelRecords records = new LabelRecords(api, owner.stored());
-        Resolutions known = records.read();
         Resolutions.Version version = Resolutions.Version.of(owner.stored());
         String template = Resolution.hashOf(owner.revision());
         if (!template.equals(version.template())) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is stored for one labelled object. Pure. An image name never goes back to an older digest, because:
+ * What is stored for one labelled object. Pure. A pinned image name has the digest that was read last, because:
  *
  * <ol>
  * <li>All entries have the same digest for it, and a pod gets no other.
@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param entries newest first; a controller of 0.5.0 drops the other fields when it writes
  * @param current the owner for which the first entry was stored
  * @param ownsNoRights false if the record may own the agent's rights, as under 0.5.0
+ * @param keepsTags false in a record of 0.6.0 or earlier, whose pods stay pinned unless their owner says otherwise
  */
-record Resolutions(List<Resolution> entries, @Nullable Version current, List<Hint> hints, boolean ownsNoRights) {
-    static final Resolutions NONE = new Resolutions(List.of(), null, List.of(), true);
+record Resolutions(List<Resolution> entries, @Nullable Version current, List<Hint> hints, boolean ownsNoRights, boolean keepsTags) {
+    static final Resolutions NONE = new Resolutions(List.of(), null, List.of(), true, true);
     /** For the images of all entries. The annotations of an object may have 256 KiB. */
     static final int MAX_BYTES = 128 << 10;
     /** The current template, and the ten revisions that Kubernetes keeps by default. */
@@ -96,13 +97,13 @@ record Resolutions(List<Resolution> entries, @Nullable Version current, List<Hin
         }
         return new Resolutions(next, owner,
                 hints.stream().filter(hint -> next.equals(entries) && hint.after >= owner.generation).toList(),
-                ownsNoRights);
+                ownsNoRights, keepsTags);
     }
 
     /** With another digest for one image. */
     Resolutions moved(String image, ImageConfig config) {
         return new Resolutions(entries.stream().map(entry -> entry.with(Map.of(image, config))).toList(), current,
-                List.of(), ownsNoRights);
+                List.of(), ownsNoRights, keepsTags);
     }
 
     /** With a hint in place of the oldest, unless it is too large. */
@@ -115,16 +116,21 @@ record Resolutions(List<Resolution> entries, @Nullable Version current, List<Hin
     }
 
     Resolutions withHints(List<Hint> others) {
-        return new Resolutions(entries, current, others, ownsNoRights);
+        return new Resolutions(entries, current, others, ownsNoRights, keepsTags);
     }
 
     /** For an object that has lost the label. Its unguarded pod may pull a newer image, so the tags must be read again. */
     Resolutions outdated() {
-        return entries.isEmpty() ? this : new Resolutions(entries, new Version("", 0, ""), hints, ownsNoRights);
+        return entries.isEmpty() ? this : new Resolutions(entries, new Version("", 0, ""), hints, ownsNoRights, keepsTags);
+    }
+
+    /** For an object that runs without the label. If it gets the label again, it is newly labelled. */
+    Resolutions keepingTags() {
+        return new Resolutions(entries, current, hints, ownsNoRights, true);
     }
 
     Resolutions inNewRecord() {
-        return new Resolutions(entries, current, hints, true);
+        return new Resolutions(entries, current, hints, true, keepsTags);
     }
 
     static int sizeOf(Object value) {

@@ -123,20 +123,6 @@ public final class ImagePins {
                         && canonical(nameOf(container)).equals(canonical(image)));
     }
 
-    /** Whether a pod without a pin for this tag starts what its node has under the tag. */
-    public static boolean usesCachedTag(PodSpec pod, String tag) {
-        return PodContainers.all(pod)
-                .anyMatch(container -> tag.equals(container.getImage()) && usesCachedTag(container));
-    }
-
-    /** Whether a node starts the container from what it has under the tag, without asking the registry. */
-    public static boolean usesCachedTag(Container container) {
-        String image = nameOf(container);
-        String policy = Objects.requireNonNullElse(container.getImagePullPolicy(),
-                image.endsWith(":latest") || !version(image).contains(":") ? "Always" : "IfNotPresent");
-        return digestOf(container).isEmpty() && !policy.equals("Always");
-    }
-
     private static String version(String image) {
         return image.substring(Math.max(image.lastIndexOf('/'), image.lastIndexOf('@')) + 1);
     }

@@ -7,14 +7,12 @@ import dev.highlander.resources.PersistentSpec;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadRecord;
-import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardRights;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardCache;
 import dev.highlander.workloads.internal.guard.failover.lease.WatchedLeases;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
-import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
@@ -57,7 +55,6 @@ public final class GuardProvisioner {
     private final Map<WorkloadKey, FailedRepair> failedRepairs;
     private final AgentGrants grants;
     private final TokenSecrets tokens;
-    private final UnpinCheck unpinning;
 
     private record Written(List<HasMetadata> rights, long at) {}
 
@@ -76,8 +73,6 @@ public final class GuardProvisioner {
         this.failedRepairs = leader.memory().newMap();
         this.grants = new AgentGrants(leader);
         this.tokens = new TokenSecrets(leader, time);
-        this.unpinning = new UnpinCheck(records,
-                new NodeImages(new ClientApi(leader.reader().client(), ApiReader.LEASE_TIMEOUT)));
     }
 
     /** Provides all that a guard needs before its objects are written. Returns the plan, or one that waits or refuses in its place. */
@@ -88,8 +83,7 @@ public final class GuardProvisioner {
         if (plan.is(Phase.Refused)) {
             return plan;
         }
-        // First, because the stored digests are deleted with the rights.
-        return unpinning.refusal(snapshot).orElseGet(() -> images.await(snapshot, provisionRights(snapshot, plan)));
+        return images.await(snapshot, provisionRights(snapshot, plan));
     }
 
     /**

@@ -115,15 +115,6 @@ public final class ImageConfigs {
                 .orElse(withMain);
     }
 
-    /** The stored digest of each tag, also of those that the rendering no longer needs. */
-    static Map<String, String> storedDigests(RecordStore records, Rendering rendering) {
-        Map<String, String> digests = new HashMap<>();
-        stored(records, rendering, SIDECARS, Sidecars.class).ifPresent(sidecars -> sidecars.entrypoints.configs()
-                .forEach((image, config) -> digests.put(image, config.digest())));
-        stored(records, rendering, MAIN, Main.class).ifPresent(main -> digests.put(main.image, main.config.digest()));
-        return digests;
-    }
-
     /** The plan, or one without actions while an entry point is not known. */
     public Plan await(Snapshot snapshot, Plan plan) {
         Rendering rendering = snapshot.rendering().orElse(null);
