@@ -70,6 +70,8 @@ class GuardedUpgradeTest {
 
         if (cluster.hasAdmissionPolicies()) {
             cluster.kubectl("get -f deploy/guard");
+            assertThat(cluster.kubectl("get mutatingwebhookconfigurations,validatingadmissionpolicies -o yaml"))
+                    .as("the checks against downgrades of 0.6.0").doesNotContain("images.guard", "name: standbys.");
         }
         await("only a new controller, which leads").untilAsserted(() -> {
             assertThat(cluster.pods(controllers.namespace(), "app=k8-highlander"))

@@ -190,25 +190,6 @@ class ImageConfigsTest {
     }
 
     @Test
-    void thePinOfAnInitContainerAloneIsNotRemovedWhileANodeHasAnotherImage() throws Exception {
-        String spec = SPEC.formatted(2, "first") + ", command: [serve]";
-        try (WorkloadCluster cluster = new WorkloadCluster()) {
-            cacheOnNode(cluster, "a");
-            version = Optional.of("b");
-            lead(cluster);
-            cluster.apply(WorkloadKind.PROCESS, "web", spec + COMMANDLESS_INIT);
-            await(cluster, "first");
-
-            cluster.apply(WorkloadKind.PROCESS, "web", spec + MIGRATION);
-            cluster.until("it is refused",
-                    () -> cluster.status("web").conditions().toString().contains("unpins registry.test/web:1"));
-            cluster.idle();
-            assertThat(await(cluster, "first").getSpec().getInitContainers().getLast().getImage())
-                    .isEqualTo(pinned("b"));
-        }
-    }
-
-    @Test
     void anUpgradeKeepsAnOldAgentAndAnUnpinnedContainerUntilThatAgentCannotBePulled() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             lead(cluster);

@@ -225,7 +225,7 @@ class LabelledWorkloadsTest extends LabelFixture {
 
         digest = "";
         assertThat(review(with(set.deepCopy(), MAIN + "workingDir", "/data"), true).path("warnings").toString())
-                .contains("db:1 keeps its digest");
+                .contains("db:1 keeps its entry point");
 
         store(with(set, "/spec/template/metadata/labels/highlander.plexobject.io~1guard", "false"));
         cluster.until("its rights are gone", () -> {

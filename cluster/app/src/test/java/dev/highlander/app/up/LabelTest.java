@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.app.internal.admission.LocalWebhook;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.internal.guard.label.LabelWebhooks;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
+import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -16,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +73,36 @@ class LabelTest {
                     PatchContext.of(PatchType.JSON_MERGE),
                     "{\"metadata\": {\"labels\": {\"" + InjectedMarks.GUARD + "\": \"true\"}}}"))
                     .hasMessageContaining("must be guarded");
+        }
+    }
+
+    @Test
+    void aStartRemovesTheChecksAgainstDowngradesThatAnOlderStoreHas() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); RunningWorld world = RunningWorld.start(folder, "workloads: {}")) {
+            KubernetesClient kubectl = world.kubectl();
+            List<HasMetadata> policy = kubectl.resourceList("""
+                    apiVersion: admissionregistration.k8s.io/v1
+                    kind: ValidatingAdmissionPolicy
+                    metadata: {name: %1$s}
+                    spec:
+                      matchConstraints: {resourceRules: [{apiGroups: [apps], apiVersions: [v1], operations: [CREATE], resources: [deployments]}]}
+                      validations: [{expression: "false"}]
+                    ---
+                    apiVersion: admissionregistration.k8s.io/v1
+                    kind: ValidatingAdmissionPolicyBinding
+                    metadata: {name: %1$s}
+                    spec: {policyName: %1$s, validationActions: [Deny]}
+                    """.formatted("standbys.label.highlander.plexobject.io")).create();
+            var webhooks = kubectl.admissionRegistration().v1().mutatingWebhookConfigurations().withName("label.highlander.plexobject.io");
+            webhooks.edit(old -> old.edit().addNewWebhookLike(old.getWebhooks().getFirst())
+                    .withName("images.guard.highlander.plexobject.io").endWebhook().build());
+
+            LabelWebhooks admission = new LabelWebhooks(kubectl, WorkloadSettings.of(new RenderIdentity("c", "test", "default"), "default", false),
+                    (image, _) -> { throw new IOException("no registry has " + image); });
+            new LocalWebhook(kubectl, admission, time, InstantSource.system()).close();
+
+            assertThat(policy).allSatisfy(object -> assertThat(kubectl.resource(object).get()).isNull());
+            assertThat(webhooks.require().getWebhooks()).hasSize(1);
         }
     }
 

@@ -20,24 +20,14 @@ interface Backend {
         void failed(String reason);
     }
 
-    /** Carries out calls for one worker; blocks. */
-    interface Channel {
-        /** Runs work on a connection in auto-commit mode. */
-        <T> T use(StoreConnections.Work<T> work) throws SQLException;
-
-        /** Makes one call on that connection, which begins with the {@link Timeline}'s check. */
-        List<LeaseCall.Found> call(Connection connection, List<LeaseRequest> steps, Duration timeout, String check)
-                throws SQLException;
-
-        /** Whether the next call would use a connection that has been idle here, and may have died meanwhile. */
-        boolean holdsConnection();
-    }
-
     /** Starts the background work that wakes waiting candidates. */
     void start();
 
-    /** A channel for one more worker. */
-    Channel channel();
+    /** The connections for lease requests. */
+    StoreConnections connections();
+
+    /** Makes one call on such a connection, which begins with the {@link Timeline}'s check; blocks. */
+    List<LeaseCall.Found> call(Connection connection, List<LeaseRequest> steps, Duration timeout, String check) throws SQLException;
 
     /** Takes note of the answer to an attempt on a lease that this process has subscribed to. */
     void attempted(LeaseName lease, LeaseCall.Found found);

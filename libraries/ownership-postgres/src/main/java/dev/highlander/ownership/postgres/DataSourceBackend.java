@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Works on the application's data source, through {@link StoreConnections}. It neither listens nor has a session, since the connections
  * may pass a pooler or belong to a pool, which closes them whenever it likes. It polls the leases that somebody here waits for.
  */
-final class DataSourceBackend implements Backend, Backend.Channel {
+final class DataSourceBackend implements Backend {
     private final Database database;
     private final StoreConnections connections;
     private final Schema schema;
@@ -57,13 +57,8 @@ final class DataSourceBackend implements Backend, Backend.Channel {
     }
 
     @Override
-    public Channel channel() {
-        return this;
-    }
-
-    @Override
-    public <T> T use(StoreConnections.Work<T> work) throws SQLException {
-        return connections.use(work);
+    public StoreConnections connections() {
+        return connections;
     }
 
     @Override
@@ -76,11 +71,6 @@ final class DataSourceBackend implements Backend, Backend.Channel {
             }
         }
         return found;
-    }
-
-    @Override
-    public boolean holdsConnection() {
-        return connections.hasIdle();
     }
 
     @Override

@@ -76,7 +76,7 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
                 : new DataSourceBackend(source, database, schema, timeline, subscriptions, observations, time);
         List<RetryingCaller> callers = new ArrayList<>();
         for (int i = 0; i < config.connections(); i++) {
-            callers.add(new RetryingCaller(database, schema, timeline, ephemeral, backend.channel(), observations));
+            callers.add(new RetryingCaller(database, schema, timeline, ephemeral, backend, observations));
         }
         queue = new LeaseQueue("PostgreSQL lease store", time, config.queueLimit(), callers);
     }

@@ -30,17 +30,17 @@ final class RetryingCaller implements LeaseQueue.Caller {
     private final Schema schema;
     private final Timeline timeline;
     private final EphemeralLeases ephemeral;
-    private final Backend.Channel channel;
+    private final Backend backend;
     private final Observer observer;
     private boolean failed;
 
     RetryingCaller(Database database, Schema schema, Timeline timeline, EphemeralLeases ephemeral,
-            Backend.Channel channel, Observer observer) {
+            Backend backend, Observer observer) {
         this.timeline = timeline;
         this.ephemeral = ephemeral;
         this.database = database;
         this.schema = schema;
-        this.channel = channel;
+        this.backend = backend;
         this.observer = observer;
     }
 
@@ -89,9 +89,9 @@ final class RetryingCaller implements LeaseQueue.Caller {
 
     private List<LeaseCall.Found> carryOut(List<LeaseRequest> steps, Duration longest) throws SQLException {
         for (int tried = 1;; tried++) {
-            boolean reused = channel.holdsConnection();
+            boolean reused = backend.connections().hasIdle();
             try {
-                List<LeaseCall.Found> found = channel.use(connection -> send(connection, steps, longest));
+                List<LeaseCall.Found> found = backend.connections().use(connection -> send(connection, steps, longest));
                 failed = false;
                 return found;
             } catch (SQLException e) {
@@ -117,6 +117,6 @@ final class RetryingCaller implements LeaseQueue.Caller {
         if (ephemeral.claimSweep(steps)) {
             ephemeral.swept(EphemeralRows.sweep(connection, database, longest));
         }
-        return timeline.carryOut(connection, steps, (sent, check) -> channel.call(connection, sent, longest, check));
+        return timeline.carryOut(connection, steps, (sent, check) -> backend.call(connection, sent, longest, check));
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A store's own connections: some for lease requests, a session that listens and shows that this process lives, and watches on other sessions. */
-final class SessionBackend implements Backend, Backend.Channel, SessionKeeper.Observer {
+final class SessionBackend implements Backend, SessionKeeper.Observer {
     private final Database database;
     private final Subscriptions subscriptions;
     private final Status status;
@@ -39,13 +39,8 @@ final class SessionBackend implements Backend, Backend.Channel, SessionKeeper.Ob
     }
 
     @Override
-    public Channel channel() {
-        return this;
-    }
-
-    @Override
-    public <T> T use(StoreConnections.Work<T> work) throws SQLException {
-        return connections.use(work);
+    public StoreConnections connections() {
+        return connections;
     }
 
     @Override
@@ -53,11 +48,6 @@ final class SessionBackend implements Backend, Backend.Channel, SessionKeeper.Ob
             throws SQLException {
         return new LeaseCall(database, check).carryOut(connection, steps, timeout,
                 new LeaseCall.Caller(sessions.current(timeout.dividedBy(2)), seen));
-    }
-
-    @Override
-    public boolean holdsConnection() {
-        return connections.hasIdle();
     }
 
     @Override

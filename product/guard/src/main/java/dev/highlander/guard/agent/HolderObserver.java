@@ -35,8 +35,9 @@ final class HolderObserver {
 
     /** Which of the pod's gates waits for the lease. */
     enum Waiting {
-        /** None, or the pod must not start the program. */
         NONE,
+        /** It does not matter, because the pod must not start the program. */
+        OUTDATED,
         /** That of an init container or a sidecar, or any in a Job's pod. Such a pod only replaces a holder that has been evicted. */
         AS_REPLACEMENT,
         /** That of the main container. */
@@ -55,11 +56,7 @@ final class HolderObserver {
     }
 
     /** Does what is due; {@code edited} is whether the primary's template differs from that of its standby object. */
-    void follow(PodView own, Waiting waiting, boolean edited) throws IOException {
-        LeaseRecord record = lease.read().orElse(null);
-        if (record == null) {
-            return;
-        }
+    void follow(PodView own, LeaseRecord record, Waiting waiting, boolean edited) throws IOException {
         if (!record.time(Field.RENEWED).equals(written)) {
             written = record.time(Field.RENEWED);
             writtenAt = time.nanos();
@@ -75,7 +72,7 @@ final class HolderObserver {
             if (holder != null && holder.isEvictedByTaint()) {
                 ask(own, record, policy.observeEviction(
                         new Situation(paused,
-                                available && waiting != Waiting.NONE && standby.mayStart())));
+                                available && waiting != Waiting.NONE && waiting != Waiting.OUTDATED && standby.mayStart())));
             }
             return;
         }

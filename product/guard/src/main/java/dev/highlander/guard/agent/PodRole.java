@@ -48,7 +48,7 @@ final class PodRole {
     private final boolean labelsHolder;
     private final boolean hasReadinessProbe;
     private final boolean hasStandbys;
-    private final boolean mayHaveStandbys;
+    private final boolean isJob;
     private final Duration kubeletTimeout;
 
     private volatile Optional<Tenure> tenure = Optional.empty();
@@ -97,7 +97,7 @@ final class PodRole {
         this.labelsHolder = Boolean.parseBoolean(environment.get(Variable.GUARD_LABELS_HOLDER.name()));
         this.hasReadinessProbe = labelsHolder && environment.containsKey(Variable.GUARD_START_MILLIS.name());
         this.hasStandbys = labelsHolder || Boolean.parseBoolean(environment.get(Variable.GUARD_STANDBYS.name()));
-        this.mayHaveStandbys = !environment.containsKey(Variable.GUARD_JOB.name());
+        this.isJob = environment.containsKey(Variable.GUARD_JOB.name());
         this.kubeletTimeout = Duration
                 .ofMillis(Long.parseLong(environment.getOrDefault(Variable.GUARD_HAND_OVER_MILLIS.name(), "0")));
         this.unready = files.hasStarted() ? files.unready() : Optional.of(AgentStartup.UNREACHABLE);
@@ -130,10 +130,10 @@ final class PodRole {
         }
         PodView own = self.isPresent() ? self.orElseThrow() : pod.read(apis.timed);
         if (standbyObject.isEmpty() || !own.isInStandbyObject()) {
-            return !outdatedCheck.isOutdated(own, record, apis.timed);
+            return !outdatedCheck.isOutdated(own, Optional.empty(), record, apis.timed);
         }
         return standby.takesLeaseNow(
-                StandbyPolicy.Facts.of(own, standbyObject.get().read(apis.timed), Optional.of(record)),
+                standbyFacts(own, standbyObject.get().read(apis.timed), record, apis.timed),
                 !freeByPlan);
     }
 
@@ -230,30 +230,34 @@ final class PodRole {
             }
             edited = primary.edited();
             if (own.isInStandbyObject()) {
-                standby.observe(StandbyPolicy.Facts.of(own, primary, lease.read()));
+                standby.observe(standbyFacts(own, primary, lease.read().orElseGet(LeaseRecord::fresh), apis.usual));
             }
         }
-        boolean outdated = held.isEmpty() && isOutdated(own);
+        boolean outdated = false;
         if (held.isPresent()) {
             lead(own, held.get(), progress == Progress.SETTLED && (labelsHolder || own.isReady()));
-        } else if (mayHaveStandbys || claimWaits) {
-            observer.follow(own, outdated ? Waiting.NONE : waiting(progress, claimWaits), edited);
+        } else if (!isJob || claimWaits) {
+            LeaseRecord record = lease.read().orElse(null);
+            if (record != null) {
+                outdated = hasStandbys && !own.isInStandbyObject() && outdatedCheck.isOutdated(own, Optional.empty(), record, apis.usual);
+                observer.follow(own, record, outdated ? Waiting.OUTDATED : waiting(progress, claimWaits), edited);
+            }
         }
         if (policy.isProven() && !files.isProven()) {
             files.setProven();
         }
         // An outdated pod stays ready, or its StatefulSet would neither update nor replace the ordinals above it.
+        boolean canary = policy.isCanary() && !outdated;
         unready = awaitsTolerance && held.isEmpty()
                 ? Optional.of(NO_HOLDER)
                 : own.isInStandbyObject()
                         ? standby.whyUnready()
-                        : Optional.of(CANARY).filter(_ -> policy.isCanary() && !outdated);
+                        : Optional.of(CANARY).filter(_ -> canary);
         reportReadiness();
     }
 
-    private boolean isOutdated(PodView own) throws IOException {
-        Optional<LeaseRecord> record = hasStandbys ? lease.read() : Optional.empty();
-        return record.isPresent() && outdatedCheck.isOutdated(own, record.get(), apis.usual);
+    private StandbyPolicy.Facts standbyFacts(PodView own, StandbyObject.Primary primary, LeaseRecord record, KubernetesApi api) throws IOException {
+        return new StandbyPolicy.Facts(StandbyPolicy.Standing.of(own, primary), outdatedCheck.isOutdated(own, Optional.of(primary), record, api));
     }
 
     private void lead(PodView own, Tenure held, boolean serves) throws IOException {
@@ -286,12 +290,12 @@ final class PodRole {
         if (record == null || record.epoch() < held.epoch || !record.get(Field.HOLDER).equals(own.name())) {
             return false;
         }
-        return record.get(Field.SERVED_REVISION).equals(own.servedRevision())
-                || lease.write(record.with(Field.SERVED_REVISION, own.servedRevision())).isPresent();
+        ServedRevision revision = ServedRevision.of(own);
+        return revision.equals(ServedRevision.in(record)) || lease.write(revision.writeTo(record)).isPresent();
     }
 
     private Waiting waiting(Progress progress, boolean claimWaits) {
-        if (mayHaveStandbys && progress == Progress.WAITING) {
+        if (!isJob && progress == Progress.WAITING) {
             return Waiting.AS_STANDBY;
         }
         return claimWaits ? Waiting.AS_REPLACEMENT : Waiting.NONE;

@@ -110,18 +110,6 @@ record PodView(Map<String, String> fields) {
         return annotation(StandbyObject.REVISION);
     }
 
-    /**
-     * What the Lease records when this pod serves; empty without standbys. It includes the program's image, because {@code kubectl set image}
-     * keeps the revision. Other containers do not count, as a webhook may add different ones to each pod. A process's pod gives its
-     * creation time as its revision.
-     */
-    String servedRevision() {
-        if (has(Variable.GUARD_LABELS_HOLDER)) {
-            return revision() + "," + mainImage();
-        }
-        return has(Variable.GUARD_STANDBYS) ? created() + "," + mainImage() : "";
-    }
-
     String mainName() {
         return main().map(main -> field(main + "/name")).orElse("");
     }

@@ -1,8 +1,6 @@
 package dev.highlander.guard.agent;
 
 import dev.highlander.guard.internal.pod.StandbyObject.Primary;
-import dev.highlander.guard.lease.LeaseRecord;
-import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,8 +13,8 @@ import java.util.function.BooleanSupplier;
  * <ol>
  * <li>Never while the primary is gone, has no replicas, or has moved to the label, which has no standbys.
  * <li>At once if it has the primary's template, and that has served. It is not ready before, so that the rollout keeps an old standby.
- * <li>With another template or image, only if the Lease names its revision as the last that has served. Any other revision may be older than the program's
- * data. It then takes over at once if the new revision has failed, and otherwise after leaving the lease to that one for a while.
+ * <li>With another template, only if the {@link OutdatedPodCheck} allows it. It then takes over at once if the new revision has failed, and otherwise
+ * after leaving the lease to that one for a while.
  * <li>It does not wait for a primary that has lost its guard, as no unguarded pod is scheduled while this one exists. An unguarded pod records no
  * revision, so the standby must also have seen its own serve.
  * </ol>
@@ -28,36 +26,26 @@ final class StandbyPolicy {
     private final BooleanSupplier proven;
     private final TimeSource time;
     /** A pod that is not in a standby object keeps this value. */
-    private Facts facts = new Facts(Standing.CURRENT, true, false);
+    private Facts facts = new Facts(Standing.CURRENT, false);
     /** Whether another template has been seen to serve. The Lease shows that neither after an edit that keeps the image, nor for an agent of 0.5.0. */
     private boolean sawSuccessor;
     private OptionalLong deferringSince = OptionalLong.empty();
 
     /** How the primary compares with the standby. */
     enum Standing {
-        CURRENT, OUTDATED, LABELLED, UNGUARDED, STOPPED
-    }
+        CURRENT, CHANGED, LABELLED, UNGUARDED, STOPPED;
 
-    /**
-     * What the API server shows.
-     *
-     * @param sameImage whether the pod has the primary's image. An old pod does not after both objects were given a new one, although they are equal then
-     * @param servedLast whether the Lease names the pod's revision as the last that has served
-     */
-    record Facts(Standing standing, boolean sameImage, boolean servedLast) {
-        static Facts of(PodView own, Primary primary, Optional<LeaseRecord> lease) {
-            Standing standing = primary.stopped() ? Standing.STOPPED : switch (primary.guard()) {
-                case INJECTED ->
-                    primary.edited() || !primary.revision().equals(own.revision())
-                            ? Standing.OUTDATED
-                            : Standing.CURRENT;
-                case LABEL -> Standing.LABELLED;
-                case NONE -> Standing.UNGUARDED;
+        static Standing of(PodView own, Primary primary) {
+            return primary.stopped() ? STOPPED : switch (primary.guard()) {
+                case INJECTED -> primary.edited() || !primary.revision().equals(own.revision()) ? CHANGED : CURRENT;
+                case LABEL -> LABELLED;
+                case NONE -> UNGUARDED;
             };
-            return new Facts(standing, own.mainImage().equals(primary.images().get(own.mainName())),
-                    lease.filter(record -> record.get(Field.SERVED_REVISION).equals(own.servedRevision())).isPresent());
         }
     }
+
+    /** What the API server shows; {@code outdated} is the result of the {@link OutdatedPodCheck}. */
+    record Facts(Standing standing, boolean outdated) {}
 
     /** {@code proven} tells whether the pod has seen its revision serve. */
     StandbyPolicy(BooleanSupplier proven, TimeSource time) {
@@ -72,7 +60,7 @@ final class StandbyPolicy {
 
     /** A pod holds the lease, this one or another. */
     synchronized void observeHolder(boolean otherRevisionServes) {
-        sawSuccessor |= otherRevisionServes && facts.standing == Standing.OUTDATED;
+        sawSuccessor |= otherRevisionServes && facts.standing == Standing.CHANGED;
         deferringSince = OptionalLong.empty();
     }
 
@@ -83,10 +71,10 @@ final class StandbyPolicy {
 
     /** Whether it may start the program if no other pod does. */
     synchronized boolean mayStart() {
-        return switch (facts.standing) {
-            case CURRENT -> facts.sameImage || facts.servedLast;
-            case OUTDATED -> facts.servedLast && !sawSuccessor;
-            case UNGUARDED -> facts.servedLast && !sawSuccessor && proven.getAsBoolean();
+        return !facts.outdated && switch (facts.standing) {
+            case CURRENT -> true;
+            case CHANGED -> !sawSuccessor;
+            case UNGUARDED -> !sawSuccessor && proven.getAsBoolean();
             case LABELLED, STOPPED -> false;
         };
     }

@@ -17,27 +17,24 @@ class StandbyPolicyTest implements TimeSource {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # standing, primary's image, served last, proven, holder failed, at once, after a minute
-            CURRENT,   true,  true,  true,  false, true,  true
-            CURRENT,   true,  false, true,  false, true,  true
-            CURRENT,   true,  false, false, true,  false, true
-            CURRENT,   false, true,  true,  false, true,  true
-            CURRENT,   false, false, true,  true,  false, false
-            OUTDATED,  false, true,  true,  false, false, true
-            OUTDATED,  false, true,  true,  true,  true,  true
-            OUTDATED,  false, true,  false, true,  false, true
-            OUTDATED,  false, false, true,  true,  false, false
-            OUTDATED,  true,  false, true,  true,  false, false
-            UNGUARDED, false, true,  true,  false, true,  true
-            UNGUARDED, false, true,  false, true,  false, false
-            UNGUARDED, false, false, true,  true,  false, false
-            LABELLED,  true,  true,  true,  true,  false, false
-            STOPPED,   true,  true,  true,  true,  false, false
+            # standing, outdated, proven, holder failed, at once, after a minute
+            CURRENT,   false, true,  false, true,  true
+            CURRENT,   false, false, true,  false, true
+            CURRENT,   true,  true,  true,  false, false
+            CHANGED,   false, true,  false, false, true
+            CHANGED,   false, true,  true,  true,  true
+            CHANGED,   false, false, true,  false, true
+            CHANGED,   true,  true,  true,  false, false
+            UNGUARDED, false, true,  false, true,  true
+            UNGUARDED, false, false, true,  false, false
+            UNGUARDED, true,  true,  true,  false, false
+            LABELLED,  false, true,  true,  false, false
+            STOPPED,   false, true,  true,  false, false
             """)
-    void whenAStandbyTakesAFreeLease(Standing standing, boolean sameImage, boolean servedLast, boolean seenServing,
+    void whenAStandbyTakesAFreeLease(Standing standing, boolean outdated, boolean seenServing,
             boolean holderFailed, boolean atOnce, boolean later) {
         proven = seenServing;
-        Facts facts = new Facts(standing, sameImage, servedLast);
+        Facts facts = new Facts(standing, outdated);
         assertThat(policy.takesLeaseNow(facts, holderFailed)).isEqualTo(atOnce);
         now = Duration.ofMinutes(1);
         assertThat(policy.takesLeaseNow(facts, holderFailed)).isEqualTo(later);
@@ -46,14 +43,14 @@ class StandbyPolicyTest implements TimeSource {
 
     @Test
     void anEditThatKeepsTheImageExcludesAStandbyOnceItHasServedUnlessItIsUndone() {
-        Facts edited = new Facts(Standing.OUTDATED, true, true);
+        Facts edited = new Facts(Standing.CHANGED, false);
         policy.observe(edited);
         policy.observeHolder(true);
         now = Duration.ofHours(1);
         assertThat(policy.takesLeaseNow(edited, true)).isFalse();
         assertThat(policy.whyUnready()).get().asString().contains("apply");
 
-        assertThat(policy.takesLeaseNow(new Facts(Standing.CURRENT, true, true), false)).isTrue();
+        assertThat(policy.takesLeaseNow(new Facts(Standing.CURRENT, false), false)).isTrue();
     }
 
     @Override

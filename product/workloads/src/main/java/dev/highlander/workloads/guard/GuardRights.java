@@ -124,6 +124,12 @@ public final class GuardRights {
                 .withResourceNames(pods).withVerbs("patch").build(), List.of(account), common);
     }
 
+    /** The rule that lets a standby compare itself with the template of one of the {@code deployments} or {@code statefulsets}. */
+    public static PolicyRule ownerRule(String resource, String name) {
+        return new PolicyRuleBuilder().withApiGroups("apps").withResources(resource).withResourceNames(name)
+                .withVerbs("get", "watch").build();
+    }
+
     /** The ServiceAccount that a pod runs as. */
     public static String accountOf(PodSpec pod) {
         return Stream.of(pod.getServiceAccountName(), pod.getServiceAccount())

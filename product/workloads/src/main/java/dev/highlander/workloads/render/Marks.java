@@ -1,5 +1,6 @@
 package dev.highlander.workloads.render;
 
+import dev.highlander.guard.internal.pod.FlatTemplate;
 import java.util.Set;
 
 /** Labels and annotations by which objects are found, told apart and fenced. The first four and the shutdown mark are a contract. */
@@ -42,7 +43,7 @@ public final class Marks {
     /** Annotation of pods: the name of the main container, where that is not {@code main}. */
     public static final String MAIN_CONTAINER = "highlander.plexobject.io/main-container";
     /** Annotation of pods: a digest of what the main container runs, which identifies it under any workload name. */
-    public static final String PROGRAM = "highlander.plexobject.io/program";
+    public static final String PROGRAM = FlatTemplate.PROGRAM;
     /** Annotation: a digest of the pod template that an object was rendered with. */
     public static final String TEMPLATE = "highlander.plexobject.io/template";
     /** Annotation of CronJobs: the version of what the controller adds to the Job template. It tells an upgrade from somebody's edit. */

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  * @param object the JSON pointer of that object; empty unless it is an item of a list
  */
 public record FlatTemplate(Map<String, String> fields, String object) {
+    /** The annotation of a declared workload's pods with a digest of their image name, command and environment. */
+    public static final String PROGRAM = "highlander.plexobject.io/program";
+
     private static final String AGENT = "highlander-guard";
 
     /** Reads the object at a path. Empty if it is missing, or the agent may not read it. */

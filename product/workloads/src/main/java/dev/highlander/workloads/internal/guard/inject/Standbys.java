@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.internal.pod.StandbyObject;
+import dev.highlander.workloads.guard.GuardRights;
 import dev.highlander.workloads.guard.internal.GuardShape;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
@@ -112,10 +113,6 @@ final class Standbys {
     }
 
     private static void addRule(ArrayNode rules, String resource, String name) {
-        ObjectNode rule = rules.addObject();
-        rule.putArray("apiGroups").add("apps");
-        rule.putArray("resourceNames").add(name);
-        rule.putArray("resources").add(resource);
-        rule.putArray("verbs").add("get").add("watch");
+        rules.add(ManifestObject.JSON.<JsonNode>valueToTree(GuardRights.ownerRule(resource, name)));
     }
 }

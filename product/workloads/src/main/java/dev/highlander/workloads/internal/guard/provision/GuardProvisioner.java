@@ -215,17 +215,12 @@ public final class GuardProvisioner {
     }
 
     private static List<HasMetadata> rights(Snapshot snapshot, GuardSettings settings, HasMetadata owner) {
+        String name = snapshot.rendering().orElseThrow().names().getFirst().name();
         return GuardRights.of(settings, ordinals(snapshot), false, ownedBy(snapshot, owner)).stream()
                 .map(right -> right instanceof Role role && settings.readyStandbys()
-                        ? withDeploymentRule(role, snapshot.rendering().orElseThrow().names().getFirst().name())
+                        ? new RoleBuilder(role).addToRules(GuardRights.ownerRule("deployments", name)).build()
                         : right)
                 .toList();
-    }
-
-    /** A standby compares itself with the present template before it starts another image than the last that has served. */
-    private static Role withDeploymentRule(Role role, String deployment) {
-        return new RoleBuilder(role).addNewRule().withApiGroups("apps").withResources("deployments")
-                .withResourceNames(deployment).withVerbs("get").endRule().build();
     }
 
     private static ObjectMeta ownedBy(Snapshot snapshot, HasMetadata owner) {

@@ -7,11 +7,13 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.guard.pod.SidecarEntrypoints;
+import dev.highlander.workloads.internal.guard.rollout.SupersededPods;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
 import dev.highlander.workloads.internal.pipeline.desired.Rendering;
@@ -170,6 +172,9 @@ public final class ImageConfigs {
     private Plan replacePruned(Snapshot snapshot, Rendering rendering, Plan plan) {
         FailedPulls pulls = FailedPulls.of(snapshot);
         pruned.replacePods(snapshot, pulls);
+        if (snapshot.key().kind() == WorkloadKind.PROCESS && snapshot.observed().pods().size() > 1) {
+            new SupersededPods(leader).deleteOlderStandbys(snapshot);
+        }
         if (pulls.pods().isEmpty()) {
             return plan;
         }

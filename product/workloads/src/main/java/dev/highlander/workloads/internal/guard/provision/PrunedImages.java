@@ -3,7 +3,6 @@ package dev.highlander.workloads.internal.guard.provision;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
@@ -11,13 +10,9 @@ import dev.highlander.workloads.internal.pipeline.desired.Rendering;
 import dev.highlander.workloads.internal.pipeline.plan.FailedPulls;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
-import dev.highlander.workloads.render.PodTemplates;
-import dev.highlander.workloads.report.PodFacts;
-import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,34 +75,6 @@ final class PrunedImages {
                             + ": it cannot pull an image, and its replacement gets a newer one");
                 }
             }
-            replaceOlderStandbys(snapshot);
         }
-    }
-
-    /** A standby whose node still has the dropped digest must not take over once a replacement has run the newer one. */
-    private void replaceOlderStandbys(Snapshot snapshot) {
-        List<Pod> pods = snapshot.observed().pods().stream().filter(pod -> !pod.isMarkedForDeletion()).toList();
-        Pod holder = pods.stream().filter(pod -> new PodFacts(pod).ready()
-                && pod.getMetadata().getName().equals(snapshot.tracked().guard().status().holder())).findFirst()
-                .orElse(null);
-        if (holder == null) {
-            return;
-        }
-        for (Pod pod : pods) {
-            if (GuardedPod.isAtGate(pod) && created(pod).isBefore(created(holder))
-                    && !mainImage(pod).equals(mainImage(holder))) {
-                leader.api().delete(pod);
-                leader.events().warning(snapshot, Reason.PodReplaced, "deleted the standby "
-                        + pod.getMetadata().getName() + ": a newer pod runs the program from " + mainImage(holder));
-            }
-        }
-    }
-
-    private static Instant created(Pod pod) {
-        return Timestamps.orEpoch(pod.getMetadata().getCreationTimestamp());
-    }
-
-    private static String mainImage(Pod pod) {
-        return PodTemplates.main(PodTemplates.of(pod).orElseThrow()).getImage();
     }
 }

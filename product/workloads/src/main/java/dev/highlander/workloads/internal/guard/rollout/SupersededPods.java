@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.guard.rollout;
 
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.internal.StandbyScaler;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
@@ -9,13 +10,16 @@ import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
+import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -30,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * is scaled to 0.
  * <li>An injected object can be changed without its Deployment of standbys. That is scaled to 0 once a later pod serves with another digest of the same
  * tag, or is guarded by the label. Standbys that are younger than that pod stay, because a tool may change them before it changes the object.
+ * <li>A process's standby is deleted once a younger pod serves with another image, as after the registry has dropped a digest.
  * </ol>
  */
 public record SupersededPods(LeaderApi leader) {
@@ -49,7 +54,26 @@ public record SupersededPods(LeaderApi leader) {
                             "the label guards the workload now; delete that Deployment"));
         }
         live.stream().filter(SupersededPods::serves).findFirst().ifPresent(holder -> stopOtherVersions(events, name,
-                holder, live.stream().filter(pod -> hasOtherVersion(template(pod), template(holder))).toList()));
+                holder, live.stream().filter(pod -> hasOtherImage(template(pod), template(holder))).toList()));
+    }
+
+    /** For a process. Makes no request unless it deletes. */
+    public void deleteOlderStandbys(Snapshot snapshot) {
+        List<Pod> pods = snapshot.observed().pods().stream().filter(pod -> !pod.isMarkedForDeletion()).toList();
+        Pod holder = pods.stream().filter(pod -> new PodFacts(pod).ready()
+                && pod.getMetadata().getName().equals(snapshot.tracked().guard().status().holder())).findFirst()
+                .orElse(null);
+        if (holder == null || snapshot.paused()) {
+            return;
+        }
+        for (Pod pod : pods) {
+            if (GuardedPod.isAtGate(pod) && created(pod).isBefore(created(holder))
+                    && !mainImage(pod).equals(mainImage(holder))) {
+                leader.api().delete(pod);
+                leader.events().warning(snapshot, Reason.PodReplaced, "deleted the standby "
+                        + pod.getMetadata().getName() + ": a newer pod runs the program from " + mainImage(holder));
+            }
+        }
     }
 
     private void stopOtherVersions(EventSubject events, ObjectName name, Pod holder, List<Pod> others) {
@@ -58,13 +82,13 @@ public record SupersededPods(LeaderApi leader) {
             return;
         }
         // The others may also be the new pods, while an old holder serves.
-        List<Pod> old = others.stream().filter(pod -> hasOtherVersion(template(pod), object.pod())).toList();
+        List<Pod> old = others.stream().filter(pod -> hasOtherImage(template(pod), object.pod())).toList();
         if (old.isEmpty()) {
             return;
         }
         Optional<Deployment> leftBehind = object.standbys(leader.reader())
-                .filter(standbys -> hasOtherVersion(template(standbys), object.pod()));
-        if (leftBehind.filter(standbys -> hasOtherDigest(template(standbys), object.pod())).isPresent()
+                .filter(standbys -> hasOtherImage(template(standbys), object.pod()));
+        if (leftBehind.filter(standbys -> hasMovedTag(template(standbys), object.pod())).isPresent()
                 && hasEarlierStandby(old, holder)) {
             scaleDown(events, leftBehind.get(), "another version of its image's tag has served; apply the output of"
                     + " `highlander inject` again");
@@ -83,7 +107,7 @@ public record SupersededPods(LeaderApi leader) {
         for (ReplicaSet set : leader.reader().client().apps().replicaSets().inNamespace(namespace)
                 .withLabelSelector(object.selector()).list().getItems()) {
             if (set.getSpec().getReplicas() > 0
-                    && hasOtherVersion(set.getSpec().getTemplate(), object.pod())
+                    && hasOtherImage(set.getSpec().getTemplate(), object.pod())
                     && pods.stream().anyMatch(pod -> pod.hasOwnerReferenceFor(set))) {
                 leader.api().stopReplicaSet(namespace, set.getMetadata().getName(),
                         set.getMetadata().getResourceVersion());
@@ -99,10 +123,9 @@ public record SupersededPods(LeaderApi leader) {
                 "Deployment " + standbys.getMetadata().getName() + " was scaled to 0, because " + reason);
     }
 
-    /** The API server writes these times in one format, so they sort as text. */
     private static boolean hasEarlierStandby(List<Pod> pods, Pod later) {
         return !InjectedWorkload.isStandby(later) && pods.stream().anyMatch(pod -> InjectedWorkload.isStandby(pod)
-                && pod.getMetadata().getCreationTimestamp().compareTo(later.getMetadata().getCreationTimestamp()) <= 0);
+                && !created(pod).isAfter(created(later)));
     }
 
     private static boolean hasGuardLabel(Pod pod) {
@@ -114,17 +137,25 @@ public record SupersededPods(LeaderApi leader) {
         return facts.label(PodLayout.ROLE_LABEL).equals(PodLayout.HOLDER) && facts.ready();
     }
 
+    private static Instant created(Pod pod) {
+        return Timestamps.orEpoch(pod.getMetadata().getCreationTimestamp());
+    }
+
+    private static String mainImage(Pod pod) {
+        return PodTemplates.main(template(pod)).getImage();
+    }
+
     private static PodTemplateSpec template(HasMetadata object) {
         return PodTemplates.of(object).orElseThrow();
     }
 
-    private static boolean hasOtherVersion(PodTemplateSpec one, PodTemplateSpec other) {
+    private static boolean hasOtherImage(PodTemplateSpec one, PodTemplateSpec other) {
         return !PodTemplates.main(one).getImage().equals(PodTemplates.main(other).getImage())
-                || hasOtherDigest(one, other);
+                || hasMovedTag(one, other);
     }
 
     /** Whether they may run different versions of one tag. One of them may be unpinned. */
-    private static boolean hasOtherDigest(PodTemplateSpec one, PodTemplateSpec other) {
+    private static boolean hasMovedTag(PodTemplateSpec one, PodTemplateSpec other) {
         return ImagePins.hasMoved(one.getSpec(), other.getSpec()) || ImagePins.hasMoved(other.getSpec(), one.getSpec());
     }
 }
