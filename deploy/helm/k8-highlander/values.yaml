@@ -181,6 +181,8 @@ rbac:
   readConfigMaps: false
   # -- Whether they may delete Secrets and request tokens where they may write, by which guards outlast a change of the signing key (docs/security.md).
   guardTokens: true
+  # -- Whether Kubernetes' roles view, edit and admin cover the four kinds of workload, and may read their records (docs/security.md).
+  aggregate: true
 crds:
   # -- Whether the controllers may update their CRDs. Helm installs the chart's crds folder but never upgrades it, so with false each
   #    upgrade needs `kubectl apply --server-side -f` of that folder.

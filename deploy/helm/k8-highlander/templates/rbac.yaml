@@ -26,67 +26,7 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 rules:
-  - apiGroups: [""]
-    resources: ["pods", "services", "events"]
-    verbs: ["list", "watch"]
-  - apiGroups: ["apps"]
-    resources: ["deployments", "statefulsets"]
-    verbs: ["list", "watch"]
-  - apiGroups: ["batch"]
-    resources: ["cronjobs", "jobs"]
-    verbs: ["list", "watch"]
-  - apiGroups: ["highlander.plexobject.io"]
-    resources: ["workloadprocesses", "workloadcronjobs", "workloadservices", "workloadpersistents", "workloadrecords"]
-    verbs: ["list", "watch"]
-  # For the console's page of shards.
-  - apiGroups: ["shard.io"]
-    resources: ["shardconfigs", "shardinstances"]
-    verbs: ["list", "watch"]
-  # Whether a node is lost, whether most are, and which could take its pod.
-  - apiGroups: [""]
-    resources: ["nodes"]
-    verbs: ["get", "list"]
-  # Whether a guarded pod shares its node with the only API server.
-  - apiGroups: ["discovery.k8s.io"]
-    resources: ["endpointslices"]
-    resourceNames: ["kubernetes"]
-    verbs: ["get"]
-  # Whether a policy confines the pods that may request an agent's tokens.
-  - apiGroups: ["admissionregistration.k8s.io"]
-    resources: ["validatingadmissionpolicybindings"]
-    resourceNames: ["token.guard.highlander.plexobject.io"]
-    verbs: ["get"]
-  # Whether a guarded pod's volume can follow it to another node.
-  - apiGroups: [""]
-    resources: ["persistentvolumes"]
-    verbs: ["get"]
-  {{- if $moveVolumes }}
-  # To move a volume from a lost node: which node has it, and whether another pod there uses it.
-  - apiGroups: ["storage.k8s.io"]
-    resources: ["volumeattachments"]
-    verbs: ["get", "list", "delete"]
-  - apiGroups: [""]
-    resources: ["persistentvolumeclaims"]
-    verbs: ["get"]
-  {{- end }}
-  # To install and update Highlander's CRDs.
-  - apiGroups: ["apiextensions.k8s.io"]
-    resources: ["customresourcedefinitions"]
-    resourceNames:
-      - workloadprocesses.highlander.plexobject.io
-      - workloadcronjobs.highlander.plexobject.io
-      - workloadservices.highlander.plexobject.io
-      - workloadpersistents.highlander.plexobject.io
-      - workloadrecords.highlander.plexobject.io
-      - shardconfigs.shard.io
-      - shardinstances.shard.io
-    verbs: ["get", "list", "watch"{{ if .Values.crds.keepCurrent }}, "update"{{ end }}]
-  {{- if .Values.crds.keepCurrent }}
-  # RBAC cannot restrict `create` by resourceNames.
-  - apiGroups: ["apiextensions.k8s.io"]
-    resources: ["customresourcedefinitions"]
-    verbs: ["create"]
-  {{- end }}
+  {{- include "k8-highlander.rules" (dict "root" $ "role" "read") }}
 ---
 # Write access. It excludes pods/status, which belongs to the kubelet.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -96,117 +36,7 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 rules:
-  - apiGroups: [""]
-    resources: ["pods"]
-    verbs: ["get", "create", "patch", "delete"]
-  # "update" is for older controllers, which still run during an upgrade or a rollback.
-  - apiGroups: [""]
-    resources: ["services"]
-    verbs: ["get", "create", "update", "patch", "delete"]
-  - apiGroups: ["apps"]
-    resources: ["deployments", "statefulsets"]
-    verbs: ["get", "create", "update", "patch", "delete"]
-  - apiGroups: ["batch"]
-    resources: ["cronjobs"]
-    verbs: ["get", "create", "update", "patch", "delete"]
-  - apiGroups: [""]
-    resources: ["events"]
-    verbs: ["get", "create", "patch"]
-  # `highlander logs`, and the last lines of a crashed pod.
-  - apiGroups: [""]
-    resources: ["pods/log"]
-    verbs: ["get"]
-  # The leader starts, replaces and prunes the runs of cron jobs.
-  - apiGroups: ["batch"]
-    resources: ["jobs"]
-    verbs: ["create", "patch", "delete"]
-  - apiGroups: ["batch"]
-    resources: ["cronjobs/status"]
-    verbs: ["patch"]
-  # Where OwnerReferencesPermissionEnforcement is on: a Job that blocks the deletion of its CronJob.
-  - apiGroups: ["batch"]
-    resources: ["cronjobs/finalizers"]
-    verbs: ["update"]
-  # To stop the old pods of a Deployment that gains or loses its guard, or whose tag has moved.
-  - apiGroups: ["apps"]
-    resources: ["replicasets"]
-    verbs: ["list"]
-  - apiGroups: ["apps"]
-    resources: ["replicasets/scale"]
-    verbs: ["patch"]
-  {{- if include "k8-highlander.label" . }}
-  # To end the back-off of a labelled Deployment whose pod is missing.
-  - apiGroups: ["apps"]
-    resources: ["replicasets"]
-    verbs: ["patch"]
-  {{- end }}
-  # To expand the claims of persistent sets, and to replace one that was never bound.
-  - apiGroups: [""]
-    resources: ["persistentvolumeclaims"]
-    verbs: ["get", "patch", "delete"]
-  # For guarded workloads: their Leases, and an account for each agent. No Secret is read.
-  - apiGroups: ["coordination.k8s.io"]
-    resources: ["leases"]
-    verbs: ["get", "list", "watch", "create", "update", "patch", "delete"]
-  - apiGroups: [""]
-    resources: ["serviceaccounts", "secrets"]
-    verbs: ["create"]
-  - apiGroups: ["rbac.authorization.k8s.io"]
-    resources: ["roles"]
-    verbs: ["create", "update"]
-  - apiGroups: ["rbac.authorization.k8s.io"]
-    resources: ["rolebindings"]
-    verbs: ["create"]
-  {{- if include "k8-highlander.onByDefault" .Values.rbac.guardTokens }}
-  # To replace an agent's token after a change of the signing key, and to let it request its own: nobody can grant a right that they lack.
-  - apiGroups: [""]
-    resources: ["secrets"]
-    verbs: ["delete"]
-  - apiGroups: [""]
-    resources: ["serviceaccounts/token"]
-    verbs: ["create"]
-  {{- end }}
-  # For guard.prePull.
-  - apiGroups: ["apps"]
-    resources: ["daemonsets"]
-    verbs: ["get", "create", "delete"]
-  - apiGroups: [""]
-    resources: ["limitranges"]
-    verbs: ["list"]
-  # To name the policy that keeps an agent from the API server.
-  - apiGroups: ["networking.k8s.io"]
-    resources: ["networkpolicies"]
-    verbs: ["list"]
-  {{- if .Values.rbac.readConfigMaps }}
-  # For restartOnChange.
-  - apiGroups: [""]
-    resources: ["configmaps"]
-    verbs: ["get"]
-  {{- end }}
-  # Completions, schedule positions and last exits.
-  - apiGroups: ["highlander.plexobject.io"]
-    resources: ["workloadrecords"]
-    verbs: ["get", "create", "update", "delete"]
-  # To write the epoch annotation, the finalizer and the status.
-  - apiGroups: ["highlander.plexobject.io"]
-    resources:
-      - workloadprocesses
-      - workloadprocesses/status
-      - workloadcronjobs
-      - workloadcronjobs/status
-      - workloadservices
-      - workloadservices/status
-      - workloadpersistents
-      - workloadpersistents/status
-    verbs: ["patch"]
-  # Where OwnerReferencesPermissionEnforcement is on: an object that blocks the deletion of its workload.
-  - apiGroups: ["highlander.plexobject.io"]
-    resources:
-      - workloadprocesses/finalizers
-      - workloadcronjobs/finalizers
-      - workloadservices/finalizers
-      - workloadpersistents/finalizers
-    verbs: ["update"]
+  {{- include "k8-highlander.rules" (dict "root" $ "role" "write") }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -232,9 +62,7 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 rules:
-  - apiGroups: [""]
-    resources: ["pods/eviction"]
-    verbs: ["create"]
+  {{- include "k8-highlander.rules" (dict "root" $ "role" "spread") }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -283,9 +111,7 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 rules:
-  - apiGroups: ["coordination.k8s.io"]
-    resources: ["leases"]
-    verbs: ["get", "list", "watch"]
+  {{- include "k8-highlander.rules" (dict "root" $ "role" "heartbeats") }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -332,28 +158,7 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 rules:
-  - apiGroups: [""]
-    resources: ["configmaps"]
-    resourceNames: ["highlander-fence-{{ include "k8-highlander.namePart" $group.tenant }}"]
-    verbs: ["get", "update"]
-  - apiGroups: [""]
-    resources: ["configmaps"]
-    resourceNames: ["highlander-interventions-{{ include "k8-highlander.namePart" $group.tenant }}"]
-    verbs: ["get", "list", "watch", "update"]
-  # RBAC cannot restrict `create` by resourceNames.
-  - apiGroups: [""]
-    resources: ["configmaps"]
-    verbs: ["create"]
-  {{- if eq (include "k8-highlander.storageType" $) "lease" }}
-  {{- $lock := printf "highlander-leader-lock:%s" $group.tenant }}
-  - apiGroups: ["coordination.k8s.io"]
-    resources: ["leases"]
-    resourceNames: ["{{ regexReplaceAll "[^a-z0-9]+" (lower $lock) "-" | trimSuffix "-" }}-{{ sha256sum $lock | trunc 16 }}"]
-    verbs: ["get", "list", "watch", "update"]
-  - apiGroups: ["coordination.k8s.io"]
-    resources: ["leases"]
-    verbs: ["create"]
-  {{- end }}
+  {{- include "k8-highlander.rules" (dict "root" $ "role" "tenant" "tenant" $group.tenant) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

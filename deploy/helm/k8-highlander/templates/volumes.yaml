@@ -64,9 +64,7 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 rules:
-  - apiGroups: [""]
-    resources: ["nodes/status"]
-    verbs: ["get", "patch"]
+  {{- include "k8-highlander.rules" (dict "root" $ "role" "nodeStatus") }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -32,7 +32,8 @@ class ChartFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"crds", "fencing", "guard",
         "../product/workloads/src/main/resources/dev/highlander/workloads/internal/guard/storage",
-        "../product/app/src/main/resources/dev/highlander/app/internal/admission"})
+        "../product/app/src/main/resources/dev/highlander/app/internal/admission",
+        "../product/app/src/main/resources/dev/highlander/app/doctor/rights"})
     void theChartHasCurrentCopies(Path originals) throws IOException {
         Path copies = HelmRelease.CHART.resolve(String.valueOf(originals.getFileName()));
         List<Path> manifests = files(originals).stream().filter(file -> file.toString().endsWith(".yaml")).toList();

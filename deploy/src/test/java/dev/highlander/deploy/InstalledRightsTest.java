@@ -14,6 +14,8 @@ import dev.highlander.guard.internal.witness.Witness;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.HighlanderConfig;
@@ -119,6 +121,7 @@ class InstalledRightsTest {
                         .untilAsserted(() -> assertThat(
                                 lease.require().getMetadata().getAnnotations().get(Field.WITNESS_OFFERS.annotation()))
                                 .contains("id-a"));
+                assertThat(controller.orders().suspend(new WorkloadKey(WorkloadKind.PROCESS, namespace, "one"))).contains("is suspended");
             }
         }
         assertThat(requests.refused()).isEmpty();

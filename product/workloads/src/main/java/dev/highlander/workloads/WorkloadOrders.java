@@ -12,7 +12,6 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
-import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.guard.GuardedPod;
@@ -38,8 +37,6 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -63,8 +60,6 @@ import java.util.stream.Collectors;
 public final class WorkloadOrders {
     /** Not the leader's field manager, whose writes the fence checks. */
     private static final String FIELD_MANAGER = "highlander-console";
-    private static final PatchContext MERGE = new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE)
-            .withFieldManager(FIELD_MANAGER).build();
     private static final int MAX_REASON_LENGTH = 200;
     private static final int MAX_NAMED = 5;
     private static final int MAX_ATTEMPTS = 20;
@@ -256,8 +251,7 @@ public final class WorkloadOrders {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         patch.withObject("/metadata/annotations").put(Marks.STOP_REQUESTED, clock.instant().toString());
         for (Run run : active) {
-            byte[] _ = new ApiRequests(client).patch(ObjectName.of(run.job()).path() + "?fieldManager=" + FIELD_MANAGER,
-                    patch.toString());
+            patch(ObjectName.of(run.job()), patch);
         }
         return key + " is stopping "
                 + active.stream().map(run -> "run " + run.recorded().name()).distinct()
@@ -395,7 +389,11 @@ public final class WorkloadOrders {
     private void patch(WorkloadKey key, ObjectNode spec) {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         patch.set("spec", spec);
-        Class<? extends WorkloadResource> type = CustomResources.type(key.kind());
-        client.resources(type).inNamespace(key.namespace()).withName(key.name()).patch(MERGE, patch.toString());
+        patch(new ObjectName(CustomResources.type(key.kind()), key.namespace(), key.name()), patch);
+    }
+
+    /** The client's own patch reads the object first, which the controller's account may not. */
+    private void patch(ObjectName name, ObjectNode patch) {
+        byte[] _ = new ApiRequests(client).patch(name.path() + "?fieldManager=" + FIELD_MANAGER, patch.toString());
     }
 }
