@@ -5,6 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A Java runtime with only those modules that a controller needs. */
@@ -13,11 +16,14 @@ record JavaRuntime(Platform platform, Path home) {
      * What Highlander and its libraries use. Without {@code java.desktop}, which Jackson would ask for annotations that nobody uses here, and
      * which is a third of a JDK.
      */
-    private static final List<String> MODULES = List.of("java.base", "java.instrument", "java.logging",
+    static final List<String> MODULES = List.of("java.base", "java.instrument", "java.logging",
             "java.management", "java.naming", "java.net.http", "java.security.jgss", "java.security.sasl", "java.sql",
             "java.xml", "jdk.crypto.ec", "jdk.httpserver", "jdk.jfr", "jdk.management", "jdk.naming.dns", "jdk.net",
             "jdk.unsupported",
             "jdk.zipfs");
+    /** The security providers of modules that are left out. */
+    private static final List<String> ABSENT_PROVIDERS = List.of("XMLDSig", "SunPCSC", "JdkSASL", "SunPKCS11");
+    private static final Pattern PROVIDER = Pattern.compile("security\\.provider\\.[0-9]+=(.*)");
 
     /**
      * Links it, unless it is there already.
@@ -25,7 +31,7 @@ record JavaRuntime(Platform platform, Path home) {
      * @param folder where runtimes are kept, one for each platform and version
      */
     static JavaRuntime link(Platform platform, Path folder) throws IOException, InterruptedException {
-        Path home = folder.resolve(platform.runtimeName() + "-" + Integer.toHexString(MODULES.hashCode()) + "-cds");
+        Path home = folder.resolve(platform.runtimeName() + "-" + Integer.toHexString(Objects.hash(MODULES, ABSENT_PROVIDERS)) + "-cds");
         if (!Files.exists(home.resolve("release"))) {
             Path unfinished = Files.createDirectories(folder).resolve(home.getFileName() + ".part");
             Folders.delete(unfinished);
@@ -34,11 +40,31 @@ record JavaRuntime(Platform platform, Path home) {
                     "--strip-java-debug-attributes", "--compress", "zip-0"));
             jlink.addAll(platform.linkOptions());
             Commands.run(jlink);
+            Path security = unfinished.resolve("conf/security/java.security");
+            Files.write(security, withoutAbsentProviders(Files.readAllLines(security)));
             new JavaRuntime(platform, unfinished).archiveClasses();
             Folders.delete(home);
             Files.move(unfinished, home);
         }
         return new JavaRuntime(platform, home);
+    }
+
+    /**
+     * Java searches the class path for a listed provider that it lacks, and creates every provider that it finds there, which takes most of a second for
+     * Bouncy Castle. The others are numbered again, because the list ends at a gap.
+     */
+    static List<String> withoutAbsentProviders(List<String> securityProperties) {
+        List<String> lines = new ArrayList<>();
+        int number = 1;
+        for (String line : securityProperties) {
+            Matcher provider = PROVIDER.matcher(line);
+            if (!provider.matches()) {
+                lines.add(line);
+            } else if (!ABSENT_PROVIDERS.contains(provider.group(1))) {
+                lines.add("security.provider." + number++ + "=" + provider.group(1));
+            }
+        }
+        return lines;
     }
 
     /** The command that runs it on this machine. */
