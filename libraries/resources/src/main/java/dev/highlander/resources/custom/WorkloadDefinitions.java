@@ -80,7 +80,11 @@ final class WorkloadDefinitions {
             case PROCESS -> to.column("Pod", "string", ".status.podName", Shown.WIDE, "Its pod.")
                     .column("Restarts", "integer", ".status.restarts", Shown.WIDE,
                             "The number of restarts.");
-            case CRON_JOB -> to.column("Schedule", "string", ".spec.schedule", Shown.WIDE, "The cron schedule.")
+            case CRON_JOB -> to.column("Schedule", "string", ".spec.schedule", Shown.EVERYWHERE, "The cron schedule.")
+                    .column("Suspend", "boolean", ".spec.suspend", Shown.EVERYWHERE, "Whether it is suspended.")
+                    .column("Result", "string", ".status.lastResult", Shown.EVERYWHERE, "The result of the last run.")
+                    // kubectl prints a future date as <invalid>.
+                    .column("Next", "string", ".status.nextScheduleTime", Shown.EVERYWHERE, "When the next run starts.")
                     .column("Last", "date", ".status.lastScheduleTime", Shown.WIDE, "When the last run started.");
             case SERVICE, PERSISTENT ->
                 to.column("Replicas", "integer", ".spec.replicas", Shown.WIDE, "The desired number of pods.")

@@ -46,7 +46,9 @@ public record WorkloadStatus(
         @Field(doc = "The label selector of those pods.") String selector,
         @Field(doc = "The number of a cron job's active runs.", min = 0) int activeJobs,
         @Field(doc = "When a cron job's last run started.") String lastScheduleTime,
-        @Field(doc = "For a guarded workload: the state of its lease.") GuardStatus guard) {
+        @Field(doc = "For a guarded workload: the state of its lease.") GuardStatus guard,
+        @Field(doc = "The result of a cron job's last run that has ended.") String lastResult,
+        @Field(doc = "When a cron job's next run starts; absent while it is suspended.") String nextScheduleTime) {
 
     /** The status of a workload that has not been observed. */
     public static final WorkloadStatus UNKNOWN = new WorkloadStatus(false, false, Phase.Pending, 0, List.of(), "", "",
@@ -62,6 +64,17 @@ public record WorkloadStatus(
         selector = Objects.requireNonNullElse(selector, "");
         lastScheduleTime = Objects.requireNonNullElse(lastScheduleTime, "");
         guard = Objects.requireNonNullElse(guard, GuardStatus.NONE);
+        lastResult = Objects.requireNonNullElse(lastResult, "");
+        nextScheduleTime = Objects.requireNonNullElse(nextScheduleTime, "");
+    }
+
+    /** Without a last result or a next run. */
+    public WorkloadStatus(boolean active, boolean healthy, Phase phase, long observedGeneration,
+            List<Condition> conditions, String lastError, String lastTransitionTime, String podName, int restarts,
+            int failuresInRow, int replicas, int readyReplicas, String selector, int activeJobs,
+            String lastScheduleTime, GuardStatus guard) {
+        this(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime, podName, restarts,
+                failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime, guard, "", "");
     }
 
     /** Of a workload without a guard. */
@@ -77,7 +90,14 @@ public record WorkloadStatus(
     public WorkloadStatus with(GuardStatus other) {
         return new WorkloadStatus(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime,
                 podName, restarts, failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime,
-                other);
+                other, lastResult, nextScheduleTime);
+    }
+
+    /** A copy with a cron job's last result and the time of its next run, each empty if there is none. */
+    public WorkloadStatus withRuns(String result, String nextTime) {
+        return new WorkloadStatus(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime,
+                podName, restarts, failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime,
+                guard, result, nextTime);
     }
 
     /** The same with a condition, in place of any of its type. */
@@ -86,7 +106,7 @@ public record WorkloadStatus(
                 Stream.concat(conditions.stream().filter(other -> !other.type().equals(condition.type())),
                         Stream.of(condition)).toList(),
                 lastError, lastTransitionTime, podName, restarts, failuresInRow, replicas, readyReplicas, selector,
-                activeJobs, lastScheduleTime, guard);
+                activeJobs, lastScheduleTime, guard, lastResult, nextScheduleTime);
     }
 
     /** The condition of a type, if there is one. */

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.RecordedRun;
+import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.cron.CronHealth;
@@ -26,6 +28,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,10 +56,15 @@ public final class CronStrategy implements KindStrategy {
 
     @Override
     public WorkloadStatus status(Snapshot snapshot, Plan plan, Optional<Fault> fault) {
-        return snapshot.main().map(cron -> status((CronJob) cron, snapshot.observed().pods()))
+        Optional<CronState> runs = state(snapshot);
+        WorkloadStatus status = snapshot.main().map(cron -> status((CronJob) cron, snapshot.observed().pods()))
                 .orElse(ObjectStatus.MISSING).status(snapshot, plan,
-                        fault.or(() -> state(snapshot)
-                                .flatMap(state -> CronHealth.fault(state, snapshot.observed().warning()))));
+                        fault.or(() -> runs.flatMap(state -> CronHealth.fault(state, snapshot.observed().warning()))));
+        if (runs.isEmpty()) {
+            return status;
+        }
+        CronState state = runs.get();
+        return status.withRuns(lastResult(state), CronState.isSuspended(state.cron()) ? "" : state.nextTime().map(Instant::toString).orElse(""));
     }
 
     @Override
@@ -104,6 +112,20 @@ public final class CronStrategy implements KindStrategy {
         return !CronState.isScheduledByLeader(cron) && status.getActive().isEmpty()
                 && Timestamps.orEpoch(status.getLastSuccessfulTime())
                         .isBefore(Timestamps.orEpoch(status.getLastScheduleTime()));
+    }
+
+    /** Once the last run's Job has been pruned, the record tells only whether it has succeeded. */
+    private static String lastResult(CronState state) {
+        RunHistory.LastRun stored = state.history().lastRun();
+        RecordedRun last = state.runs().stream().map(Run::recorded).filter(run -> run.result().hasEnded())
+                .max(Comparator.comparing(run -> Timestamps.orEpoch(run.finishedAt()))).orElse(null);
+        if (last != null && !Timestamps.orEpoch(last.finishedAt()).isBefore(Timestamps.orEpoch(stored.time()))) {
+            return last.result().name();
+        }
+        if (stored.job().isEmpty()) {
+            return "";
+        }
+        return (stored.error().isEmpty() ? RunResult.Succeeded : RunResult.Failed).name();
     }
 
     /** {@code jobResults} tells a reader of the history when to read it again. */
