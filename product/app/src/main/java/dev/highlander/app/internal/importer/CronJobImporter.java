@@ -23,6 +23,9 @@ final class CronJobImporter {
     /** Without these, another number of pods would do the work. */
     private static final Map<String, String> SINGLE_POD = Map.of("parallelism", "1", "completions", "1",
             "completionMode", "NonIndexed");
+    /** Without these, a run would be retried, judged or started by other rules. */
+    private static final List<String> POLICIES = List.of("podFailurePolicy", "successPolicy", "backoffLimitPerIndex", "maxFailedIndexes");
+    private static final String JOB_CONTROLLER = "kubernetes.io/job-controller";
     /** With these, a tool would take the new object for its own, and might prune it. */
     private static final Pattern OWNERSHIP_KEY = Pattern.compile(
             "(kubectl\\.kubernetes\\.io|meta\\.helm\\.sh|argocd\\.argoproj\\.io|\\w+\\.toolkit\\.fluxcd\\.io)/.*|app\\.kubernetes\\.io/managed-by");
@@ -72,6 +75,7 @@ final class CronJobImporter {
         Value jobTemplate = required(cron, "jobTemplate");
         Value job = required(jobTemplate, "spec");
         checkPods(job);
+        checkPolicies(job);
         ObjectNode spec = NODES.objectNode();
         copy(cron, "spec.", CRON_FIELDS, Set.of("jobTemplate"), spec);
         spec.putIfAbsent("concurrencyPolicy", NODES.textNode("Allow"));
@@ -89,10 +93,13 @@ final class CronJobImporter {
         jobTemplate.member("metadata")
                 .ifPresent(metadata -> copy(metadata, "spec.jobTemplate.metadata.", Set.of(), Set.of("name"), spec));
         copy(job, "spec.jobTemplate.spec.", JOB_FIELDS, SINGLE_POD.keySet(), spec);
+        if (spec.at("/template/metadata") instanceof ObjectNode pod) {
+            pod.remove(List.of("name", "generateName", "namespace")); // Kubernetes ignores them
+        }
         return spec;
     }
 
-    private void checkPods(Value job) throws NotImportable {
+    private static void checkPods(Value job) throws NotImportable {
         for (Map.Entry<String, String> field : new TreeMap<>(SINGLE_POD).entrySet()) {
             String value = job.member(field.getKey()).map(Value::describe).orElse(field.getValue());
             if (!value.equals(field.getValue())) {
@@ -107,8 +114,22 @@ final class CronJobImporter {
                     "it has an injected guard; pass it through `highlander uninject` first, and set `guard` in the result");
         }
         if (required(pod, "containers") instanceof Value.Sequence containers && containers.items().size() > 1) {
-            jobs.warn(containers.at(),
-                    "an attempt's outcome and output are those of the container named main, or else of the first");
+            throw new NotImportable("its pod has " + containers.items().size() + " containers, but a run ends with one of them and kills the others;"
+                    + " move earlier steps to `initContainers`, and sidecars too, with `restartPolicy: Always`; or keep it as a CronJob");
+        }
+    }
+
+    private static void checkPolicies(Value job) throws NotImportable {
+        for (String policy : POLICIES) {
+            if (job.member(policy).isPresent()) {
+                throw new NotImportable("it has `" + policy + "`, which a workload lacks: every failed or evicted attempt counts against"
+                        + " `backoffLimit`; remove the field and choose that limit, or keep it as a CronJob");
+            }
+        }
+        JsonNode fields = json(job);
+        if (fields.path("suspend").asBoolean() || !fields.path("managedBy").asText(JOB_CONTROLLER).equals(JOB_CONTROLLER)) {
+            throw new NotImportable("its Jobs have `suspend: true` or `managedBy`, and so wait for another controller, but a workload's runs would not;"
+                    + " keep it as a CronJob");
         }
     }
 

@@ -98,13 +98,18 @@ public final class SnapshotReader {
         GuardReport guard = guard(key);
         WorkloadStatus previous = statuses.previous(key, resource);
         Optional<WorkloadRecord> record = records.record(key);
+        RunHistory history = records.observe(scope, record, rendering, desired.valid().map(renderings::workOf), objects, guard,
+                        declaredAt(key, desired, resource, previous),
+                        now);
+        if (key.kind() == WorkloadKind.CRON_JOB && !exists && hasNameClash(previous)) {
+            // The CronJob that has its name may be the one that it replaces, so the times until now are not due.
+            history = history.with(RunHistory.Schedule.EMPTY);
+        }
         return new Snapshot(scope, desired, rendering, resource, desiredStates.clash(key), observed,
                 tracker.observe(scope, desired, objects, rendering.map(Rendering::fingerprint).orElse(""),
                         guard),
                 record,
-                records.observe(scope, record, rendering, desired.valid().map(renderings::workOf), objects, guard,
-                        declaredAt(key, desired, resource, previous),
-                        now),
+                history,
                 Optional.empty(), previous, now);
     }
 
@@ -133,6 +138,10 @@ public final class SnapshotReader {
                 overrides.pause(key), () -> desiredStates.of(key).valid().map(renderings::of)
                         .filter(rendering -> GuardTarget.namesNode(rendering.plain().getFirst().object())).isPresent(),
                 cache.objectsOf(key).filter(StatefulSet.class::isInstance).map(StatefulSet.class::cast).findFirst());
+    }
+
+    private static boolean hasNameClash(WorkloadStatus status) {
+        return status.conditions().stream().anyMatch(condition -> condition.reason().equals(Reason.NameClash.name()));
     }
 
     /** Since when a cron job has been declared as it is, unless it has run or was edited after its first reconciliation. */
