@@ -3898,6 +3898,14 @@ spec:
                       minimum: 0
                       description: The last failover's outage in milliseconds.
                   description: 'For a guarded workload: the state of its lease.'
+                lastResult:
+                  type: string
+                  maxLength: 65536
+                  description: The result of a cron job's last run that has ended.
+                nextScheduleTime:
+                  type: string
+                  maxLength: 65536
+                  description: When a cron job's next run starts; absent while it is suspended.
               description: The observed state.
               default:
                 observedGeneration: 0
@@ -3925,7 +3933,18 @@ spec:
           type: string
           jsonPath: .spec.schedule
           description: The cron schedule.
-          priority: 1
+        - name: Suspend
+          type: boolean
+          jsonPath: .spec.suspend
+          description: Whether it is suspended.
+        - name: Result
+          type: string
+          jsonPath: .status.lastResult
+          description: The result of the last run.
+        - name: Next
+          type: string
+          jsonPath: .status.nextScheduleTime
+          description: When the next run starts.
         - name: Last
           type: date
           jsonPath: .status.lastScheduleTime

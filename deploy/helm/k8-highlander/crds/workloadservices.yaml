@@ -3862,6 +3862,14 @@ spec:
                       minimum: 0
                       description: The last failover's outage in milliseconds.
                   description: 'For a guarded workload: the state of its lease.'
+                lastResult:
+                  type: string
+                  maxLength: 65536
+                  description: The result of a cron job's last run that has ended.
+                nextScheduleTime:
+                  type: string
+                  maxLength: 65536
+                  description: When a cron job's next run starts; absent while it is suspended.
               description: The observed state.
               default:
                 observedGeneration: 0

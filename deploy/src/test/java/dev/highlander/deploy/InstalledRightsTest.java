@@ -121,7 +121,8 @@ class InstalledRightsTest {
                         .untilAsserted(() -> assertThat(
                                 lease.require().getMetadata().getAnnotations().get(Field.WITNESS_OFFERS.annotation()))
                                 .contains("id-a"));
-                assertThat(controller.orders().suspend(new WorkloadKey(WorkloadKind.PROCESS, namespace, "one"))).contains("is suspended");
+                assertThat(controller.orders().suspend(new WorkloadKey(WorkloadKind.PROCESS, namespace, "one")))
+                        .contains("is suspended");
             }
         }
         assertThat(requests.refused()).isEmpty();
@@ -158,7 +159,7 @@ class InstalledRightsTest {
     }
 
     /** {@link LeastPrivilegeTest} covers the rights for the election. */
-    private static final class OnlyLeader implements Authority {
+    static final class OnlyLeader implements Authority {
         @Override
         public long epoch() {
             return 1;

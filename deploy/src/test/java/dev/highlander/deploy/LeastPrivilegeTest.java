@@ -97,7 +97,7 @@ class LeastPrivilegeTest {
     void itMayDoAllThatItDoesAndDoesAllThatItMay() throws Exception {
         try (TestCluster cluster = TestCluster.start(); SystemTime time = new SystemTime("test-time")) {
             HelmRelease release = HelmRelease.installWithCrds(cluster, "k8-highlander", "highlander-system",
-                    Map.of("storageType", "lease", "guard.label.enabled", "false")); // LabelChartTest has the webhook's rights
+                    Map.of("storageType", "lease", "rbac.aggregate", "false", "guard.label.enabled", "false")); // LabelChartTest has the webhook's rights
             RecordedRequests requests = new RecordedRequests(cluster.handler());
             Set<String> granted = granted(release);
             granted.removeAll(SELDOM);

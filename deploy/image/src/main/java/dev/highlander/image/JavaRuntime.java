@@ -31,7 +31,8 @@ record JavaRuntime(Platform platform, Path home) {
      * @param folder where runtimes are kept, one for each platform and version
      */
     static JavaRuntime link(Platform platform, Path folder) throws IOException, InterruptedException {
-        Path home = folder.resolve(platform.runtimeName() + "-" + Integer.toHexString(Objects.hash(MODULES, ABSENT_PROVIDERS)) + "-cds");
+        Path home = folder.resolve(
+                platform.runtimeName() + "-" + Integer.toHexString(Objects.hash(MODULES, ABSENT_PROVIDERS)) + "-cds");
         if (!Files.exists(home.resolve("release"))) {
             Path unfinished = Files.createDirectories(folder).resolve(home.getFileName() + ".part");
             Folders.delete(unfinished);

@@ -21,7 +21,8 @@ class JavaRuntimeTest {
             }
         }
 
-        assertThat(JavaRuntime.withoutAbsentProviders(Files.readAllLines(Path.of(System.getProperty("java.home"), "conf/security/java.security"))))
+        assertThat(JavaRuntime.withoutAbsentProviders(
+                Files.readAllLines(Path.of(System.getProperty("java.home"), "conf/security/java.security"))))
                 .filteredOn(line -> line.startsWith("security.provider.")).isNotEmpty().isEqualTo(expected);
     }
 }

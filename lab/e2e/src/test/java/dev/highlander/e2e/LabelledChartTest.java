@@ -149,7 +149,8 @@ class LabelledChartTest {
 
         registry.setStable(2);
         step("label added after the tag has moved", app, 2, () -> {
-            cluster.kubectl("annotate statefulset/app inject.highlander.plexobject.io/pin-image=true -n " + release.namespace());
+            cluster.kubectl("annotate statefulset/app inject.highlander.plexobject.io/pin-image=true -n "
+                    + release.namespace());
             upgrade(LABELLED + "version: stable");
         });
         release.apply(inject.get());

@@ -56,7 +56,8 @@ class OutdatedStandbyTest {
         awaitReadyPods(2);
 
         registry.setStable(2);
-        cluster.kubectl("annotate deployment/web inject.highlander.plexobject.io/pin-image=true -n " + release.namespace());
+        cluster.kubectl(
+                "annotate deployment/web inject.highlander.plexobject.io/pin-image=true -n " + release.namespace());
         release.apply(deployment(LABEL));
         awaitServing(2);
         stopControllers();
@@ -293,7 +294,9 @@ class OutdatedStandbyTest {
                   template:
                     metadata: {labels: {%5$s}}
                     spec: {nodeSelector: {%5$s}, volumes: [%6$s], containers: [{name: main, ports: [%7$s], volumeMounts: [%8$s]}]}
-                """.formatted(kind, release.name(), Testbed.VERSIONED_IMAGE, arguments(), nodeSelector, witness.volume(), ports, witness.mount());
+                """
+                .formatted(kind, release.name(), Testbed.VERSIONED_IMAGE, arguments(), nodeSelector, witness.volume(),
+                        ports, witness.mount());
     }
 
     /** The program does not serve while the file {@code delay} exists. */

@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -39,12 +40,13 @@ final class SpecRules {
     }
 
     /** Whether the spec is consistent; every fault is reported. */
-    boolean check(WorkloadSpec spec) {
+    boolean check(String name, WorkloadSpec spec) {
         PodTemplate template = spec.template();
         HostProgramRules.check(spec, this::refuse);
         checkPodTemplate(template);
         checkCommand(template);
         checkLabels(template);
+        template.template().map(PodTemplateSpec::getMetadata).ifPresent(pod -> checkPodLabels(pod.getLabels(), name));
         checkAmounts(template.resources(), "resources");
         checkSecurity(template.securityContext(), "securityContext");
         checkEnvSources(template);
@@ -149,6 +151,18 @@ final class SpecRules {
                         "this annotation is the controller's own; the value here is ignored"));
             }
         }
+    }
+
+    private void checkPodLabels(Map<String, String> labels, String name) {
+        labels.forEach((key, text) -> {
+            boolean isApp = key.equals("app");
+            if (isApp ? !name.equals(text) : OUR_LABELS.contains(key) || key.startsWith(OUR_PREFIX)) {
+                problems.add(Problem.warning(at("template.metadata.labels"), path + ".template.metadata.labels." + key,
+                        "the pod label `" + key + ": " + text + "` is replaced by "
+                                + (isApp ? "`app: " + name + "`" : "the controller's own")
+                                + "; let any NetworkPolicy, Service, PodDisruptionBudget, affinity rule or monitor that selects it use another label"));
+            }
+        });
     }
 
     private void checkAmounts(ResourceAmounts amounts, String field) {

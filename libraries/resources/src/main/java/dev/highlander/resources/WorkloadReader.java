@@ -155,7 +155,7 @@ public final class WorkloadReader {
             String path,
             Problems problems) {
         boolean named = checkName(key, value, path, problems);
-        boolean consistent = new SpecRules(value, path, problems).check(spec);
+        boolean consistent = new SpecRules(value, path, problems).check(key.name(), spec);
         return named && consistent
                 ? Optional.of(Workload.of(key, origin, HostProgramRules.withDefaults(spec, value, origin)))
                 : Optional.empty();

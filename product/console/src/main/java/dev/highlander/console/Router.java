@@ -52,7 +52,7 @@ final class Router {
                 case "/debug/status" -> Answer.json(documents.debug());
                 case "/api/summary" -> Answer.success(dashboard.summary());
                 case "/api/workloads" -> Answer.success(documents.workloads());
-                case "/api/workload-names" -> Answer.success(documents.names());
+                case "/api/workload-names" -> Answer.success(StatusDocuments.names(source));
                 case "/api/pods" -> Answer.success(documents.pods());
                 case "/api/dbinfo" -> Answer.success(documents.store());
                 case "/api/shards" -> Answer.success(source.shards());

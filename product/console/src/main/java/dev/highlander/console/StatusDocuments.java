@@ -7,6 +7,7 @@ import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.PodView;
 import dev.highlander.console.model.StatusSource;
 import dev.highlander.console.model.WorkloadControl;
+import dev.highlander.console.model.WorkloadSource;
 import dev.highlander.console.model.WorkloadStatusView;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -55,7 +56,8 @@ final class StatusDocuments {
         List<WorkloadStatusView> workloads = source.workloads();
         status.put("workloadStatus", workloadStatus(workloads));
         List<Map<String, Object>> outdated = workloads.stream()
-                .filter(workload -> workload.details().containsKey("outdatedPods")).map(this::workload).toList();
+                .filter(workload -> workload.details().containsKey("outdatedPods")).map(StatusDocuments::workload)
+                .toList();
         if (!outdated.isEmpty()) {
             status.put("outdatedWorkloads", outdated);
         }
@@ -67,7 +69,7 @@ final class StatusDocuments {
         long failOver = workloads.stream().filter(WorkloadStatusView::failsOver).count();
         if (failOver > 0 || !atRisk.isEmpty()) {
             status.put("verdicts", Map.of("failOver", failOver, "atRisk", atRisk.size(),
-                    "atRiskWorkloads", atRisk.stream().limit(MOST_AT_RISK).map(this::workload).toList()));
+                    "atRiskWorkloads", atRisk.stream().limit(MOST_AT_RISK).map(StatusDocuments::workload).toList()));
         }
         long failed = workloads.stream().filter(workload -> new WorkloadRow(workload, false).failed()).count();
         if (failed > 0) {
@@ -142,7 +144,7 @@ final class StatusDocuments {
         return workloads.stream().filter(workload -> WorkloadRow.of(workload, now).failedOver())
                 .sorted(Comparator.comparing((WorkloadStatusView workload) -> workload.guard()
                         .flatMap(guard -> guard.lastFailover().at()).orElseThrow()).reversed())
-                .limit(MOST_FAILOVERS).map(this::workload).toList();
+                .limit(MOST_FAILOVERS).map(StatusDocuments::workload).toList();
     }
 
     private record ActiveIn(boolean active, String namespace) {}
@@ -192,6 +194,10 @@ final class StatusDocuments {
 
     /** The data of {@code GET /api/workloads}. */
     Map<String, Map<String, Object>> workloads() {
+        return workloads(source);
+    }
+
+    static Map<String, Map<String, Object>> workloads(WorkloadSource source) {
         Map<String, Map<String, Object>> groups = new LinkedHashMap<>();
         for (WorkloadStatusView.Kind kind : WorkloadStatusView.Kind.values()) {
             groups.put(kind.group(), new LinkedHashMap<>());
@@ -215,14 +221,14 @@ final class StatusDocuments {
         return source.workloads(name.substring(name.indexOf('/') + 1)).stream()
                 .filter(w -> w.name().equals(name) || (w.namespace() + "/" + w.name()).equals(name))
                 .filter(w -> namespace.isEmpty() || namespace.get().equals(w.namespace())).findFirst()
-                .map(this::workload);
+                .map(StatusDocuments::workload);
     }
 
-    List<String> names() {
+    static List<String> names(WorkloadSource source) {
         return source.workloads().stream().map(WorkloadStatusView::name).distinct().sorted().toList();
     }
 
-    Map<String, Object> workload(WorkloadStatusView workload) {
+    static Map<String, Object> workload(WorkloadStatusView workload) {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("name", workload.name());
         document.put("type", workload.kind().type());

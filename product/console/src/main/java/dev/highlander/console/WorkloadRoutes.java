@@ -1,9 +1,9 @@
 package dev.highlander.console;
 
 import dev.highlander.console.model.RefusedException;
-import dev.highlander.console.model.StatusSource;
 import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadDetail;
+import dev.highlander.console.model.WorkloadSource;
 import dev.highlander.console.model.WorkloadStatusView;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -57,20 +58,18 @@ final class WorkloadRoutes {
     private static final Pattern TEXT = Pattern.compile("[a-z0-9][-a-z0-9.]{0,252}");
     private static final int MOST = 10_000_000;
 
-    private final StatusSource source;
+    private final WorkloadSource source;
     private final WorkloadControl control;
-    private final StatusDocuments documents;
     private final InstantSource clock;
 
-    WorkloadRoutes(StatusSource source, WorkloadControl control, InstantSource clock) {
-        this.documents = new StatusDocuments(source, clock);
+    WorkloadRoutes(WorkloadSource source, WorkloadControl control, InstantSource clock) {
         this.source = source;
         this.control = control;
         this.clock = clock;
     }
 
     /** What a request is answered that can't be carried out as it is. */
-    private static final class Unanswerable extends RuntimeException {
+    static final class Unanswerable extends RuntimeException {
         private static final long serialVersionUID = 1;
         private final int code;
 
@@ -118,12 +117,15 @@ final class WorkloadRoutes {
 
     /** The document of {@code GET /api/workloads/NAME}, with the fields of its {@link WorkloadDetail}. */
     Answer detail(String path, Fields query) {
-        return show(DETAIL, path, query, workload -> {
-            Map<String, Object> document = documents.workload(workload);
-            Json.tree(source.detail(workload)).properties()
-                    .forEach(field -> document.put(field.getKey(), field.getValue()));
-            return Answer.success(document);
-        });
+        return show(path, () -> Answer.success(readDetail(path, query)));
+    }
+
+    Map<String, Object> readDetail(String path, Fields query) {
+        WorkloadStatusView workload = status(DETAIL, path, query);
+        Map<String, Object> document = StatusDocuments.workload(workload);
+        Json.tree(source.detail(workload)).properties()
+                .forEach(field -> document.put(field.getKey(), field.getValue()));
+        return document;
     }
 
     /** A workload's timeline as an SVG image. */
@@ -141,8 +143,11 @@ final class WorkloadRoutes {
     }
 
     Answer runs(String path, Fields query) {
-        return show(RUNS, path, query,
-                workload -> Answer.success(control.runs(workload.fullName(), text(query, "run"))));
+        return show(path, () -> Answer.success(readRuns(path, query)));
+    }
+
+    List<Object> readRuns(String path, Fields query) {
+        return control.runs(find(RUNS, path, query), text(query, "run"));
     }
 
     Answer nodeLoss(Fields query) {
@@ -150,8 +155,12 @@ final class WorkloadRoutes {
     }
 
     private Answer show(Pattern pattern, String path, Fields query, Function<WorkloadStatusView, Answer> answer) {
+        return show(path, () -> answer.apply(status(pattern, path, query)));
+    }
+
+    private static Answer show(String path, Supplier<Answer> answer) {
         try {
-            return answer.apply(status(pattern, path, query));
+            return answer.get();
         } catch (Unanswerable e) {
             return e.answer();
         } catch (RefusedException e) {
@@ -164,7 +173,14 @@ final class WorkloadRoutes {
 
     Answer carryOut(String path, Fields query) {
         try {
-            return Answer.success(TENANT_ORDERS.contains(path) ? orderTenant(path, query) : orderWorkload(path, query));
+            if (TENANT_ORDERS.contains(path)) {
+                return Answer.success(orderTenant(path, query));
+            }
+            Map<String, Object> done = orderWorkload(path, query);
+            log.info("event=order order={} workload=\"{} {}/{}\" said=\"{}\"", order(path).toUpperCase(Locale.ROOT),
+                    done.get("type"),
+                    done.get("namespace"), done.get("name"), done.get("message"));
+            return Answer.success(done);
         } catch (Unanswerable e) {
             return e.answer();
         } catch (RefusedException e) {
@@ -180,13 +196,13 @@ final class WorkloadRoutes {
             throw new Unanswerable(400, path + " covers the whole tenant, so it takes neither namespace nor kind");
         }
         String order = order(path).toUpperCase(Locale.ROOT);
-        String tenant = source.controller().tenant();
+        String tenant = source.tenant();
         String said = pauseOrUnpause(order, Optional.empty(), query);
         log.info("event=order order={} tenant={} said=\"{}\"", order, tenant, said);
         return Map.of("tenant", tenant, "message", said);
     }
 
-    private Map<String, Object> orderWorkload(String path, Fields query) {
+    Map<String, Object> orderWorkload(String path, Fields query) {
         String order = order(path).toUpperCase(Locale.ROOT);
         WorkloadControl.Name name = order.equals("UNPAUSE") ? findOrPaused(path, query) : find(ORDER, path, query);
         Map<String, Object> done = new LinkedHashMap<>();
@@ -199,7 +215,7 @@ final class WorkloadRoutes {
                 yield run.message();
             }
             case "STOP" ->
-                control.stop(name, text(query, "run")) + (source.controller().leadership().currentLeader().isEmpty()
+                control.stop(name, text(query, "run")) + (source.isLeaderless()
                         ? ". No controller leads, and it runs on until one does"
                         : "");
             case "SWITCHOVER" -> control.switchover(name, text(query, "to"));
@@ -209,7 +225,6 @@ final class WorkloadRoutes {
             case "PAUSE", "UNPAUSE" -> pauseOrUnpause(order, Optional.of(name), query);
             default -> control.carryOut(WorkloadControl.Order.valueOf(order), name);
         };
-        log.info("event=order order={} workload=\"{}\" said=\"{}\"", order, name, said);
         done.put("type", name.kind().type());
         done.put("namespace", name.namespace());
         done.put("name", name.name());
@@ -222,7 +237,7 @@ final class WorkloadRoutes {
         String said = order.equals("PAUSE")
                 ? control.pause(workload, Objects.requireNonNullElse(query.getValue("reason"), ""))
                 : control.unpause(workload);
-        return source.controller().leadership().currentLeader().isEmpty()
+        return source.isLeaderless()
                 ? said + ". No controller leads, and standbys learn of this only when one does"
                 : said;
     }
@@ -235,7 +250,7 @@ final class WorkloadRoutes {
     Optional<Answer> log(String path, Fields query, Response response, Callback callback) {
         WorkloadControl.Log found;
         try {
-            found = openLog(find(LOG, path, query), query);
+            found = openLog(path, query);
         } catch (Unanswerable e) {
             return Optional.of(e.answer());
         } catch (RefusedException e) {
@@ -260,7 +275,8 @@ final class WorkloadRoutes {
         return Optional.empty();
     }
 
-    private WorkloadControl.Log openLog(WorkloadControl.Name workload, Fields query) {
+    WorkloadControl.Log openLog(String path, Fields query) {
+        WorkloadControl.Name workload = find(LOG, path, query);
         WorkloadControl.LogPart part = part(query);
         Optional<String> run = text(query, "run");
         Optional<Integer> attempt = number(query, "attempt");

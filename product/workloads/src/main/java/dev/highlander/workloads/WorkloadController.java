@@ -10,6 +10,7 @@ import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.ControllerContext;
+import dev.highlander.workloads.internal.ControllerContext.Access;
 import dev.highlander.workloads.internal.LeaderTerm;
 import dev.highlander.workloads.internal.guard.failover.lease.ControllerWitness;
 import dev.highlander.workloads.internal.guard.outage.NodeLoss;
@@ -27,6 +28,7 @@ import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.EnumSet;
@@ -56,6 +58,7 @@ public final class WorkloadController implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(WorkloadController.class);
     private static final Duration FIRST_SYNC = Duration.ofSeconds(1);
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration OBSERVER_TIMEOUT = Duration.ofMinutes(1);
 
     /** Empty on a standby. */
     private volatile Optional<LeaderTerm> term = Optional.empty();
@@ -63,10 +66,11 @@ public final class WorkloadController implements AutoCloseable {
     private final WorkloadListener listener;
     private final ControllerContext context;
 
-    private WorkloadController(KubernetesClient client, WorkloadSettings settings, InstantSource clock, TimeSource time,
+    private WorkloadController(KubernetesClient client, Access access, WorkloadSettings settings, InstantSource clock,
+            TimeSource time,
             WorkloadListener listener) {
         this.listener = listener;
-        this.context = new ControllerContext(client, settings, clock, time, listener, this::changed);
+        this.context = new ControllerContext(client, access, settings, clock, time, listener, this::changed);
         context.overrides.onTenantPause(() -> {
             recheck(_ -> true);
             listener.changed();
@@ -84,10 +88,37 @@ public final class WorkloadController implements AutoCloseable {
     public static WorkloadController start(KubernetesClient client, WorkloadSettings settings,
             List<Workload> configured, InstantSource clock,
             TimeSource time, WorkloadListener listener) {
-        WorkloadController controller = new WorkloadController(client, settings, clock, time, listener);
+        WorkloadController controller = new WorkloadController(client, Access.CLUSTER, settings, clock, time, listener);
         controller.configure(configured);
         controller.warmUp.start();
         return controller;
+    }
+
+    /**
+     * Starts an observer of the custom resources in the settings' namespace, and waits for its caches. It reads no other namespace, accepts
+     * {@link #orders}, and cannot lead.
+     *
+     * @param readsLeases whether the client may watch that namespace's Leases
+     * @throws KubernetesClientException if the caches do not sync in time
+     */
+    public static WorkloadController observe(KubernetesClient client, WorkloadSettings settings, boolean readsLeases,
+            InstantSource clock, TimeSource time) throws InterruptedException {
+        WorkloadController observer = new WorkloadController(client,
+                readsLeases ? Access.NAMESPACE : Access.NAMESPACE_WITHOUT_LEASES, settings, clock, time,
+                new WorkloadListener() {});
+        try {
+            observer.context.leases.start(settings.namespace());
+            if (!observer.context.informers.awaitSync(OBSERVER_TIMEOUT)
+                    || !observer.context.leases.awaitSync(OBSERVER_TIMEOUT)) {
+                throw new KubernetesClientException(
+                        "its objects were not listed within " + OBSERVER_TIMEOUT.toSeconds() + " s");
+            }
+            observer.restoreTimelines();
+            return observer;
+        } catch (InterruptedException | RuntimeException e) {
+            observer.close();
+            throw e;
+        }
     }
 
     /** Offers this controller as a witness to guarded workloads, as leader and as standby, until the result is closed. Its argument is no API. */
@@ -183,6 +214,9 @@ public final class WorkloadController implements AutoCloseable {
      * @throws IllegalStateException if it leads already
      */
     public synchronized void lead(Authority authority) {
+        if (context.access != Access.CLUSTER) {
+            throw new IllegalStateException("an observer of one namespace cannot lead");
+        }
         if (term.isPresent()) {
             throw new IllegalStateException(
                     "already leading; step down before leading with epoch " + authority.epoch());
@@ -266,7 +300,7 @@ public final class WorkloadController implements AutoCloseable {
 
     /** What the loss of a guarded workload's node would take, as a JSON tree; empty without a guarded pod. Waits for the API server. */
     public Map<String, Object> expectedOutage(WorkloadKey key) {
-        return context.outages.of(key);
+        return context.access == Access.CLUSTER ? context.outages.of(key) : Map.of();
     }
 
     /** Whether a guarded workload would survive the loss of its node, as a JSON tree from memory; empty if it has no verdict. */
@@ -336,7 +370,7 @@ public final class WorkloadController implements AutoCloseable {
     public WorkloadOrders orders() {
         return new WorkloadOrders(context.client, context.desired, context.overrides, context.snapshots,
                 context.records, context.injectedReports, context.leases, context::podsOf,
-                context.settings.identity().tenant(), context.clock);
+                context.settings.identity().tenant(), context.access != Access.CLUSTER, context.clock);
     }
 
     /** A cron job's runs with their kept output, the newest first. Waits for the API server. */
@@ -396,9 +430,7 @@ public final class WorkloadController implements AutoCloseable {
             while (!context.informers.awaitSync(SYNC_TIMEOUT)) {
                 log.debug("waiting for the informer cache");
             }
-            context.holders.synced(key -> context.desired.isDeclared(key) || context.injected.isKnown(key)
-                    || context.timelines.get(key).isPresent(), context.timelines.all());
-            context.timelines.restored();
+            restoreTimelines();
             context.renderings.detectVersion(context.client);
             Set<WorkloadKind> loaded = EnumSet.noneOf(WorkloadKind.class);
             for (WorkloadKey key : workloads()) {
@@ -415,6 +447,12 @@ public final class WorkloadController implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // closed
         }
+    }
+
+    private void restoreTimelines() {
+        context.holders.synced(key -> context.desired.isDeclared(key) || context.injected.isKnown(key)
+                || context.timelines.get(key).isPresent(), context.timelines.all());
+        context.timelines.restored();
     }
 
     /** Informers call this before {@link #context} is set, but there is no term by then. */

@@ -9,6 +9,7 @@ import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
@@ -30,6 +31,7 @@ import dev.highlander.workloads.internal.pipeline.desired.Overrides;
 import dev.highlander.workloads.internal.pipeline.observe.SnapshotReader;
 import dev.highlander.workloads.internal.pipeline.plan.Planner;
 import dev.highlander.workloads.internal.pipeline.snapshot.Scope;
+import dev.highlander.workloads.internal.pipeline.status.StatusCache;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -70,6 +72,8 @@ public final class WorkloadOrders {
     private final LeaseWatch leases;
     private final Function<WorkloadKey, List<Pod>> pods;
     private final String tenant;
+    /** Whether the tenant's ConfigMap is out of reach, so that only a workload's status shows a pause. */
+    private final boolean observer;
     private final KubernetesClient client;
     private final DesiredStates desiredStates;
     private final Overrides overrides;
@@ -77,7 +81,7 @@ public final class WorkloadOrders {
 
     WorkloadOrders(KubernetesClient client, DesiredStates desiredStates, Overrides overrides, SnapshotReader snapshots,
             RecordStore records, InjectedReports injected, LeaseWatch leases, Function<WorkloadKey, List<Pod>> pods,
-            String tenant,
+            String tenant, boolean observer,
             InstantSource clock) {
         this.client = client;
         this.desiredStates = desiredStates;
@@ -88,6 +92,7 @@ public final class WorkloadOrders {
         this.leases = leases;
         this.pods = pods;
         this.tenant = tenant;
+        this.observer = observer;
         this.clock = clock;
     }
 
@@ -337,7 +342,9 @@ public final class WorkloadOrders {
         boolean onLease = pods.apply(key).stream().flatMap(pod -> GuardedPod.lease(pod).stream())
                 .flatMap(lease -> leases.latest(key.namespace() + "/" + lease).stream())
                 .anyMatch(seen -> LeasePauses.isDirect(seen.record().get(LeaseRecord.Field.PAUSED)));
-        if (pause.isPresent() || onLease) {
+        boolean inStatus = observer && desiredStates.resource(key).flatMap(StatusCache::stored)
+                .flatMap(status -> status.condition(Condition.PAUSED)).isPresent();
+        if (pause.isPresent() || onLease || inStatus) {
             throw new OrderRefusedException(key + " is paused, so its pods are not replaced; first run `"
                     + (pause.filter(Pause::tenant).isPresent() ? "highlander unpause --all" : unpauseCommand(key))
                     + "`");

@@ -13,6 +13,7 @@ import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -58,6 +59,49 @@ class CronRunsTest {
 
         cluster.pass(MINUTE);
         cluster.until("the next time runs", () -> runs().size() == 2);
+    }
+
+    @Test
+    void theStatusHasTheLastResultAndTheNextRunUnlessItIsSuspended() {
+        start("schedule: '* * * * *', backoffLimit: 0, successfulJobsHistoryLimit: 0");
+        cluster.pass(MINUTE);
+        cluster.kubelet.exit(running(), 1);
+        cluster.until("it has failed", () -> cluster.status("c").lastResult().equals("Failed"));
+        cluster.pass(MINUTE);
+        cluster.kubelet.exit(running(), 0);
+        cluster.until("only the failed Job is left", () -> cluster.all(Job.class).size() == 1);
+        cluster.idle();
+        assertThat(cluster.status("c").lastResult()).isEqualTo("Succeeded");
+        assertThat(cluster.status("c").nextScheduleTime()).isEqualTo("2027-03-01T12:03:00Z");
+
+        cluster.leader().orders().suspend(KEY);
+        cluster.until("it has no next run", () -> cluster.status("c").nextScheduleTime().isEmpty());
+    }
+
+    @Test
+    void aTimeThatBelongedToTheReplacedCronJobDoesNotRunAgain() {
+        HasMetadata replaced = cluster.client
+                .resource(
+                        """
+                                apiVersion: batch/v1
+                                kind: CronJob
+                                metadata: {name: c, namespace: default}
+                                spec: {schedule: '@yearly', jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}}}
+                                """)
+                .create();
+        cluster.lead();
+        write("schedule: '1,30 * * * *'");
+        cluster.until("it is refused", () -> cluster.reason("c").equals("NameClash"));
+        cluster.pass(MINUTE);
+        cluster.idle();
+
+        cluster.client.resource(replaced).delete();
+        cluster.pass(MINUTE);
+        cluster.until("it is scheduled", () -> !cluster.status("c").nextScheduleTime().isEmpty());
+        cluster.idle();
+        assertThat(runs()).isEmpty();
+        cluster.pass(Duration.ofMinutes(28));
+        cluster.until("the next time runs", () -> runs().size() == 1);
     }
 
     @Test

@@ -81,7 +81,8 @@ class LabelLifecycleTest extends LabelFixture {
         assertThat(main(guard(awaitPod("db", pod -> main(pod).getImage().equals("db:2")))).getImage())
                 .isEqualTo("db:2@sha256:a");
         apply(with(with(set, MAIN + "image", "db:3"), OPTION + "pin-image", "false"));
-        assertThat(main(guard(awaitPod("db", pod -> main(pod).getImage().equals("db:3")))).getImage()).isEqualTo("db:3");
+        assertThat(main(guard(awaitPod("db", pod -> main(pod).getImage().equals("db:3")))).getImage())
+                .isEqualTo("db:3");
 
         store(with(set, "/spec/template/metadata/labels/highlander.plexobject.io~1guard", "false"));
         lead();

@@ -80,7 +80,8 @@ class LabelledWorkloadsTest extends LabelFixture {
 
     @Test
     void theWebhookForImagesThatAnUpgradeHasYetToRemoveAllowsEverything() throws IOException {
-        JsonNode response = review(with(owner("Deployment", "web"), "/spec/replicas", 2), false, LabelWebhooks.IMAGES_PATH);
+        JsonNode response = review(with(owner("Deployment", "web"), "/spec/replicas", 2), false,
+                LabelWebhooks.IMAGES_PATH);
         assertThat(response).isEqualTo(JSON.createObjectNode().put("allowed", true).put("uid", "1"));
     }
 

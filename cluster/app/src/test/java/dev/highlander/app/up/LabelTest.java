@@ -78,27 +78,35 @@ class LabelTest {
 
     @Test
     void aStartRemovesTheChecksAgainstDowngradesThatAnOlderStoreHas() throws Exception {
-        try (SystemTime time = new SystemTime("test-time"); RunningWorld world = RunningWorld.start(folder, "workloads: {}")) {
+        try (SystemTime time = new SystemTime("test-time");
+                RunningWorld world = RunningWorld.start(folder, "workloads: {}")) {
             KubernetesClient kubectl = world.kubectl();
-            List<HasMetadata> policy = kubectl.resourceList("""
-                    apiVersion: admissionregistration.k8s.io/v1
-                    kind: ValidatingAdmissionPolicy
-                    metadata: {name: %1$s}
-                    spec:
-                      matchConstraints: {resourceRules: [{apiGroups: [apps], apiVersions: [v1], operations: [CREATE], resources: [deployments]}]}
-                      validations: [{expression: "false"}]
-                    ---
-                    apiVersion: admissionregistration.k8s.io/v1
-                    kind: ValidatingAdmissionPolicyBinding
-                    metadata: {name: %1$s}
-                    spec: {policyName: %1$s, validationActions: [Deny]}
-                    """.formatted("standbys.label.highlander.plexobject.io")).create();
-            var webhooks = kubectl.admissionRegistration().v1().mutatingWebhookConfigurations().withName("label.highlander.plexobject.io");
+            List<HasMetadata> policy = kubectl.resourceList(
+                    """
+                            apiVersion: admissionregistration.k8s.io/v1
+                            kind: ValidatingAdmissionPolicy
+                            metadata: {name: %1$s}
+                            spec:
+                              matchConstraints: {resourceRules: [{apiGroups: [apps], apiVersions: [v1], operations: [CREATE], resources: [deployments]}]}
+                              validations: [{expression: "false"}]
+                            ---
+                            apiVersion: admissionregistration.k8s.io/v1
+                            kind: ValidatingAdmissionPolicyBinding
+                            metadata: {name: %1$s}
+                            spec: {policyName: %1$s, validationActions: [Deny]}
+                            """
+                            .formatted("standbys.label.highlander.plexobject.io"))
+                    .create();
+            var webhooks = kubectl.admissionRegistration().v1().mutatingWebhookConfigurations()
+                    .withName("label.highlander.plexobject.io");
             webhooks.edit(old -> old.edit().addNewWebhookLike(old.getWebhooks().getFirst())
                     .withName("images.guard.highlander.plexobject.io").endWebhook().build());
 
-            LabelWebhooks admission = new LabelWebhooks(kubectl, WorkloadSettings.of(new RenderIdentity("c", "test", "default"), "default", false),
-                    (image, _) -> { throw new IOException("no registry has " + image); });
+            LabelWebhooks admission = new LabelWebhooks(kubectl,
+                    WorkloadSettings.of(new RenderIdentity("c", "test", "default"), "default", false),
+                    (image, _) -> {
+                        throw new IOException("no registry has " + image);
+                    });
             new LocalWebhook(kubectl, admission, time, InstantSource.system()).close();
 
             assertThat(policy).allSatisfy(object -> assertThat(kubectl.resource(object).get()).isNull());

@@ -27,7 +27,8 @@ interface Backend {
     StoreConnections connections();
 
     /** Makes one call on such a connection, which begins with the {@link Timeline}'s check; blocks. */
-    List<LeaseCall.Found> call(Connection connection, List<LeaseRequest> steps, Duration timeout, String check) throws SQLException;
+    List<LeaseCall.Found> call(Connection connection, List<LeaseRequest> steps, Duration timeout, String check)
+            throws SQLException;
 
     /** Takes note of the answer to an attempt on a lease that this process has subscribed to. */
     void attempted(LeaseName lease, LeaseCall.Found found);

@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,14 +37,21 @@ public final class Informers implements AutoCloseable {
     /** Guarded by this. */
     private boolean closed;
     private final Supplier<BooleanSupplier> resyncTimers;
+    private final UnaryOperator<ResourceQuery> scope;
 
     /** Creates a factory whose informers relist only when a watch cannot be resumed. */
     public Informers() {
-        this(() -> () -> false);
+        this(() -> () -> false, UnaryOperator.identity());
     }
 
-    private Informers(Supplier<BooleanSupplier> resyncTimers) {
+    private Informers(Supplier<BooleanSupplier> resyncTimers, UnaryOperator<ResourceQuery> scope) {
         this.resyncTimers = resyncTimers;
+        this.scope = scope;
+    }
+
+    /** Creates a factory whose informers watch one namespace, unless they name another. */
+    public static Informers inNamespace(String namespace) {
+        return new Informers(() -> () -> false, query -> query.in(namespace));
     }
 
     /**
@@ -51,7 +59,7 @@ public final class Informers implements AutoCloseable {
      * notified of each difference from the cache, so a lost event only delays them.
      */
     public static Informers withResync(TimeSource time) {
-        return new Informers(() -> new ResyncTimer(time));
+        return new Informers(() -> new ResyncTimer(time), UnaryOperator.identity());
     }
 
     /** Starts building an informer for a type. Nothing runs before {@link Source#start}. */
@@ -149,7 +157,7 @@ public final class Informers implements AutoCloseable {
             this.owner = owner;
             this.client = client;
             this.type = type;
-            this.address = address;
+            this.address = owner.scope.apply(address);
         }
 
         /** Restricts the informer to one namespace. */

@@ -118,7 +118,9 @@ class DefinitionsTest {
                     assertThat(version(d).getSubresources().getStatus()).isNotNull();
                     assertThat(version(d).getAdditionalPrinterColumns()).filteredOn(c -> c.getPriority() == null)
                             .extracting(c -> c.getName())
-                            .containsExactly("Active", "Healthy", "Age");
+                            .isEqualTo(d.getSpec().getNames().getKind().equals("WorkloadCronJob")
+                                    ? List.of("Active", "Healthy", "Age", "Schedule", "Suspend", "Result", "Next")
+                                    : List.of("Active", "Healthy", "Age"));
                 });
     }
 

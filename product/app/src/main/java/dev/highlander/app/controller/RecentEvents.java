@@ -129,12 +129,18 @@ public final class RecentEvents implements AutoCloseable {
 
     /** The events that the cluster still has about some objects, the newest first. */
     List<EventView> about(Predicate<ObjectReference> objects) {
+        return about(all.list(), objects, clock);
+    }
+
+    /** Those of these events that are about some objects, the newest first. */
+    public static List<EventView> about(List<Event> events, Predicate<ObjectReference> objects, InstantSource clock) {
         // Times are whole seconds; within one, the resource versions tell the order.
         Function<Event, String> version = event -> orEmpty(event.getMetadata().getResourceVersion());
-        return EventView.firstOfEach(all.list().stream().filter(event -> objects.test(event.getInvolvedObject()))
-                .sorted(Comparator.comparing(this::time).thenComparing(version.andThen(String::length))
+        return EventView.firstOfEach(events.stream().filter(event -> objects.test(event.getInvolvedObject()))
+                .sorted(Comparator.comparing((Event event) -> time(event, clock))
+                        .thenComparing(version.andThen(String::length))
                         .thenComparing(version).reversed())
-                .map(this::view).toList(), LIMIT);
+                .map(event -> WorkloadDetails.view(event, time(event, clock))).toList(), LIMIT);
     }
 
     @Override
@@ -160,10 +166,10 @@ public final class RecentEvents implements AutoCloseable {
     }
 
     private EventView view(Event event) {
-        return WorkloadDetails.view(event, time(event));
+        return WorkloadDetails.view(event, time(event, clock));
     }
 
-    private Instant time(Event event) {
+    private static Instant time(Event event, InstantSource clock) {
         return Stream.of(orEmpty(event.getLastTimestamp()),
                 event.getEventTime() == null ? "" : orEmpty(event.getEventTime().getTime()),
                 orEmpty(event.getMetadata().getCreationTimestamp()))

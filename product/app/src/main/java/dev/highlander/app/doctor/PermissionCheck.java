@@ -30,7 +30,8 @@ public record PermissionCheck(KubernetesClient client, HighlanderConfig config) 
      *
      * @param doctor {@code fail} or {@code warn}; null if it is not checked
      */
-    record Right(@JsonProperty("for") String purpose, @Nullable String doctor, @Nullable String when, PolicyRule rule) {}
+    record Right(@JsonProperty("for") String purpose, @Nullable String doctor, @Nullable String when,
+            PolicyRule rule) {}
 
     @Override
     public List<Finding> run() {
@@ -46,8 +47,10 @@ public record PermissionCheck(KubernetesClient client, HighlanderConfig config) 
     }
 
     private Map<String, List<Right>> rightsByRole() {
-        try (InputStream file = Objects.requireNonNull(PermissionCheck.class.getResourceAsStream("rights/controller.yaml"))) {
-            return client.getKubernetesSerialization().unmarshal(file, new TypeReference<Map<String, List<Right>>>() {});
+        try (InputStream file = Objects
+                .requireNonNull(PermissionCheck.class.getResourceAsStream("rights/controller.yaml"))) {
+            return client.getKubernetesSerialization().unmarshal(file,
+                    new TypeReference<Map<String, List<Right>>>() {});
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the list of the controller's rights", e);
         }
@@ -68,8 +71,11 @@ public record PermissionCheck(KubernetesClient client, HighlanderConfig config) 
             case "read", "nodeStatus" -> List.of("");
             case "tenant" -> List.of(config.namespace());
             case "heartbeats" -> List.of("kube-node-lease");
-            case "write" -> config.allNamespaces() ? List.of("") : Stream.concat(Stream.of(config.namespace()),
-                    config.workloads().stream().map(workload -> workload.key().namespace())).distinct().toList();
+            case "write" -> config.allNamespaces()
+                    ? List.of("")
+                    : Stream.concat(Stream.of(config.namespace()),
+                            config.workloads().stream().map(workload -> workload.key().namespace())).distinct()
+                            .toList();
             default -> throw new IllegalStateException("only the chart knows the namespace of the role " + role);
         };
     }

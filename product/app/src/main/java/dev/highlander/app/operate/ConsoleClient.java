@@ -11,6 +11,7 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -59,8 +60,36 @@ final class ConsoleClient implements AutoCloseable {
         default void close() {}
     }
 
-    /** The way to one console. */
-    static final class Connection implements AutoCloseable {
+    /** The way to a console's routes. */
+    interface Connection extends AutoCloseable {
+        /** A GET, or the POST of an order. */
+        Response send(String path, Map<String, String> query, Optional<String> order)
+                throws IOException, InterruptedException;
+
+        /** Explains a failure of {@link #send}. */
+        UserError unreachable(IOException failure);
+
+        @Override
+        void close();
+    }
+
+    /** A successful response. Whoever reads the body closes it. */
+    record Response(HttpHeaders headers, InputStream body) {
+        /** Throws the error in the body, unless the status is 200. */
+        static Response checked(int status, HttpHeaders headers, InputStream body) throws IOException {
+            if (status == 200) {
+                return new Response(headers, body);
+            }
+            String error = error(status, body);
+            if (status == 401) {
+                throw new UserError(error + "; give it with --token-file FILE, or in HIGHLANDER_TOKEN");
+            }
+            throw new RefusedException(status, error);
+        }
+    }
+
+    /** The way to one controller's console. */
+    static final class HttpConnection implements Connection {
         private final URI base;
         private final String name;
         private final String token;
@@ -76,7 +105,7 @@ final class ConsoleClient implements AutoCloseable {
          * @param tunnel closed with this
          * @param unreachable explains a failure of the network
          */
-        Connection(URI base, String name, String token, Optional<SSLContext> tls, Closeable tunnel,
+        HttpConnection(URI base, String name, String token, Optional<SSLContext> tls, Closeable tunnel,
                 Function<IOException, UserError> unreachable) {
             this.base = base;
             this.name = name;
@@ -87,8 +116,8 @@ final class ConsoleClient implements AutoCloseable {
                     .connectTimeout(CONNECT_TIMEOUT).sslContext(tls.orElseGet(ConsoleTls::unused)).build();
         }
 
-        /** A GET, or the POST of an order. */
-        HttpResponse<InputStream> send(String path, Map<String, String> query, Optional<String> order)
+        @Override
+        public Response send(String path, Map<String, String> query, Optional<String> order)
                 throws IOException, InterruptedException {
             String parameters = query.entrySet().stream()
                     .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8))
@@ -105,17 +134,11 @@ final class ConsoleClient implements AutoCloseable {
                 request.header("Authorization", "Bearer " + token);
             }
             HttpResponse<InputStream> response = http.send(request.build(), BodyHandlers.ofInputStream());
-            if (response.statusCode() == 200) {
-                return response;
-            }
-            String error = error(response);
-            if (response.statusCode() == 401) {
-                throw new UserError(error + "; give it with --token-file FILE, or in HIGHLANDER_TOKEN");
-            }
-            throw new RefusedException(response.statusCode(), error);
+            return Response.checked(response.statusCode(), response.headers(), response.body());
         }
 
-        UserError unreachable(IOException failure) {
+        @Override
+        public UserError unreachable(IOException failure) {
             for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
                 if (cause instanceof CertificateException) {
                     return new UserError("the certificate of the console at " + name + " is not trusted: "
@@ -142,7 +165,7 @@ final class ConsoleClient implements AutoCloseable {
 
     /** A client of the console at an address. */
     ConsoleClient(ConsoleTarget.Resolved target) {
-        this(() -> new Connection(target.base(), target.base().toString(), target.token(),
+        this(() -> new HttpConnection(target.base(), target.base().toString(), target.token(),
                 Optional.of(target).filter(it -> it.base().getScheme().equals("https")).map(ConsoleTls::of), () -> {},
                 failure -> new UserError(explain(target.base(), failure))));
     }
@@ -176,7 +199,7 @@ final class ConsoleClient implements AutoCloseable {
     }
 
     /** A text, to be closed by whoever reads it. */
-    HttpResponse<InputStream> text(String path, Map<String, String> query) throws IOException, InterruptedException {
+    Response text(String path, Map<String, String> query) throws IOException, InterruptedException {
         return call(open -> open.send(path, query, Optional.empty()));
     }
 
@@ -199,20 +222,20 @@ final class ConsoleClient implements AutoCloseable {
         }
     }
 
-    static JsonNode data(HttpResponse<InputStream> response) throws IOException {
+    static JsonNode data(Response response) throws IOException {
         try (InputStream body = response.body()) {
             return JSON.readTree(body).path("data");
         }
     }
 
-    private static String error(HttpResponse<InputStream> response) throws IOException {
-        try (InputStream body = response.body()) {
+    private static String error(int status, InputStream body) throws IOException {
+        try (body) {
             String text = new String(body.readNBytes(10_000), StandardCharsets.UTF_8);
             try {
                 String error = JSON.readTree(text).path("error").asText();
-                return error.isEmpty() ? "HTTP " + response.statusCode() : error;
+                return error.isEmpty() ? "HTTP " + status : error;
             } catch (IOException e) {
-                return "HTTP " + response.statusCode()
+                return "HTTP " + status
                         + ", which does not look like a console's response; check the URL";
             }
         }

@@ -4,6 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.ExitCode;
@@ -23,6 +24,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
     public final Integer call() throws IOException {
         mixins(ControllerNamespace.class).flatMap(options -> options.selected().stream())
                 .forEach(target::defaultControllerNamespace);
+        selection().ifPresent(target::allowApiServer);
         try (ConsoleClient console = target.client(System.getenv(), err())) {
             Stream.concat(mixins(NamespaceOptions.class), mixins(WorkloadChoice.class).map(choice -> choice.namespace))
                     .forEach(options -> options.defaultTo(target.defaultNamespace()));
@@ -43,6 +45,11 @@ public abstract class ConsoleCommand implements Callable<Integer> {
 
     private <T> Stream<T> mixins(Class<T> type) {
         return spec.mixins().values().stream().map(CommandSpec::userObject).filter(type::isInstance).map(type::cast);
+    }
+
+    /** The workloads of a command that also works through the API server; empty if it needs a controller. */
+    Optional<WorkloadSelection> selection() {
+        return Optional.empty();
     }
 
     /** Asks, prints what is answered, and returns the exit code. */

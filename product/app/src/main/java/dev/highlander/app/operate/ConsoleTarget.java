@@ -77,6 +77,7 @@ final class ConsoleTarget {
     String tenant;
 
     private boolean usesCluster;
+    private Optional<WorkloadSelection> selection = Optional.empty();
     private Optional<String> defaultNamespace = Optional.empty();
 
     /**
@@ -128,8 +129,18 @@ final class ConsoleTarget {
         usesCluster = true;
         KubernetesClient client = Clusters.open(Optional.ofNullable(kubeconfig), Optional.ofNullable(context));
         defaultNamespace = Optional.of(KubectlPlugin.namespace(client)).filter(_ -> KubectlPlugin.isActive());
-        return new ConsoleClient(new PortForwards(client, Optional.ofNullable(controllerNamespace),
-                Optional.ofNullable(tenant), resolved));
+        PortForwards console = new PortForwards(client, Optional.ofNullable(controllerNamespace),
+                Optional.ofNullable(tenant), resolved);
+        if (selection.isEmpty()) {
+            return new ConsoleClient(console);
+        }
+        return new ConsoleClient(new ClusterRoute(console, () -> ApiServerConnection.open(client,
+                selection.orElseThrow().namespace(KubectlPlugin.namespace(client), err), Optional.ofNullable(tenant))));
+    }
+
+    /** Lets {@link #client} reach these workloads through the API server, if the console is out of reach. */
+    void allowApiServer(WorkloadSelection workloads) {
+        selection = Optional.of(workloads);
     }
 
     /**

@@ -6,7 +6,9 @@ import dev.highlander.app.UserError;
 import dev.highlander.console.Json;
 import dev.highlander.workloads.internal.guard.outage.OutageEstimate;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -27,6 +29,11 @@ public final class DescribeCommand extends ConsoleCommand {
 
     @Mixin
     OutputOptions output = new OutputOptions();
+
+    @Override
+    Optional<WorkloadSelection> selection() {
+        return Optional.of(new WorkloadSelection(List.of(name), choice.namespace));
+    }
 
     @Override
     int ask(ConsoleClient console) throws IOException, InterruptedException {

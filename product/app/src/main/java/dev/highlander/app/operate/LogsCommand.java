@@ -3,12 +3,12 @@ package dev.highlander.app.operate;
 import dev.highlander.app.UserError;
 import dev.highlander.resources.schema.Spans;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.http.HttpHeaders;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -70,6 +70,11 @@ public final class LogsCommand extends ConsoleCommand {
     boolean timestamps;
 
     @Override
+    Optional<WorkloadSelection> selection() {
+        return Optional.of(new WorkloadSelection(List.of(name), choice.namespace));
+    }
+
+    @Override
     int ask(ConsoleClient console) throws IOException, InterruptedException {
         WorkloadChoice.checked(name);
         if (follow && previous) {
@@ -101,7 +106,7 @@ public final class LogsCommand extends ConsoleCommand {
     }
 
     private void print(ConsoleClient console, Map<String, String> query) throws IOException, InterruptedException {
-        HttpResponse<InputStream> answer = console.text("api/logs/" + name, query);
+        ConsoleClient.Response answer = console.text("api/logs/" + name, query);
         tellWhich(answer);
         LogTail.printAll(answer.body(), rawOut());
     }
@@ -117,7 +122,7 @@ public final class LogsCommand extends ConsoleCommand {
             tail.from().ifPresent(time -> next.put("sinceTime", time));
             next.put("timestamps", "true");
             try {
-                HttpResponse<InputStream> answer = console.text("api/logs/" + name, next);
+                ConsoleClient.Response answer = console.text("api/logs/" + name, next);
                 String writer = source(answer.headers());
                 if (!writer.equals(from)) {
                     tellWhich(answer);
@@ -146,7 +151,7 @@ public final class LogsCommand extends ConsoleCommand {
                 : begun;
     }
 
-    private void tellWhich(HttpResponse<InputStream> answer) {
+    private void tellWhich(ConsoleClient.Response answer) {
         String pods = answer.headers().firstValue("X-Highlander-Pods").orElse("1");
         if (pod == null && !pods.equals("1") && !pods.equals("0")) {
             err().println("highlander: log of " + source(answer.headers()) + "; choose another of the " + pods

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -35,6 +36,11 @@ public abstract class OrderCommand extends ConsoleCommand {
     int report(ConsoleClient console, String name, JsonNode response) throws IOException, InterruptedException {
         out().println(response.path("message").asText());
         return ExitCode.OK;
+    }
+
+    @Override
+    Optional<WorkloadSelection> selection() {
+        return Optional.of(new WorkloadSelection(names, choice.namespace));
     }
 
     @Override
@@ -148,6 +154,12 @@ public abstract class OrderCommand extends ConsoleCommand {
 
         @Option(names = "--wait", description = "Print the run's output until it ends, and exit with its result. Ctrl-C leaves it running. Several cron jobs run one by one, until one fails.")
         boolean wait;
+
+        /** A backfill is stored in the record, which only controllers write. */
+        @Override
+        Optional<WorkloadSelection> selection() {
+            return order().equals("run") ? super.selection() : Optional.empty();
+        }
 
         @Override
         int report(ConsoleClient console, String name, JsonNode response) throws IOException, InterruptedException {

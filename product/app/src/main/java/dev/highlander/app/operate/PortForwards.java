@@ -3,6 +3,8 @@ package dev.highlander.app.operate;
 import dev.highlander.app.UserError;
 import dev.highlander.app.connection.ControllerPods;
 import dev.highlander.app.operate.ConsoleClient.Connection;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -39,6 +41,7 @@ final class PortForwards implements ConsoleClient.Connector {
     private final Optional<String> namespace;
     private final Optional<String> tenant;
     private final ConsoleTarget.Resolved given;
+    private boolean foundReadyPod;
 
     /**
      * Closes the client when it is closed.
@@ -56,7 +59,9 @@ final class PortForwards implements ConsoleClient.Connector {
     @Override
     public Connection connect() throws InterruptedException {
         try {
-            return choose(ControllerPods.find(client, namespace, tenant));
+            List<Pod> pods = ControllerPods.find(client, namespace, tenant);
+            foundReadyPod = pods.stream().anyMatch(pod -> new PodFacts(pod).ready());
+            return choose(pods);
         } catch (KubernetesClientException e) {
             throw new UserError("cannot find the controllers in the cluster at " + client.getMasterUrl() + ": "
                     + reason(e) + switch (e.getCode()) {
@@ -65,6 +70,20 @@ final class PortForwards implements ConsoleClient.Connector {
                         case UNAUTHORIZED -> "; renew the kubeconfig's credentials";
                         default -> "; check --kubeconfig and --context";
                     });
+        }
+    }
+
+    /** After a failure to connect: whether the caller is kept from the console, as opposed to there being none, or several. */
+    boolean isOutOfReach() {
+        if (!given.token().isEmpty() || given.certificate().isPresent()) {
+            return false; // Wrong credentials must show.
+        }
+        try {
+            (namespace.isPresent() ? client.pods().inNamespace(namespace.get()) : client.pods().inAnyNamespace())
+                    .list(new ListOptionsBuilder().withLimit(1L).build());
+            return foundReadyPod;
+        } catch (KubernetesClientException e) {
+            return e.getCode() == FORBIDDEN;
         }
     }
 
@@ -123,11 +142,13 @@ final class PortForwards implements ConsoleClient.Connector {
                 .withName(pod.getMetadata().getName())
                 .portForward(ControllerPods.port(pod), InetAddress.ofLiteral("127.0.0.1"), 0);
         URI base = URI.create((tls.isPresent() ? "https" : "http") + "://127.0.0.1:" + forward.getLocalPort() + "/");
-        return new Connection(base, name, token, tls, forward, failure -> new UserError("cannot reach port "
-                + ControllerPods.port(pod) + " of " + name + " by a port-forward: "
-                + reason(Stream.concat(forward.getServerThrowables().stream(), forward.getClientThrowables().stream())
-                        .findFirst().orElse(failure))
-                + "; check that the pod is ready, and that you may `get` and `create` pods/portforward in its namespace"));
+        return new ConsoleClient.HttpConnection(base, name, token, tls, forward,
+                failure -> new UserError("cannot reach port "
+                        + ControllerPods.port(pod) + " of " + name + " by a port-forward: "
+                        + reason(Stream
+                                .concat(forward.getServerThrowables().stream(), forward.getClientThrowables().stream())
+                                .findFirst().orElse(failure))
+                        + "; check that the pod is ready, and that you may `get` and `create` pods/portforward in its namespace"));
     }
 
     private String token(Pod pod) {
@@ -164,7 +185,7 @@ final class PortForwards implements ConsoleClient.Connector {
         });
     }
 
-    private static String reason(Throwable failure) {
+    static String reason(Throwable failure) {
         Throwable cause = failure;
         while (true) {
             if (cause instanceof KubernetesClientException refused && refused.getStatus() != null

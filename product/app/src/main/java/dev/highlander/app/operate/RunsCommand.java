@@ -36,6 +36,11 @@ public final class RunsCommand extends ConsoleCommand {
     private final InstantSource clock = InstantSource.system();
 
     @Override
+    Optional<WorkloadSelection> selection() {
+        return Optional.of(new WorkloadSelection(List.of(name), choice.namespace));
+    }
+
+    @Override
     int ask(ConsoleClient console) throws IOException, InterruptedException {
         JsonNode runs;
         try {

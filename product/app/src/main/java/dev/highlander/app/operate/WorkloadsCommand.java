@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -44,6 +45,11 @@ public final class WorkloadsCommand extends ConsoleCommand {
     boolean watch;
 
     private final InstantSource clock = InstantSource.system();
+
+    @Override
+    Optional<WorkloadSelection> selection() {
+        return Optional.of(new WorkloadSelection(names, choice.namespace));
+    }
 
     @Override
     int ask(ConsoleClient console) throws IOException, InterruptedException {

@@ -8,17 +8,29 @@ import java.util.Optional;
  * Where the console takes its answers from. Called on the console's threads, often and at once; must answer from memory within
  * milliseconds. What throws becomes an answer 500 and nothing else.
  */
-public interface StatusSource {
+public interface StatusSource extends WorkloadSource {
     /** How this controller and its leadership stand. */
     ControllerStatus controller();
+
+    @Override
+    default String tenant() {
+        return controller().tenant();
+    }
+
+    @Override
+    default boolean isLeaderless() {
+        return controller().leadership().currentLeader().isEmpty();
+    }
 
     /** Whether this controller can be relied upon at this moment. */
     Readiness readiness();
 
     /** How every workload stands, in the order in which they are shown. */
+    @Override
     List<WorkloadStatusView> workloads();
 
     /** Those of them with one name, in any namespace. */
+    @Override
     default List<WorkloadStatusView> workloads(String name) {
         return workloads().stream().filter(workload -> workload.name().equals(name)).toList();
     }
@@ -29,6 +41,7 @@ public interface StatusSource {
     }
 
     /** The pauses that were requested for single workloads, including workloads that no longer exist. */
+    @Override
     default Map<WorkloadControl.Name, PauseView> workloadPauses() {
         return Map.of();
     }
@@ -71,6 +84,7 @@ public interface StatusSource {
     }
 
     /** Everything about one of the {@link #workloads}. */
+    @Override
     default WorkloadDetail detail(WorkloadStatusView workload) {
         return WorkloadDetail.of(workload);
     }

@@ -72,7 +72,8 @@ final class HolderObserver {
             if (holder != null && holder.isEvictedByTaint()) {
                 ask(own, record, policy.observeEviction(
                         new Situation(paused,
-                                available && waiting != Waiting.NONE && waiting != Waiting.OUTDATED && standby.mayStart())));
+                                available && waiting != Waiting.NONE && waiting != Waiting.OUTDATED
+                                        && standby.mayStart())));
             }
             return;
         }

@@ -36,10 +36,13 @@ final class OutdatedPodCheck {
      *
      * @param primary present for a pod of a standby object
      */
-    boolean isOutdated(PodView own, Optional<StandbyObject.Primary> primary, LeaseRecord lease, KubernetesApi api) throws IOException {
+    boolean isOutdated(PodView own, Optional<StandbyObject.Primary> primary, LeaseRecord lease, KubernetesApi api)
+            throws IOException {
         ServedRevision served = ServedRevision.in(lease);
         // No rollout replaces a standby object that was left behind, so there the image alone is not enough.
-        boolean servedLast = primary.isPresent() ? served.equals(ServedRevision.of(own)) : served.image().equals(own.mainImage());
+        boolean servedLast = primary.isPresent()
+                ? served.equals(ServedRevision.of(own))
+                : served.image().equals(own.mainImage());
         boolean outdated = !servedLast && !isUpToDate(own, primary, served, api);
         if (!wasOutdated.getAndSet(outdated) && outdated) {
             log.accept("this pod does not take over, because its image could be older than the last that has served;"
@@ -48,13 +51,16 @@ final class OutdatedPodCheck {
         return outdated;
     }
 
-    private boolean isUpToDate(PodView own, Optional<StandbyObject.Primary> primary, ServedRevision served, KubernetesApi api) throws IOException {
+    private boolean isUpToDate(PodView own, Optional<StandbyObject.Primary> primary, ServedRevision served,
+            KubernetesApi api) throws IOException {
         if (primary.isPresent()) {
             // After both objects were given a new image they are equal, but an old pod still has its own.
             return StandbyPolicy.Standing.of(own, primary.get()) == StandbyPolicy.Standing.CURRENT
                     && own.mainImage().equals(primary.get().images().get(own.mainName()));
         }
-        return own.has(Variable.GUARD_LABELS_HOLDER) ? !hasOldTemplate(own, api) : !ServedRevision.of(own).isOlderThan(served);
+        return own.has(Variable.GUARD_LABELS_HOLDER)
+                ? !hasOldTemplate(own, api)
+                : !ServedRevision.of(own).isOlderThan(served);
     }
 
     /** Does not read from a cache, whose template could be older than the Lease. */

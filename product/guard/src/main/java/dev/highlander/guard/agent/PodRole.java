@@ -239,7 +239,8 @@ final class PodRole {
         } else if (!isJob || claimWaits) {
             LeaseRecord record = lease.read().orElse(null);
             if (record != null) {
-                outdated = hasStandbys && !own.isInStandbyObject() && outdatedCheck.isOutdated(own, Optional.empty(), record, apis.usual);
+                outdated = hasStandbys && !own.isInStandbyObject()
+                        && outdatedCheck.isOutdated(own, Optional.empty(), record, apis.usual);
                 observer.follow(own, record, outdated ? Waiting.OUTDATED : waiting(progress, claimWaits), edited);
             }
         }
@@ -256,8 +257,10 @@ final class PodRole {
         reportReadiness();
     }
 
-    private StandbyPolicy.Facts standbyFacts(PodView own, StandbyObject.Primary primary, LeaseRecord record, KubernetesApi api) throws IOException {
-        return new StandbyPolicy.Facts(StandbyPolicy.Standing.of(own, primary), outdatedCheck.isOutdated(own, Optional.of(primary), record, api));
+    private StandbyPolicy.Facts standbyFacts(PodView own, StandbyObject.Primary primary, LeaseRecord record,
+            KubernetesApi api) throws IOException {
+        return new StandbyPolicy.Facts(StandbyPolicy.Standing.of(own, primary),
+                outdatedCheck.isOutdated(own, Optional.of(primary), record, api));
     }
 
     private void lead(PodView own, Tenure held, boolean serves) throws IOException {

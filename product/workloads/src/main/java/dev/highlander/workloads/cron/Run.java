@@ -56,6 +56,8 @@ public record Run(Job job) {
         Job job = create(cron, "", Map.of("cronjob.kubernetes.io/instantiate", "manual"));
         job.getMetadata().setGenerateName(job.getMetadata().getName());
         job.getMetadata().setName(null);
+        // Blocking the CronJob's deletion can need a right that the role edit lacks.
+        job.getMetadata().getOwnerReferences().forEach(owner -> owner.setBlockOwnerDeletion(false));
         return job;
     }
 

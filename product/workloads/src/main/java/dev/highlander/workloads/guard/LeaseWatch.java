@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -138,6 +139,16 @@ public final class LeaseWatch implements AutoCloseable {
     public boolean synced(String namespace) {
         Watch watch = watches.get(watches.containsKey(namespace) ? namespace : ALL_NAMESPACES);
         return watch == null || watch.informers.synced();
+    }
+
+    /** Waits up to a timeout for the first list of each watch, and returns whether all have arrived. */
+    public boolean awaitSync(Duration timeout) throws InterruptedException {
+        for (Watch watch : watches.values()) {
+            if (!watch.informers.awaitSync(timeout)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The newest version that has arrived. */

@@ -52,6 +52,17 @@ import java.util.stream.Stream;
 
 /** Wires the components of one controller, which live as long as it does, whether it leads or not. No component knows this class. */
 public final class ControllerContext implements AutoCloseable {
+    /** What its client may read. */
+    public enum Access {
+        /** All that a controller needs. */
+        CLUSTER,
+        /** The namespace of the settings, as Kubernetes' role {@code edit} may. */
+        NAMESPACE,
+        /** The same without Leases, as the role {@code view} may. */
+        NAMESPACE_WITHOUT_LEASES
+    }
+
+    public final Access access;
     public final KubernetesClient client;
     public final WorkloadSettings settings;
     public final InstantSource clock;
@@ -59,7 +70,7 @@ public final class ControllerContext implements AutoCloseable {
     public final WorkloadListener listener;
 
     public final WorkloadMemory memory = new WorkloadMemory();
-    public final Informers informers = new Informers();
+    public final Informers informers;
     public final LeaseWatch leases;
     public final HolderHistory holders;
     public final InformerCache cache;
@@ -93,7 +104,8 @@ public final class ControllerContext implements AutoCloseable {
     };
 
     /** Starts the informers, which call {@code changed} with every workload that a change concerns. */
-    public ControllerContext(KubernetesClient client, WorkloadSettings settings, InstantSource clock, TimeSource time,
+    public ControllerContext(KubernetesClient client, Access access, WorkloadSettings settings, InstantSource clock,
+            TimeSource time,
             WorkloadListener listener,
             Consumer<WorkloadKey> changed) {
         this.client = client;
@@ -101,6 +113,8 @@ public final class ControllerContext implements AutoCloseable {
         this.clock = clock;
         this.time = time;
         this.listener = listener;
+        this.access = access;
+        informers = newInformers(access, settings);
         // The caches ask the desired states what to keep, and the desired states read the caches.
         CompletableFuture<DesiredStates> desiredLater = new CompletableFuture<>();
         CompletableFuture<Void> objectsKnown = new CompletableFuture<>();
@@ -108,6 +122,9 @@ public final class ControllerContext implements AutoCloseable {
         leases = settings.everyNamespace()
                 ? new LeaseWatch(client, time)
                 : new LeaseWatch(client, time, lease -> isOwnLease(lease, desiredLater.join()), objectsKnown);
+        if (access == Access.NAMESPACE_WITHOUT_LEASES) {
+            leases.close();
+        }
         holders = new HolderHistory(leases, settings.identity().tenant(), clock);
         cache = new InformerCache(informers, memory, client, settings, holders,
                 desiredLater.thenApply(states -> states::isNamedAfterWorkload), changed);
@@ -128,8 +145,9 @@ public final class ControllerContext implements AutoCloseable {
         metrics = new MetricsRecorder(time, listener);
         snapshots = new SnapshotReader(settings.identity(), cache, pending, desired, overrides, renderings,
                 predecessors, records, tracker, guards, statuses, clock);
-        reports = new WorkloadReports(snapshots, statuses, watchedLeases);
-        injected = new InjectedWorkloads(client, settings, desired, overrides, holders, changed);
+        reports = new WorkloadReports(snapshots, statuses, watchedLeases, access != Access.CLUSTER);
+        injected = new InjectedWorkloads(newInformers(access, settings), client, settings, desired, overrides, holders,
+                changed);
         injectedReports = new InjectedReports(injected, guards, watchedLeases, holders, clock);
         outages = new OutageEstimates(
                 key -> new OutageReader(client, clock.instant()).estimate(guardTarget(key), asController()), time);
@@ -151,6 +169,10 @@ public final class ControllerContext implements AutoCloseable {
     /** This controller as an estimate sees it. */
     public OutageFacts.Controller asController() {
         return new OutageFacts.Controller.Present(VolumeClassifier.of(settings.guard()), controllerPods.get());
+    }
+
+    private static Informers newInformers(Access access, WorkloadSettings settings) {
+        return access == Access.CLUSTER ? new Informers() : Informers.inNamespace(settings.namespace());
     }
 
     private GuardTarget guardTarget(WorkloadKey key) {
@@ -177,7 +199,7 @@ public final class ControllerContext implements AutoCloseable {
 
     /** A standby does not read the claims, so any counts. */
     private boolean mayMoveVolumes(WorkloadKey key) {
-        return settings.guard().moveVolumes()
+        return access == Access.CLUSTER && settings.guard().moveVolumes()
                 && podsOf(key).stream().flatMap(pod -> pod.getSpec().getVolumes().stream())
                         .anyMatch(volume -> volume.getPersistentVolumeClaim() != null);
     }

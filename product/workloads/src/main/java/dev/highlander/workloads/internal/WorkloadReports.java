@@ -16,16 +16,32 @@ import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.internal.pipeline.status.GuardCoverage;
 import dev.highlander.workloads.internal.pipeline.status.GuardedStatus;
 import dev.highlander.workloads.internal.pipeline.status.StatusCache;
+import dev.highlander.workloads.internal.pipeline.status.UnknownStatus;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Reports declared workloads to the console, from memory, on the leader and on standbys. Thread-safe. */
-public record WorkloadReports(SnapshotReader snapshots, StatusCache statuses, WatchedLeases leases) {
+/**
+ * Reports declared workloads to the console, from memory, on the leader and on standbys. Thread-safe.
+ *
+ * @param storedOnly whether it runs outside a controller, and so knows neither the pauses nor the time zone that the stored status reflects
+ */
+public record WorkloadReports(SnapshotReader snapshots, StatusCache statuses, WatchedLeases leases,
+        boolean storedOnly) {
     /** Runs the pipeline without its apply stage. */
     public WorkloadReport of(WorkloadKey key) {
         Snapshot snapshot = snapshots.readOrBare(key, OptionalLong.empty());
         KindStrategy strategy = KindStrategies.of(key);
         Plan plan = Planner.plan(snapshot, strategy);
+        if (storedOnly) {
+            WorkloadStatus stored = UnknownStatus.orStored(snapshot.resource(), snapshot.now());
+            Map<String, Object> details = new LinkedHashMap<>(strategy.details(snapshot, plan));
+            details.remove("successDueTime");
+            details.compute("nextScheduleTime",
+                    (_, _) -> stored.nextScheduleTime().isEmpty() ? null : stored.nextScheduleTime());
+            return statuses.report(snapshot, () -> stored, details, _ -> stored);
+        }
         return statuses.report(snapshot, () -> strategy.status(snapshot, plan, Optional.empty()),
                 strategy.details(snapshot, plan), status -> withGuard(snapshot, status));
     }

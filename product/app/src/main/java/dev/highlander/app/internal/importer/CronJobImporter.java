@@ -24,7 +24,8 @@ final class CronJobImporter {
     private static final Map<String, String> SINGLE_POD = Map.of("parallelism", "1", "completions", "1",
             "completionMode", "NonIndexed");
     /** Without these, a run would be retried, judged or started by other rules. */
-    private static final List<String> POLICIES = List.of("podFailurePolicy", "successPolicy", "backoffLimitPerIndex", "maxFailedIndexes");
+    private static final List<String> POLICIES = List.of("podFailurePolicy", "successPolicy", "backoffLimitPerIndex",
+            "maxFailedIndexes");
     private static final String JOB_CONTROLLER = "kubernetes.io/job-controller";
     /** With these, a tool would take the new object for its own, and might prune it. */
     private static final Pattern OWNERSHIP_KEY = Pattern.compile(
@@ -114,7 +115,8 @@ final class CronJobImporter {
                     "it has an injected guard; pass it through `highlander uninject` first, and set `guard` in the result");
         }
         if (required(pod, "containers") instanceof Value.Sequence containers && containers.items().size() > 1) {
-            throw new NotImportable("its pod has " + containers.items().size() + " containers, but a run ends with one of them and kills the others;"
+            throw new NotImportable("its pod has " + containers.items().size()
+                    + " containers, but a run ends with one of them and kills the others;"
                     + " move earlier steps to `initContainers`, and sidecars too, with `restartPolicy: Always`; or keep it as a CronJob");
         }
     }
@@ -122,14 +124,17 @@ final class CronJobImporter {
     private static void checkPolicies(Value job) throws NotImportable {
         for (String policy : POLICIES) {
             if (job.member(policy).isPresent()) {
-                throw new NotImportable("it has `" + policy + "`, which a workload lacks: every failed or evicted attempt counts against"
+                throw new NotImportable("it has `" + policy
+                        + "`, which a workload lacks: every failed or evicted attempt counts against"
                         + " `backoffLimit`; remove the field and choose that limit, or keep it as a CronJob");
             }
         }
         JsonNode fields = json(job);
-        if (fields.path("suspend").asBoolean() || !fields.path("managedBy").asText(JOB_CONTROLLER).equals(JOB_CONTROLLER)) {
-            throw new NotImportable("its Jobs have `suspend: true` or `managedBy`, and so wait for another controller, but a workload's runs would not;"
-                    + " keep it as a CronJob");
+        if (fields.path("suspend").asBoolean()
+                || !fields.path("managedBy").asText(JOB_CONTROLLER).equals(JOB_CONTROLLER)) {
+            throw new NotImportable(
+                    "its Jobs have `suspend: true` or `managedBy`, and so wait for another controller, but a workload's runs would not;"
+                            + " keep it as a CronJob");
         }
     }
 

@@ -15,6 +15,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -198,7 +199,9 @@ class ImportCommandTest {
 
     @ParameterizedTest
     @CsvSource({"backoffLimit,parallelism,a single pod", "team: a,managed-by: k8-highlander,already",
-        "Asia/Tokyo,Mars,timeZone",
+        "Asia/Tokyo,Mars,timeZone", "backoffLimit,podFailurePolicy,evicted",
+        "backoffLimit,managedBy,another controller",
+        "containers: [,'containers: [{name: main, image: dump}, ',initContainers",
         "CronJob,cronjob,expected `kind: CronJob`", "jobTemplate,job,`jobTemplate`", "name: report,name: a.b,a.b"})
     void aCronJobThatCannotBeKeptIsLeftOut(String from, String to, String cause) throws IOException {
         assertThat(run("import", write("job.yaml", CRON_JOB.replace(from, to))).err)
@@ -254,6 +257,21 @@ class ImportCommandTest {
         assertThat(crontab("@daily true").err).contains("pass --host");
         assertThat(crontab("@daily true", "--image", "a").err).doesNotContain("--host");
         assertThat(crontab("@daily true", "--image", "a", "--host").code).isEqualTo(2);
+    }
+
+    @Test
+    void importAndValidateNameAReplacedPodLabel() throws IOException {
+        String job = """
+                kind: CronJob
+                metadata: {name: report}
+                spec: {schedule: '@daily', timeZone: UTC, jobTemplate: {spec: {template: {metadata: {namespace: shop, labels: {app: %s}},
+                  spec: {restartPolicy: Never, containers: [{name: main, image: report}]}}}}}
+                """;
+        Result imported = run("import", write("job.yaml", job.formatted("billing")));
+        assertThat(List.of(imported, run("validate", write("result.yaml", imported.out)))).allSatisfy(
+                result -> assertThat(result.err).contains("`app: billing` is replaced by `app: report`",
+                        "NetworkPolicy"));
+        assertValid(run("import", write("job.yaml", job.formatted("report"))));
     }
 
     private void assertValid(Result imported) throws IOException {

@@ -46,7 +46,7 @@ public final class InjectedWorkloads implements AutoCloseable {
     private final HolderHistory holders;
     private final Consumer<WorkloadKey> listener;
     /** Apart from the controller's own, whose workloads do not wait for these. */
-    private final Informers informers = new Informers();
+    private final Informers informers;
     private final Map<WorkloadKey, WorkloadStatus> statuses = new ConcurrentHashMap<>();
     private final Informer<Pod> pods;
     private final Informer<Deployment> barriers;
@@ -54,10 +54,12 @@ public final class InjectedWorkloads implements AutoCloseable {
     /** The informers deliver events while the constructor still starts them. */
     private volatile boolean started;
 
-    /** Starts the informers. */
-    public InjectedWorkloads(KubernetesClient client, WorkloadSettings settings, DesiredStates desired,
+    /** Starts the informers, and closes their factory when it is closed. */
+    public InjectedWorkloads(Informers informers, KubernetesClient client, WorkloadSettings settings,
+            DesiredStates desired,
             Overrides overrides,
             HolderHistory holders, Consumer<WorkloadKey> listener) {
+        this.informers = informers;
         this.client = client;
         this.settings = settings;
         this.desired = desired;

@@ -87,7 +87,8 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
     }
 
     /** Adds the missing images to the known ones, and reads all again for a changed template. False if the caller may not. */
-    private boolean readImages(ManifestObject owner, LabelInjector injector, Map<String, ImageConfig> images, boolean changed,
+    private boolean readImages(ManifestObject owner, LabelInjector injector, Map<String, ImageConfig> images,
+            boolean changed,
             IntPredicate mayRead, List<String> warnings)
             throws IOException {
         Set<String> names = injector.imagesToRead();
@@ -102,7 +103,8 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
         }
         // Rejected credentials would keep a pinned image at its digest for good.
         images.putAll(resolver.read(owner, names, (image, failure) -> Optional.ofNullable(images.get(image))
-                .filter(_ -> !(injector.pins(image) && failure instanceof ImageConfig.UnauthorizedException)), warnings::add));
+                .filter(_ -> !(injector.pins(image) && failure instanceof ImageConfig.UnauthorizedException)),
+                warnings::add));
         return true;
     }
 

@@ -50,7 +50,8 @@ record Owners(KubernetesApi api) {
 
     /** What is stored under the name of an owner. The old object in a review could be forged. */
     Optional<ManifestObject> stored(ManifestObject owner) throws IOException {
-        return get(owner.namespace(), owner.is(ManifestObject.DEPLOYMENT) ? "deployments" : "statefulsets", owner.name());
+        return get(owner.namespace(), owner.is(ManifestObject.DEPLOYMENT) ? "deployments" : "statefulsets",
+                owner.name());
     }
 
     /** The other Deployments whose pods a Deployment's selector matches too, one for each of their ReplicaSets. */

@@ -45,7 +45,8 @@ record PodAdmission(KubernetesApi api, WorkloadSettings settings) {
         if (!images.keySet().containsAll(needed)) {
             throw owner.error("its entry points have not been read yet; if this lasts, its events say why");
         }
-        new LabelInjector(owner, known.keepsTags()).guard(pod, settings.guardImage(), settings.guard().architectures(), images,
+        new LabelInjector(owner, known.keepsTags()).guard(pod, settings.guardImage(), settings.guard().architectures(),
+                images,
                 owners.siblings(owner).stream().filter(other -> !Owners.haveSameLabels(owner, other)).toList());
 
         JsonNode guarded = ManifestObject.JSON.valueToTree(pod);
@@ -58,7 +59,8 @@ record PodAdmission(KubernetesApi api, WorkloadSettings settings) {
      * The stored images; none while the leader has yet to read them for a new template. The first pod of such a template may come before the leader. It then
      * confirms the hint, which could otherwise be displaced after this pod has run its digest.
      */
-    private Map<String, ImageConfig> storedImages(Owners.Owner owner, Resolutions known, Set<String> needed, boolean dryRun) throws IOException {
+    private Map<String, ImageConfig> storedImages(Owners.Owner owner, Resolutions known, Set<String> needed,
+            boolean dryRun) throws IOException {
         LabelRecords records = new LabelRecords(api, owner.stored());
         Resolutions.Version version = Resolutions.Version.of(owner.stored());
         String template = Resolution.hashOf(owner.revision());

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param ownsNoRights false if the record may own the agent's rights, as under 0.5.0
  * @param keepsTags false in a record of 0.6.0 or earlier, whose pods stay pinned unless their owner says otherwise
  */
-record Resolutions(List<Resolution> entries, @Nullable Version current, List<Hint> hints, boolean ownsNoRights, boolean keepsTags) {
+record Resolutions(List<Resolution> entries, @Nullable Version current, List<Hint> hints, boolean ownsNoRights,
+        boolean keepsTags) {
     static final Resolutions NONE = new Resolutions(List.of(), null, List.of(), true, true);
     /** For the images of all entries. The annotations of an object may have 256 KiB. */
     static final int MAX_BYTES = 128 << 10;
@@ -121,7 +122,9 @@ record Resolutions(List<Resolution> entries, @Nullable Version current, List<Hin
 
     /** For an object that has lost the label. Its unguarded pod may pull a newer image, so the tags must be read again. */
     Resolutions outdated() {
-        return entries.isEmpty() ? this : new Resolutions(entries, new Version("", 0, ""), hints, ownsNoRights, keepsTags);
+        return entries.isEmpty()
+                ? this
+                : new Resolutions(entries, new Version("", 0, ""), hints, ownsNoRights, keepsTags);
     }
 
     /** For an object that runs without the label. If it gets the label again, it is newly labelled. */

@@ -57,7 +57,8 @@ record Resolver(WorkloadSettings settings, ImageConfig.Source registries) {
                 } catch (IOException e) {
                     images.put(image, fallback.after(image, e).orElseThrow(() -> unknown(owner, image, e)));
                     warnings.accept(
-                            image + " keeps its entry point and any pinned digest, because its registry cannot be asked: " + e.getMessage());
+                            image + " keeps its entry point and any pinned digest, because its registry cannot be asked: "
+                                    + e.getMessage());
                 }
             });
             return images;

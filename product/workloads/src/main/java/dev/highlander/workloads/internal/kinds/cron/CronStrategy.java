@@ -64,7 +64,8 @@ public final class CronStrategy implements KindStrategy {
             return status;
         }
         CronState state = runs.get();
-        return status.withRuns(lastResult(state), CronState.isSuspended(state.cron()) ? "" : state.nextTime().map(Instant::toString).orElse(""));
+        return status.withRuns(lastResult(state),
+                CronState.isSuspended(state.cron()) ? "" : state.nextTime().map(Instant::toString).orElse(""));
     }
 
     @Override
@@ -117,9 +118,10 @@ public final class CronStrategy implements KindStrategy {
     /** Once the last run's Job has been pruned, the record tells only whether it has succeeded. */
     private static String lastResult(CronState state) {
         RunHistory.LastRun stored = state.history().lastRun();
-        RecordedRun last = state.runs().stream().map(Run::recorded).filter(run -> run.result().hasEnded())
-                .max(Comparator.comparing(run -> Timestamps.orEpoch(run.finishedAt()))).orElse(null);
-        if (last != null && !Timestamps.orEpoch(last.finishedAt()).isBefore(Timestamps.orEpoch(stored.time()))) {
+        RecordedRun last = state.runs().stream().filter(run -> run.name().equals(stored.job())
+                || Timestamps.orEpoch(run.recorded().finishedAt()).isAfter(Timestamps.orEpoch(stored.time())))
+                .map(Run::recorded).max(Comparator.comparing(run -> Timestamps.orEpoch(run.finishedAt()))).orElse(null);
+        if (last != null) {
             return last.result().name();
         }
         if (stored.job().isEmpty()) {

@@ -18,7 +18,8 @@ public final class StatusPatch {
 
     public static ObjectNode of(WorkloadStatus status) {
         ObjectNode written = ALL.valueToTree(status);
-        for (String field : new String[]{"lastError", "lastTransitionTime", "podName", "selector", "lastScheduleTime", "lastResult", "nextScheduleTime"}) {
+        for (String field : new String[]{"lastError", "lastTransitionTime", "podName", "selector", "lastScheduleTime",
+            "lastResult", "nextScheduleTime"}) {
             if (written.path(field).asText().isEmpty()) {
                 written.putNull(field);
             }

@@ -98,9 +98,10 @@ public final class SnapshotReader {
         GuardReport guard = guard(key);
         WorkloadStatus previous = statuses.previous(key, resource);
         Optional<WorkloadRecord> record = records.record(key);
-        RunHistory history = records.observe(scope, record, rendering, desired.valid().map(renderings::workOf), objects, guard,
-                        declaredAt(key, desired, resource, previous),
-                        now);
+        RunHistory history = records.observe(scope, record, rendering, desired.valid().map(renderings::workOf), objects,
+                guard,
+                declaredAt(key, desired, resource, previous),
+                now);
         if (key.kind() == WorkloadKind.CRON_JOB && !exists && hasNameClash(previous)) {
             // The CronJob that has its name may be the one that it replaces, so the times until now are not due.
             history = history.with(RunHistory.Schedule.EMPTY);

@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,14 +42,28 @@ public final class UnknownStatus {
                 last.activeJobs(), last.lastScheduleTime());
     }
 
+    /** The status on a custom resource, unless no controller has written one, or {@link #write} has marked it. */
+    public static WorkloadStatus orStored(Optional<WorkloadResource> resource, Instant now) {
+        WorkloadStatus stored = resource.flatMap(StatusCache::stored).orElse(null);
+        if (stored == null) {
+            return new WorkloadStatus(false, false, Phase.Unknown, 0, List.of(),
+                    "no controller has reported on it; if this lasts, none serves its namespace or tenant", "", "", 0,
+                    0, 0, 0, "", 0, "");
+        }
+        return isMarked(stored) ? of(stored, now) : stored;
+    }
+
+    private static boolean isMarked(WorkloadStatus status) {
+        return status.condition(Condition.HEALTHY).filter(condition -> condition.reason().equals(REASON)).isPresent();
+    }
+
     /**
      * Writes it on a custom resource. That needs no lease: the write is conditional on the version, and a leader overwrites it. The phase is removed, because
      * earlier versions cannot read {@link Phase#Unknown}.
      */
     public static void write(KubernetesClient client, WorkloadResource resource, Instant now) {
         WorkloadStatus last = StatusCache.stored(resource).orElse(null);
-        if (last == null || last.condition(Condition.HEALTHY).filter(condition -> condition.reason().equals(REASON))
-                .isPresent()) {
+        if (last == null || isMarked(last)) {
             return;
         }
         ObjectNode patch = JsonNodeFactory.instance.objectNode();

@@ -1,0 +1,68 @@
+package dev.highlander.console;
+
+import dev.highlander.console.model.RefusedException;
+import dev.highlander.console.model.WorkloadControl;
+import dev.highlander.console.model.WorkloadSource;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import org.eclipse.jetty.util.Fields;
+
+/** Serves the console's routes for workloads within this process, without a socket. The caller's rights are those of the source and the control. */
+public final class LocalRoutes {
+    private final WorkloadSource source;
+    private final WorkloadRoutes routes;
+
+    /** What a console would send. The caller closes the body. */
+    public record Response(int status, Map<String, List<String>> headers, InputStream body) {}
+
+    /** For these workloads. */
+    public LocalRoutes(WorkloadSource source, WorkloadControl control, InstantSource clock) {
+        this.source = source;
+        this.routes = new WorkloadRoutes(source, control, clock);
+    }
+
+    /** Responds to a GET, or to the POST of an order for one workload. Where a console would respond with 500, this throws the cause. */
+    public Response respond(boolean post, String path, Map<String, String> parameters) {
+        Fields query = new Fields(true);
+        parameters.forEach(query::put);
+        try {
+            if (WorkloadRoutes.isLog(path)) {
+                WorkloadControl.Log log = routes.openLog(path, query);
+                return new Response(200,
+                        Map.of(WorkloadRoutes.POD, List.of(log.pod()), WorkloadRoutes.PODS,
+                                List.of(Integer.toString(log.pods())),
+                                WorkloadRoutes.ROLE, List.of(log.role())),
+                        log.text());
+            }
+            return response(post ? Answer.success(routes.orderWorkload(path, query)) : read(path, query));
+        } catch (WorkloadRoutes.Unanswerable e) {
+            return response(e.answer());
+        } catch (RefusedException e) {
+            return response(Answer.error(409, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private Answer read(String path, Fields query) {
+        if (WorkloadRoutes.isRuns(path)) {
+            return Answer.success(routes.readRuns(path, query));
+        }
+        if (routes.isDetail(path)) {
+            return Answer.success(routes.readDetail(path, query));
+        }
+        if (WorkloadRoutes.isOutage(path)) {
+            return routes.outage(path, query);
+        }
+        return switch (path) {
+            case "/api/workloads" -> Answer.success(StatusDocuments.workloads(source));
+            case "/api/workload-names" -> Answer.success(StatusDocuments.names(source));
+            default -> Answer.error(404, "only a controller's console serves " + path);
+        };
+    }
+
+    private static Response response(Answer answer) {
+        return new Response(answer.status(), Map.of(), new ByteArrayInputStream(answer.body()));
+    }
+}
