@@ -61,48 +61,59 @@ metadata:
     app.kubernetes.io/name: k8-highlander
     app.kubernetes.io/instance: k8-highlander
 rules:
+  # For watching pods, Services and events.
   - apiGroups: [""]
-    resources: ["pods", "services", "events"]
-    verbs: ["list", "watch"]
+    resources: ["pods","services","events"]
+    verbs: ["list","watch"]
+  # For watching services and persistent sets.
   - apiGroups: ["apps"]
-    resources: ["deployments", "statefulsets"]
-    verbs: ["list", "watch"]
+    resources: ["deployments","statefulsets"]
+    verbs: ["list","watch"]
+  # For watching cron jobs.
   - apiGroups: ["batch"]
-    resources: ["cronjobs", "jobs"]
-    verbs: ["list", "watch"]
+    resources: ["cronjobs","jobs"]
+    verbs: ["list","watch"]
+  # For watching workloads.
   - apiGroups: ["highlander.plexobject.io"]
-    resources: ["workloadprocesses", "workloadcronjobs", "workloadservices", "workloadpersistents", "workloadrecords"]
-    verbs: ["list", "watch"]
+    resources: ["workloadprocesses","workloadcronjobs","workloadservices","workloadpersistents","workloadrecords"]
+    verbs: ["list","watch"]
   # For the console's page of shards.
   - apiGroups: ["shard.io"]
-    resources: ["shardconfigs", "shardinstances"]
-    verbs: ["list", "watch"]
-  # Whether a node is lost, whether most are, and which could take its pod.
+    resources: ["shardconfigs","shardinstances"]
+    verbs: ["list","watch"]
+  # For noticing a lost node.
   - apiGroups: [""]
     resources: ["nodes"]
-    verbs: ["get", "list"]
-  # Whether a guarded pod shares its node with the only API server.
+    verbs: ["get"]
+  # For telling a lost node from an outage of most nodes.
+  - apiGroups: [""]
+    resources: ["nodes"]
+    verbs: ["list"]
+  # For telling whether a guarded pod shares its node with the only API server.
   - apiGroups: ["discovery.k8s.io"]
     resources: ["endpointslices"]
-    resourceNames: ["kubernetes"]
+    resourceNames:
+      - kubernetes
     verbs: ["get"]
-  # Whether a policy confines the pods that may request an agent's tokens.
+  # For telling whether a policy confines the pods that may request an agent's tokens.
   - apiGroups: ["admissionregistration.k8s.io"]
     resources: ["validatingadmissionpolicybindings"]
-    resourceNames: ["token.guard.highlander.plexobject.io"]
+    resourceNames:
+      - token.guard.highlander.plexobject.io
     verbs: ["get"]
-  # Whether a guarded pod's volume can follow it to another node.
+  # For the failover of a guarded pod with a volume.
   - apiGroups: [""]
     resources: ["persistentvolumes"]
     verbs: ["get"]
-  # To move a volume from a lost node: which node has it, and whether another pod there uses it.
+  # For guard.moveVolumes.
   - apiGroups: ["storage.k8s.io"]
     resources: ["volumeattachments"]
-    verbs: ["get", "list", "delete"]
+    verbs: ["get","list","delete"]
+  # For guard.moveVolumes.
   - apiGroups: [""]
     resources: ["persistentvolumeclaims"]
     verbs: ["get"]
-  # To install and update Highlander's CRDs.
+  # For checking Highlander's CRDs.
   - apiGroups: ["apiextensions.k8s.io"]
     resources: ["customresourcedefinitions"]
     resourceNames:
@@ -113,8 +124,20 @@ rules:
       - workloadrecords.highlander.plexobject.io
       - shardconfigs.shard.io
       - shardinstances.shard.io
-    verbs: ["get", "list", "watch", "update"]
-  # RBAC cannot restrict `create` by resourceNames.
+    verbs: ["get","list","watch"]
+  # For updating them.
+  - apiGroups: ["apiextensions.k8s.io"]
+    resources: ["customresourcedefinitions"]
+    resourceNames:
+      - workloadprocesses.highlander.plexobject.io
+      - workloadcronjobs.highlander.plexobject.io
+      - workloadservices.highlander.plexobject.io
+      - workloadpersistents.highlander.plexobject.io
+      - workloadrecords.highlander.plexobject.io
+      - shardconfigs.shard.io
+      - shardinstances.shard.io
+    verbs: ["update"]
+  # For installing them, as RBAC cannot restrict `create` by resourceNames.
   - apiGroups: ["apiextensions.k8s.io"]
     resources: ["customresourcedefinitions"]
     verbs: ["create"]
@@ -128,103 +151,153 @@ metadata:
     app.kubernetes.io/name: k8-highlander
     app.kubernetes.io/instance: k8-highlander
 rules:
+  # For pods and Services.
   - apiGroups: [""]
-    resources: ["pods"]
-    verbs: ["get", "create", "patch", "delete"]
-  # "update" is for older controllers, which still run during an upgrade or a rollback.
-  - apiGroups: [""]
-    resources: ["services"]
-    verbs: ["get", "create", "update", "patch", "delete"]
+    resources: ["pods","services"]
+    verbs: ["get","create","patch","delete"]
+  # For services and persistent sets.
   - apiGroups: ["apps"]
-    resources: ["deployments", "statefulsets"]
-    verbs: ["get", "create", "update", "patch", "delete"]
+    resources: ["deployments","statefulsets"]
+    verbs: ["get","create","patch","delete"]
+  # For cron jobs.
   - apiGroups: ["batch"]
     resources: ["cronjobs"]
-    verbs: ["get", "create", "update", "patch", "delete"]
-  - apiGroups: [""]
-    resources: ["events"]
-    verbs: ["get", "create", "patch"]
-  # `highlander logs`, and the last lines of a crashed pod.
-  - apiGroups: [""]
-    resources: ["pods/log"]
-    verbs: ["get"]
-  # The leader starts, replaces and prunes the runs of cron jobs.
+    verbs: ["get","create","patch","delete"]
+  # For starting, stopping and pruning runs.
   - apiGroups: ["batch"]
     resources: ["jobs"]
-    verbs: ["create", "patch", "delete"]
+    verbs: ["create","patch","delete"]
+  # For a CronJob's status.
   - apiGroups: ["batch"]
     resources: ["cronjobs/status"]
     verbs: ["patch"]
-  # Where OwnerReferencesPermissionEnforcement is on: a Job that blocks the deletion of its CronJob.
-  - apiGroups: ["batch"]
-    resources: ["cronjobs/finalizers"]
-    verbs: ["update"]
-  # To stop the old pods of a Deployment that gains or loses its guard, or whose tag has moved.
-  - apiGroups: ["apps"]
-    resources: ["replicasets"]
-    verbs: ["list"]
-  - apiGroups: ["apps"]
-    resources: ["replicasets/scale"]
+  # For completions, schedule positions and runs.
+  - apiGroups: ["highlander.plexobject.io"]
+    resources: ["workloadrecords"]
+    verbs: ["get","create","update","delete"]
+  # For a workload's epoch, finalizer and status, and `suspend`, `resume` and `restart`.
+  - apiGroups: ["highlander.plexobject.io"]
+    resources: ["workloadprocesses","workloadcronjobs","workloadservices","workloadpersistents","workloadprocesses/status","workloadcronjobs/status","workloadservices/status","workloadpersistents/status"]
     verbs: ["patch"]
-  # To expand the claims of persistent sets, and to replace one that was never bound.
+  # For events.
+  - apiGroups: [""]
+    resources: ["events"]
+    verbs: ["create","patch"]
+  # For logs.
+  - apiGroups: [""]
+    resources: ["pods/log"]
+    verbs: ["get"]
+  # For resizing volumes.
   - apiGroups: [""]
     resources: ["persistentvolumeclaims"]
-    verbs: ["get", "patch", "delete"]
-  # For guarded workloads: their Leases, and an account for each agent. No Secret is read.
+    verbs: ["get","patch","delete"]
+  # For guarded workloads.
   - apiGroups: ["coordination.k8s.io"]
     resources: ["leases"]
-    verbs: ["get", "list", "watch", "create", "update", "patch", "delete"]
+    verbs: ["get","list","watch","create","update","patch"]
+  # For deleting the Leases of removed workloads.
+  - apiGroups: ["coordination.k8s.io"]
+    resources: ["leases"]
+    verbs: ["delete"]
+  # For guarded workloads.
   - apiGroups: [""]
-    resources: ["serviceaccounts", "secrets"]
+    resources: ["serviceaccounts","secrets"]
     verbs: ["create"]
+  # For guarded workloads.
   - apiGroups: ["rbac.authorization.k8s.io"]
     resources: ["roles"]
-    verbs: ["create", "update"]
+    verbs: ["create","update"]
+  # For guarded workloads.
   - apiGroups: ["rbac.authorization.k8s.io"]
     resources: ["rolebindings"]
     verbs: ["create"]
-  # To replace an agent's token after a change of the signing key, and to let it request its own: nobody can grant a right that they lack.
+  # For replacing an agent's token after a change of the signing key.
   - apiGroups: [""]
     resources: ["secrets"]
     verbs: ["delete"]
+  # For letting an agent request its tokens, as nobody can grant a right that they lack.
   - apiGroups: [""]
     resources: ["serviceaccounts/token"]
     verbs: ["create"]
-  # For guard.prePull.
+  # For stopping the old pod of an injected Deployment.
   - apiGroups: ["apps"]
-    resources: ["daemonsets"]
-    verbs: ["get", "create", "delete"]
-  - apiGroups: [""]
-    resources: ["limitranges"]
+    resources: ["replicasets"]
     verbs: ["list"]
-  # To name the policy that keeps an agent from the API server.
+  # For stopping the old pod of an injected Deployment.
+  - apiGroups: ["apps"]
+    resources: ["replicasets/scale"]
+    verbs: ["patch"]
+  # For naming the policy that blocks an agent.
   - apiGroups: ["networking.k8s.io"]
     resources: ["networkpolicies"]
     verbs: ["list"]
-  # Completions, schedule positions and last exits.
-  - apiGroups: ["highlander.plexobject.io"]
-    resources: ["workloadrecords"]
-    verbs: ["get", "create", "update", "delete"]
-  # To write the epoch annotation, the finalizer and the status.
-  - apiGroups: ["highlander.plexobject.io"]
-    resources:
-      - workloadprocesses
-      - workloadprocesses/status
-      - workloadcronjobs
-      - workloadcronjobs/status
-      - workloadservices
-      - workloadservices/status
-      - workloadpersistents
-      - workloadpersistents/status
-    verbs: ["patch"]
-  # Where OwnerReferencesPermissionEnforcement is on: an object that blocks the deletion of its workload.
-  - apiGroups: ["highlander.plexobject.io"]
-    resources:
-      - workloadprocesses/finalizers
-      - workloadcronjobs/finalizers
-      - workloadservices/finalizers
-      - workloadpersistents/finalizers
+  # For guard.prePull.
+  - apiGroups: ["apps"]
+    resources: ["daemonsets"]
+    verbs: ["get","create","delete"]
+  # For guard.prePull.
+  - apiGroups: [""]
+    resources: ["limitranges"]
+    verbs: ["list"]
+  # For owner references under OwnerReferencesPermissionEnforcement.
+  - apiGroups: ["batch"]
+    resources: ["cronjobs/finalizers"]
     verbs: ["update"]
+  # For owner references under OwnerReferencesPermissionEnforcement.
+  - apiGroups: ["highlander.plexobject.io"]
+    resources: ["workloadprocesses/finalizers","workloadcronjobs/finalizers","workloadservices/finalizers","workloadpersistents/finalizers"]
+    verbs: ["update"]
+  # For older controllers, during an upgrade or a rollback.
+  - apiGroups: [""]
+    resources: ["services"]
+    verbs: ["update"]
+  # For older controllers, during an upgrade or a rollback.
+  - apiGroups: ["apps"]
+    resources: ["deployments","statefulsets"]
+    verbs: ["update"]
+  # For older controllers, during an upgrade or a rollback.
+  - apiGroups: ["batch"]
+    resources: ["cronjobs"]
+    verbs: ["update"]
+  # For older controllers, during an upgrade or a rollback.
+  - apiGroups: [""]
+    resources: ["events"]
+    verbs: ["get"]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: k8-highlander:k8-highlander:aggregate-to-view
+  labels:
+    app.kubernetes.io/name: k8-highlander
+    app.kubernetes.io/instance: k8-highlander
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+rules:
+  - apiGroups: ["highlander.plexobject.io"]
+    resources: ["workloadprocesses", "workloadcronjobs", "workloadservices", "workloadpersistents", "workloadrecords"]
+    verbs: ["get", "list", "watch"]
+  - apiGroups: ["highlander.plexobject.io"]
+    resources: ["workloadservices/scale", "workloadpersistents/scale"]
+    verbs: ["get"]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: k8-highlander:k8-highlander:aggregate-to-edit
+  labels:
+    app.kubernetes.io/name: k8-highlander
+    app.kubernetes.io/instance: k8-highlander
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+rules:
+  - apiGroups: ["highlander.plexobject.io"]
+    resources: ["workloadprocesses", "workloadcronjobs", "workloadservices", "workloadpersistents"]
+    verbs: ["create", "update", "patch", "delete", "deletecollection"]
+  - apiGroups: ["highlander.plexobject.io"]
+    resources: ["workloadservices/scale", "workloadpersistents/scale"]
+    verbs: ["update", "patch"]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -268,6 +341,7 @@ metadata:
     app.kubernetes.io/name: k8-highlander
     app.kubernetes.io/instance: k8-highlander
 rules:
+  # For moving controllers apart that a drain has left on one node.
   - apiGroups: [""]
     resources: ["pods/eviction"]
     verbs: ["create"]
@@ -282,22 +356,29 @@ metadata:
     app.kubernetes.io/name: k8-highlander
     app.kubernetes.io/instance: k8-highlander
 rules:
+  # For the fence, which stores the highest epoch.
   - apiGroups: [""]
     resources: ["configmaps"]
-    resourceNames: ["highlander-fence-default"]
-    verbs: ["get", "update"]
+    resourceNames:
+      - highlander-fence-default
+    verbs: ["get","update"]
+  # For commands such as `highlander pause`.
   - apiGroups: [""]
     resources: ["configmaps"]
-    resourceNames: ["highlander-interventions-default"]
-    verbs: ["get", "list", "watch", "update"]
-  # RBAC cannot restrict `create` by resourceNames.
+    resourceNames:
+      - highlander-interventions-default
+    verbs: ["get","list","watch","update"]
+  # For creating both, as RBAC cannot restrict `create` by resourceNames.
   - apiGroups: [""]
     resources: ["configmaps"]
     verbs: ["create"]
+  # For the election.
   - apiGroups: ["coordination.k8s.io"]
     resources: ["leases"]
-    resourceNames: ["highlander-leader-lock-default-6c7519d285d3023c"]
-    verbs: ["get", "list", "watch", "update"]
+    resourceNames:
+      - highlander-leader-lock-default-6c7519d285d3023c
+    verbs: ["get","list","watch","update"]
+  # For the first election.
   - apiGroups: ["coordination.k8s.io"]
     resources: ["leases"]
     verbs: ["create"]

@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 176ea2835bcf3c073f101f13d88bbcfa3b95802252ae29c368be89c4d353c3df
+# 4b756e2256c2cfc01b2bf020e54594688416e36cb9f812f5557f48035d3b0ddb
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -176,6 +176,132 @@ metadata:
   labels:
     app.kubernetes.io/instance: k8-highlander
     app.kubernetes.io/name: k8-highlander
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+  name: k8-highlander:k8-highlander:aggregate-to-edit-team-a
+rules:
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadprocesses
+  - workloadcronjobs
+  - workloadservices
+  - workloadpersistents
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadservices/scale
+  - workloadpersistents/scale
+  verbs:
+  - update
+  - patch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/instance: k8-highlander
+    app.kubernetes.io/name: k8-highlander
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+  name: k8-highlander:k8-highlander:aggregate-to-edit-team-b
+rules:
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadprocesses
+  - workloadcronjobs
+  - workloadservices
+  - workloadpersistents
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadservices/scale
+  - workloadpersistents/scale
+  verbs:
+  - update
+  - patch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/instance: k8-highlander
+    app.kubernetes.io/name: k8-highlander
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+  name: k8-highlander:k8-highlander:aggregate-to-view-team-a
+rules:
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadprocesses
+  - workloadcronjobs
+  - workloadservices
+  - workloadpersistents
+  - workloadrecords
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadservices/scale
+  - workloadpersistents/scale
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/instance: k8-highlander
+    app.kubernetes.io/name: k8-highlander
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+  name: k8-highlander:k8-highlander:aggregate-to-view-team-b
+rules:
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadprocesses
+  - workloadcronjobs
+  - workloadservices
+  - workloadpersistents
+  - workloadrecords
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadservices/scale
+  - workloadpersistents/scale
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/instance: k8-highlander
+    app.kubernetes.io/name: k8-highlander
   name: k8-highlander:k8-highlander:read-team-a
 rules:
 - apiGroups:
@@ -228,6 +354,11 @@ rules:
   - nodes
   verbs:
   - get
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
   - list
 - apiGroups:
   - discovery.k8s.io
@@ -281,6 +412,19 @@ rules:
   - get
   - list
   - watch
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - workloadprocesses.highlander.plexobject.io
+  - workloadcronjobs.highlander.plexobject.io
+  - workloadservices.highlander.plexobject.io
+  - workloadpersistents.highlander.plexobject.io
+  - workloadrecords.highlander.plexobject.io
+  - shardconfigs.shard.io
+  - shardinstances.shard.io
+  resources:
+  - customresourcedefinitions
+  verbs:
   - update
 - apiGroups:
   - apiextensions.k8s.io
@@ -347,6 +491,11 @@ rules:
   - nodes
   verbs:
   - get
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
   - list
 - apiGroups:
   - discovery.k8s.io
@@ -400,6 +549,19 @@ rules:
   - get
   - list
   - watch
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - workloadprocesses.highlander.plexobject.io
+  - workloadcronjobs.highlander.plexobject.io
+  - workloadservices.highlander.plexobject.io
+  - workloadpersistents.highlander.plexobject.io
+  - workloadrecords.highlander.plexobject.io
+  - shardconfigs.shard.io
+  - shardinstances.shard.io
+  resources:
+  - customresourcedefinitions
+  verbs:
   - update
 - apiGroups:
   - apiextensions.k8s.io
@@ -420,19 +582,10 @@ rules:
   - ""
   resources:
   - pods
-  verbs:
-  - get
-  - create
-  - patch
-  - delete
-- apiGroups:
-  - ""
-  resources:
   - services
   verbs:
   - get
   - create
-  - update
   - patch
   - delete
 - apiGroups:
@@ -443,7 +596,6 @@ rules:
   verbs:
   - get
   - create
-  - update
   - patch
   - delete
 - apiGroups:
@@ -453,23 +605,8 @@ rules:
   verbs:
   - get
   - create
-  - update
   - patch
   - delete
-- apiGroups:
-  - ""
-  resources:
-  - events
-  verbs:
-  - get
-  - create
-  - patch
-- apiGroups:
-  - ""
-  resources:
-  - pods/log
-  verbs:
-  - get
 - apiGroups:
   - batch
   resources:
@@ -485,23 +622,40 @@ rules:
   verbs:
   - patch
 - apiGroups:
-  - batch
+  - highlander.plexobject.io
   resources:
-  - cronjobs/finalizers
+  - workloadrecords
   verbs:
+  - get
+  - create
   - update
+  - delete
 - apiGroups:
-  - apps
+  - highlander.plexobject.io
   resources:
-  - replicasets
-  verbs:
-  - list
-- apiGroups:
-  - apps
-  resources:
-  - replicasets/scale
+  - workloadprocesses
+  - workloadcronjobs
+  - workloadservices
+  - workloadpersistents
+  - workloadprocesses/status
+  - workloadcronjobs/status
+  - workloadservices/status
+  - workloadpersistents/status
   verbs:
   - patch
+- apiGroups:
+  - ""
+  resources:
+  - events
+  verbs:
+  - create
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - pods/log
+  verbs:
+  - get
 - apiGroups:
   - ""
   resources:
@@ -521,6 +675,11 @@ rules:
   - create
   - update
   - patch
+- apiGroups:
+  - coordination.k8s.io
+  resources:
+  - leases
+  verbs:
   - delete
 - apiGroups:
   - ""
@@ -557,6 +716,24 @@ rules:
 - apiGroups:
   - apps
   resources:
+  - replicasets
+  verbs:
+  - list
+- apiGroups:
+  - apps
+  resources:
+  - replicasets/scale
+  verbs:
+  - patch
+- apiGroups:
+  - networking.k8s.io
+  resources:
+  - networkpolicies
+  verbs:
+  - list
+- apiGroups:
+  - apps
+  resources:
   - daemonsets
   verbs:
   - get
@@ -569,33 +746,11 @@ rules:
   verbs:
   - list
 - apiGroups:
-  - networking.k8s.io
+  - batch
   resources:
-  - networkpolicies
+  - cronjobs/finalizers
   verbs:
-  - list
-- apiGroups:
-  - highlander.plexobject.io
-  resources:
-  - workloadrecords
-  verbs:
-  - get
-  - create
   - update
-  - delete
-- apiGroups:
-  - highlander.plexobject.io
-  resources:
-  - workloadprocesses
-  - workloadprocesses/status
-  - workloadcronjobs
-  - workloadcronjobs/status
-  - workloadservices
-  - workloadservices/status
-  - workloadpersistents
-  - workloadpersistents/status
-  verbs:
-  - patch
 - apiGroups:
   - highlander.plexobject.io
   resources:
@@ -605,6 +760,31 @@ rules:
   - workloadpersistents/finalizers
   verbs:
   - update
+- apiGroups:
+  - ""
+  resources:
+  - services
+  verbs:
+  - update
+- apiGroups:
+  - apps
+  resources:
+  - deployments
+  - statefulsets
+  verbs:
+  - update
+- apiGroups:
+  - batch
+  resources:
+  - cronjobs
+  verbs:
+  - update
+- apiGroups:
+  - ""
+  resources:
+  - events
+  verbs:
+  - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -618,19 +798,10 @@ rules:
   - ""
   resources:
   - pods
-  verbs:
-  - get
-  - create
-  - patch
-  - delete
-- apiGroups:
-  - ""
-  resources:
   - services
   verbs:
   - get
   - create
-  - update
   - patch
   - delete
 - apiGroups:
@@ -641,7 +812,6 @@ rules:
   verbs:
   - get
   - create
-  - update
   - patch
   - delete
 - apiGroups:
@@ -651,23 +821,8 @@ rules:
   verbs:
   - get
   - create
-  - update
   - patch
   - delete
-- apiGroups:
-  - ""
-  resources:
-  - events
-  verbs:
-  - get
-  - create
-  - patch
-- apiGroups:
-  - ""
-  resources:
-  - pods/log
-  verbs:
-  - get
 - apiGroups:
   - batch
   resources:
@@ -683,23 +838,40 @@ rules:
   verbs:
   - patch
 - apiGroups:
-  - batch
+  - highlander.plexobject.io
   resources:
-  - cronjobs/finalizers
+  - workloadrecords
   verbs:
+  - get
+  - create
   - update
+  - delete
 - apiGroups:
-  - apps
+  - highlander.plexobject.io
   resources:
-  - replicasets
-  verbs:
-  - list
-- apiGroups:
-  - apps
-  resources:
-  - replicasets/scale
+  - workloadprocesses
+  - workloadcronjobs
+  - workloadservices
+  - workloadpersistents
+  - workloadprocesses/status
+  - workloadcronjobs/status
+  - workloadservices/status
+  - workloadpersistents/status
   verbs:
   - patch
+- apiGroups:
+  - ""
+  resources:
+  - events
+  verbs:
+  - create
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - pods/log
+  verbs:
+  - get
 - apiGroups:
   - ""
   resources:
@@ -719,6 +891,11 @@ rules:
   - create
   - update
   - patch
+- apiGroups:
+  - coordination.k8s.io
+  resources:
+  - leases
+  verbs:
   - delete
 - apiGroups:
   - ""
@@ -755,6 +932,24 @@ rules:
 - apiGroups:
   - apps
   resources:
+  - replicasets
+  verbs:
+  - list
+- apiGroups:
+  - apps
+  resources:
+  - replicasets/scale
+  verbs:
+  - patch
+- apiGroups:
+  - networking.k8s.io
+  resources:
+  - networkpolicies
+  verbs:
+  - list
+- apiGroups:
+  - apps
+  resources:
   - daemonsets
   verbs:
   - get
@@ -767,33 +962,11 @@ rules:
   verbs:
   - list
 - apiGroups:
-  - networking.k8s.io
+  - batch
   resources:
-  - networkpolicies
+  - cronjobs/finalizers
   verbs:
-  - list
-- apiGroups:
-  - highlander.plexobject.io
-  resources:
-  - workloadrecords
-  verbs:
-  - get
-  - create
   - update
-  - delete
-- apiGroups:
-  - highlander.plexobject.io
-  resources:
-  - workloadprocesses
-  - workloadprocesses/status
-  - workloadcronjobs
-  - workloadcronjobs/status
-  - workloadservices
-  - workloadservices/status
-  - workloadpersistents
-  - workloadpersistents/status
-  verbs:
-  - patch
 - apiGroups:
   - highlander.plexobject.io
   resources:
@@ -803,6 +976,31 @@ rules:
   - workloadpersistents/finalizers
   verbs:
   - update
+- apiGroups:
+  - ""
+  resources:
+  - services
+  verbs:
+  - update
+- apiGroups:
+  - apps
+  resources:
+  - deployments
+  - statefulsets
+  verbs:
+  - update
+- apiGroups:
+  - batch
+  resources:
+  - cronjobs
+  verbs:
+  - update
+- apiGroups:
+  - ""
+  resources:
+  - events
+  verbs:
+  - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 176ea2835bcf3c073f101f13d88bbcfa3b95802252ae29c368be89c4d353c3df
+# 4b756e2256c2cfc01b2bf020e54594688416e36cb9f812f5557f48035d3b0ddb
 apiVersion: v1
 kind: Namespace
 metadata:
