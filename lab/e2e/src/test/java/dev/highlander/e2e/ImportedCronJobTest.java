@@ -18,7 +18,7 @@ class ImportedCronJobTest {
     private final Release release;
     private final Cluster cluster;
 
-    private record Shape(String name, String jobFields, String podFields, String result, List<String> steps) {
+    record Shape(String name, String jobFields, String podFields, String result, List<String> steps) {
         @Override
         public String toString() {
             return name;

@@ -43,7 +43,7 @@ final class Dashboard {
         state.put("ready", source.readiness());
         state.put("counts", Map.of("workloads", workloads.size(), "active", count(workloads, true), "healthy",
                 count(workloads, false)));
-        state.put("workloads", workloads.stream().limit(MOST_ROWS).map(documents::workload).toList());
+        state.put("workloads", workloads.stream().limit(MOST_ROWS).map(StatusDocuments::workload).toList());
         state.put("pods", source.pods().stream().limit(MOST_ROWS).toList());
         state.put("events", source.events().stream().limit(100).toList());
         state.put("history", source.leadership().stream().limit(50).toList());

@@ -121,7 +121,7 @@ final class Overview {
     }
 
     private Map<String, Object> document(WorkloadRow row) {
-        Map<String, Object> document = documents.workload(row.workload());
+        Map<String, Object> document = StatusDocuments.workload(row.workload());
         if (row.changedHands()) {
             document.put("recent", row.failedOver() ? "failover" : "hand-over");
         }

@@ -38,7 +38,7 @@ class ForeignObjectsTest {
         cluster.warn(own, "Evicted", "listed");
         IntStream.range(0, MANY).forEach(this::createForeign);
 
-        try (ControllerContext context = new ControllerContext(cluster.client,
+        try (ControllerContext context = new ControllerContext(cluster.client, ControllerContext.Access.CLUSTER,
                 WorkloadSettings.of(new RenderIdentity("c", "test", "default"), "default", true), cluster.clock,
                 cluster.time, new WorkloadListener() {}, _ -> {})) {
             cluster.until("it has listed", context.informers::synced);
