@@ -14,12 +14,10 @@ final class Dashboard {
     private static final int MOST_ROWS = 1000;
 
     private final StatusSource source;
-    private final StatusDocuments documents;
     private final InstantSource clock;
 
     Dashboard(StatusSource source, InstantSource clock) {
         this.source = source;
-        this.documents = new StatusDocuments(source, clock);
         this.clock = clock;
     }
 

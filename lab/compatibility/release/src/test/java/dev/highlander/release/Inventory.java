@@ -116,6 +116,8 @@ final class Inventory {
                 lifted || (both && after.asDouble() >= before.asDouble());
             case "minimum", "minLength", "minItems", "minProperties" ->
                 lifted || (both && after.asDouble() <= before.asDouble());
+            // A column of the wide table may join the default one.
+            case "priority" -> both && after.asInt() <= before.asInt();
             case "pattern", "format", "multipleOf", "exclusiveMinimum", "exclusiveMaximum", "const", "uniqueItems",
                     "additionalProperties", "propertyNames", "allOf", "oneOf", "not" ->
                 lifted;
