@@ -49,11 +49,6 @@ public final class ImportCommand implements Callable<Integer> {
 
             Warning: these jobs are containers. They see no other process or PID, their background processes are killed, their PATH \
             is /usr/bin:/bin, and systemctl, sudo and mail may fail. To run them as cron does, pass --host.""";
-    private static final String FROM_KUBERNETES = """
-            To switch over without a double run, at a time when no job is due:
-              1. Suspend each imported CronJob: kubectl patch cronjob NAME -p '{"spec":{"suspend":true}}'
-              2. Wait until its Jobs have ended. Then delete it, also from its chart or repository: the workload needs its name.
-            """;
 
     @Parameters(paramLabel = "FILE", description = "A crontab, or manifests in YAML or JSON, of at most 1 MiB; - for standard input.")
     Path file;
@@ -175,7 +170,12 @@ public final class ImportCommand implements Callable<Integer> {
                                 ? "."
                                 : ", or run: highlander up " + (host ? "" : "--runtime process ") + "--config FILE");
         if (manifests) {
-            return FROM_KUBERNETES + "  3. " + start;
+            return """
+                    To switch over without a double run, at a time when no job is due:
+                      1. %s
+                      2. Wait until a controller reports NameClash for each workload, as in `highlander describe NAME`. Otherwise stop here.
+                      3. Suspend each imported CronJob: kubectl patch cronjob NAME -p '{"spec":{"suspend":true}}'
+                      4. Wait until its Jobs have ended. Then delete it, also from its chart or repository: the workload needs its name.""".formatted(start);
         }
         if (host) {
             return FROM_CRON + "  3. " + start + "\n`up` must run as root, or as the jobs' user. No output is mailed.";
