@@ -56,6 +56,7 @@ public final class LocalRoutes {
             return routes.outage(path, query);
         }
         return switch (path) {
+            case "/api/status" -> Answer.success(Map.of("tenant", source.tenant()));
             case "/api/workloads" -> Answer.success(StatusDocuments.workloads(source));
             case "/api/workload-names" -> Answer.success(StatusDocuments.names(source));
             default -> Answer.error(404, "only a controller's console serves " + path);

@@ -175,7 +175,8 @@ public final class ImportCommand implements Callable<Integer> {
                       1. %s
                       2. Wait until a controller reports NameClash for each workload, as in `highlander describe NAME`. Otherwise stop here.
                       3. Suspend each imported CronJob: kubectl patch cronjob NAME -p '{"spec":{"suspend":true}}'
-                      4. Wait until its Jobs have ended. Then delete it, also from its chart or repository: the workload needs its name.""".formatted(start);
+                      4. Wait until its Jobs have ended. Then delete it, also from its chart or repository: the workload needs its name."""
+                    .formatted(start);
         }
         if (host) {
             return FROM_CRON + "  3. " + start + "\n`up` must run as root, or as the jobs' user. No output is mailed.";
