@@ -75,7 +75,8 @@ public final class LocalWebhook implements AutoCloseable {
     private void deleteObsoletePolicy() throws IOException {
         for (String resource : List.of("validatingadmissionpolicybindings", "validatingadmissionpolicies")) {
             KubernetesApi.Response response = api.send("DELETE",
-                    "/apis/" + CaBundles.API_VERSION + "/" + resource + "/standbys.label.highlander.plexobject.io", "");
+                    "/apis/" + CaBundles.API_VERSION + "/" + resource + "/standbys.label.highlander.plexobject.io",
+                    "{}");
             if (response.status() != 404) {
                 String _ = response.succeeded();
             }
