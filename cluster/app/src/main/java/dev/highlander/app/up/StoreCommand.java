@@ -1,6 +1,7 @@
 package dev.highlander.app.up;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.app.internal.server.DataDirectories;
 import dev.highlander.controlplane.store.StoreException;
 import java.io.IOException;
@@ -38,8 +39,7 @@ public final class StoreCommand implements Runnable {
     /** The common options and error handling of the subcommands. */
     abstract static class Action implements Callable<Integer> {
         @Option(names = "--data-dir", paramLabel = "DIR", description = "The cluster's data directory. Default: ~/.highlander, or that of the unit highlander-up.")
-        @Nullable
-        Path dataDirectory;
+        Path dataDirectory = HomeDirectory.current().data();
 
         @Spec
         CommandSpec spec;
@@ -63,7 +63,7 @@ public final class StoreCommand implements Runnable {
         }
 
         StoreMaintenance maintenance(@Nullable Path pki) {
-            Path home = dataDirectory != null ? dataDirectory : DataDirectories.current().preferred();
+            Path home = spec.commandLine().getParseResult().hasMatchedOption("--data-dir") ? dataDirectory : DataDirectories.current().preferred();
             return new StoreMaintenance(home, new KeyFolder(pki != null ? pki : home.resolve("pki")),
                     InstantSource.system(), spec.commandLine().getOut());
         }
