@@ -46,6 +46,11 @@ public record AdmissionRequest(Operation operation, Kind kind, String namespace,
         CONNECT
     }
 
+    /** Whether the request is a review, such as a SubjectAccessReview or TokenReview. */
+    public boolean isReview() {
+        return kind.group().equals("authorization.k8s.io") || kind.group().equals("authentication.k8s.io");
+    }
+
     /** Whether the request is for the given resource, and not for a subresource. */
     public boolean isAbout(String group, String plural) {
         return subresource.isEmpty() && kind.plural().equals(plural) && kind.group().equals(group);

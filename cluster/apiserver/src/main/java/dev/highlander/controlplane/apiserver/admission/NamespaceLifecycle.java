@@ -32,7 +32,8 @@ public final class NamespaceLifecycle implements AdmissionStep {
     }
 
     private static void requireLiving(AdmissionRequest request, ClusterReader cluster) {
-        if (!request.kind().namespaced()) {
+        // A review must not reveal whether a namespace exists.
+        if (!request.kind().namespaced() || request.isReview()) {
             return;
         }
         ObjectNode namespace = cluster.get("namespaces", "", request.namespace());

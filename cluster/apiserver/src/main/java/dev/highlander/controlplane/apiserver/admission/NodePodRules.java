@@ -104,34 +104,44 @@ final class NodePodRules {
         Attributes grant = new Attributes("request-serviceaccounts-token-audience", "", audience, "",
                 request.namespace(), request.name(), "");
         write.require(
-                needsAudience(pod, audience, write.cluster()) || authorizer.authorize(request.user(), grant).allowed(),
+                needsAudience(write, pod, audience) || authorizer.authorize(request.user(), grant).allowed(),
                 "cannot request a token for audience \"" + audience + "\", which no volume of the pod needs");
     }
 
-    private static boolean needsAudience(ObjectNode pod, String audience, ClusterReader cluster) {
+    /** Whether a volume needs the audience. Rejects the request if a missing object leaves that open. */
+    private static boolean needsAudience(NodeWrite write, ObjectNode pod, String audience) {
         List<JsonNode> tokens = new ArrayList<>(projections(pod, "serviceAccountToken"));
-        for (JsonNode source : volumeSources(pod, cluster)) {
-            ObjectNode driver = cluster.get("csidrivers.storage.k8s.io", "", source.at("/csi/driver").asText());
+        List<String> problems = new ArrayList<>();
+        for (JsonNode source : volumeSources(pod, write.cluster(), problems)) {
+            String name = source.at("/csi/driver").asText();
+            ObjectNode driver = write.cluster().get("csidrivers.storage.k8s.io", "", name);
             if (driver != null) {
                 driver.at("/spec/tokenRequests").forEach(tokens::add);
+            } else if (!name.isEmpty()) {
+                problems.add("CSIDriver \"" + name + "\" does not exist");
             }
         }
-        return tokens.stream().anyMatch(token -> token.path("audience").asText().equals(audience));
+        boolean needed = tokens.stream().anyMatch(token -> token.path("audience").asText().equals(audience));
+        write.require(needed || problems.isEmpty(),
+                "cannot request a token for audience \"" + audience + "\" while " + String.join(" and ", problems));
+        return needed;
     }
 
-    /** The pod's volumes, and the specs of the PersistentVolumes behind its claims. */
-    private static List<JsonNode> volumeSources(ObjectNode pod, ClusterReader cluster) {
+    /** The pod's volumes, and the specs of the PersistentVolumes behind its claims. Failed lookups add problems. */
+    private static List<JsonNode> volumeSources(ObjectNode pod, ClusterReader cluster, List<String> problems) {
         List<JsonNode> sources = new ArrayList<>();
         pod.at("/spec/volumes").forEach(sources::add);
         for (String reference : References.of(pod)) {
             if (reference.startsWith(CLAIMS + "/")) {
-                ObjectNode claim = cluster.get(CLAIMS, pod.at("/metadata/namespace").asText(),
-                        reference.substring(CLAIMS.length() + 1));
+                String name = reference.substring(CLAIMS.length() + 1);
+                ObjectNode claim = cluster.get(CLAIMS, pod.at("/metadata/namespace").asText(), name);
                 ObjectNode volume = claim == null
                         ? null
                         : cluster.get("persistentvolumes", "", claim.at("/spec/volumeName").asText());
                 if (volume != null) {
                     sources.add(volume.path("spec"));
+                } else {
+                    problems.add("claim \"" + name + "\" " + (claim == null ? "does not exist" : "has no volume"));
                 }
             }
         }

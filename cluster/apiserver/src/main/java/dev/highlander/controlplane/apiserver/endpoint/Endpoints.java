@@ -48,7 +48,7 @@ public final class Endpoints {
                 new PodStreamEndpoint(verbs, options.nodes()), new PodPartEndpoint(verbs, objects, results),
                 new ProxyEndpoint(verbs, options.random()),
                 new FinalizeEndpoint(verbs, results),
-                new ReviewEndpoint(authorizer, roles, tokens, options.clock()),
+                new ReviewEndpoint(verbs, authorizer, roles, tokens, options.clock()),
                 new TokenEndpoint(verbs, tokens, options.clock()));
         FlowControl flow = new FlowControl(options.limits(), options.time(), options.metrics());
         ResourceEndpoint resources = new ResourceEndpoint(verbs, flow.background(), watches, subresources, objects,

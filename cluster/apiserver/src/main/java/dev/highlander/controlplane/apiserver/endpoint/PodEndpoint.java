@@ -74,6 +74,11 @@ final class PodEndpoint {
         WriteRequest given = WriteRequests.read(request, registry, user, exchange, "CreateOptions");
         ObjectNode binding = RequestBodies.decode(bindings, exchange, given);
         String name = request.subresource().isEmpty() ? Metadata.of(binding).name() : request.name();
+        if (request.subresource().isEmpty()) {
+            // Policies and webhooks may name only the deprecated resource, which the write below does not match.
+            verbs.admit(new WriteRequest(registry, request.kind(), request.namespace(), name, "", user, given.options(),
+                    given.warnings()), true, binding);
+        }
         String node = binding.path("target").path("name").asText();
         checkTarget(binding.path("target"), name);
         WriteRequest write = new WriteRequest(registry, kind(registry, "Pod"), request.namespace(), name, "binding",

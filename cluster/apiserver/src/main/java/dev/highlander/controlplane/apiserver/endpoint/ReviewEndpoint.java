@@ -14,6 +14,7 @@ import dev.highlander.controlplane.apiserver.identity.User;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
+import dev.highlander.controlplane.apiserver.objects.ObjectVerbs;
 import dev.highlander.controlplane.apiserver.objects.WriteRequest;
 import dev.highlander.controlplane.apiserver.present.ObjectPresenter;
 import dev.highlander.controlplane.apiserver.present.Representation;
@@ -37,12 +38,15 @@ import java.util.Set;
  * request with its status filled in.
  */
 final class ReviewEndpoint {
+    private final ObjectVerbs verbs;
     private final Authorizer authorizer;
     private final RoleAuthorizer roles;
     private final ServiceAccountTokens tokens;
     private final InstantSource clock;
 
-    ReviewEndpoint(Authorizer authorizer, RoleAuthorizer roles, ServiceAccountTokens tokens, InstantSource clock) {
+    ReviewEndpoint(ObjectVerbs verbs, Authorizer authorizer, RoleAuthorizer roles, ServiceAccountTokens tokens,
+            InstantSource clock) {
+        this.verbs = verbs;
         this.authorizer = authorizer;
         this.roles = roles;
         this.tokens = tokens;
@@ -67,6 +71,7 @@ final class ReviewEndpoint {
         ObjectNode review = RequestBodies.decode(kind, exchange, write);
         WriteRequests.checkNamespace(write, review);
         WriteRequests.updateManagedFields(write, review, kind.schema(), clock);
+        verbs.admit(write, true, review);
         JsonNode spec = review.path("spec");
         ObjectNode status = switch (kind.names().kind()) {
             case "SelfSubjectReview" -> whoAmI(user, review);

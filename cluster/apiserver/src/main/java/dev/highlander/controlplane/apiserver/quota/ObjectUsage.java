@@ -69,7 +69,7 @@ final class ObjectUsage {
             used.remove("pods");
             return;
         }
-        PodResources resources = PodResources.of(pod);
+        PodResources resources = PodResources.heldBy(pod);
         compute(resources.requests(), resources.limits(), used);
     }
 

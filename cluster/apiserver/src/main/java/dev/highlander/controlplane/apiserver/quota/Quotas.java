@@ -46,7 +46,8 @@ public final class Quotas implements AdmissionStep {
         ObjectNode old = request.old();
         if (old == null) {
             boolean event = kind.plural().equals("events") && EVENT_GROUPS.contains(kind.group());
-            return kind.namespaced() && request.subresource().isEmpty() && !event;
+            boolean stored = !request.isReview() && !request.isAbout("", "bindings");
+            return stored && kind.namespaced() && request.subresource().isEmpty() && !event;
         }
         return switch (kind.storage().collection()) {
             case "services", "persistentvolumeclaims" ->

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.controlplane.controllers.owned.PodStates;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -11,6 +12,7 @@ import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,15 +113,15 @@ final class Usage {
     private static Map<String, Quantity> sum(Pod pod,
             Function<ResourceRequirements, @Nullable Map<String, Quantity>> side, Map<String, Quantity> overhead) {
         Map<String, Quantity> together = new HashMap<>();
-        pod.getSpec().getContainers().forEach(container -> merge(together, of(container, side), Quantity::add));
+        pod.getSpec().getContainers().forEach(container -> merge(together, held(pod, container, side), Quantity::add));
         Map<String, Quantity> running = new HashMap<>();
         Map<String, Quantity> beginning = new HashMap<>();
         for (Container init : requireNonNullElse(pod.getSpec().getInitContainers(), List.<Container>of())) {
             Map<String, Quantity> moment = new HashMap<>(running);
-            merge(moment, of(init, side), Quantity::add);
+            merge(moment, held(pod, init, side), Quantity::add);
             merge(beginning, moment, Usage::larger);
             if ("Always".equals(init.getRestartPolicy())) {
-                merge(together, of(init, side), Quantity::add);
+                merge(together, held(pod, init, side), Quantity::add);
                 running = moment;
             }
         }
@@ -135,9 +137,27 @@ final class Usage {
         return one.compareTo(other) < 0 ? other : one;
     }
 
-    private static Map<String, Quantity> of(Container container,
+    /** Returns the larger of what a container asks for and what it still holds during a resize. */
+    private static Map<String, Quantity> held(Pod pod, Container container,
             Function<ResourceRequirements, @Nullable Map<String, Quantity>> side) {
-        return container.getResources() == null ? Map.of() : amounts(side.apply(container.getResources()));
+        Map<String, Quantity> held = new HashMap<>();
+        if (container.getResources() != null) {
+            held.putAll(amounts(side.apply(container.getResources())));
+        }
+        List<ContainerStatus> statuses = new ArrayList<>();
+        if (pod.getStatus() != null) {
+            statuses.addAll(requireNonNullElse(pod.getStatus().getContainerStatuses(), List.of()));
+            statuses.addAll(requireNonNullElse(pod.getStatus().getInitContainerStatuses(), List.of()));
+        }
+        for (ContainerStatus status : statuses) {
+            if (status.getResources() != null && container.getName().equals(status.getName())) {
+                ResourceRequirements allocated = new ResourceRequirements();
+                allocated.setRequests(status.getAllocatedResources());
+                merge(held, amounts(side.apply(allocated)), Usage::larger);
+                merge(held, amounts(side.apply(status.getResources())), Usage::larger);
+            }
+        }
+        return held;
     }
 
     private static Map<String, Quantity> amounts(@Nullable Map<String, Quantity> given) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code ValidatingAdmissionPolicy} admission plugin. Evaluates all matching policies and bindings, and returns the
- * first denial.
+ * first denial. Reviews are exempt, as in Kubernetes.
  */
 public final class AdmissionPolicies implements AdmissionStep {
     private static final String GROUP = "admissionregistration.k8s.io";
@@ -51,7 +51,7 @@ public final class AdmissionPolicies implements AdmissionStep {
     @Override
     public void validate(AdmissionRequest request, ClusterReader cluster) {
         List<Binding> bound = bindings.now();
-        if (bound.isEmpty()
+        if (bound.isEmpty() || request.isReview()
                 || (request.kind().group().equals(GROUP) && EXEMPT.contains(request.kind().plural()))) {
             return;
         }
