@@ -256,7 +256,7 @@ groups:
           severity: critical
         annotations:
           summary: Controller {{ $labels.instance }} cannot write its Raft log
-          description: It does not vote until its disk works again. Its /readyz and log have the cause.
+          description: Its disk has failed, is hung or is too slow. Its /readyz and log have the cause.
       - alert: HighlanderRaftMemberLagging
         expr: max by (job, tenant, member) (k8_highlander_raft_member_lag_entries) > 100
         for: 5m

@@ -44,7 +44,7 @@ tests:
     alert_rule_test:
       - eval_time: 3m
         alertname: HighlanderRaftLogFailed
-        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: default, instance: b}, exp_annotations: {summary: "Controller b cannot write its Raft log", description: "It does not vote until its disk works again. Its /readyz and log have the cause."}}]
+        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: default, instance: b}, exp_annotations: {summary: "Controller b cannot write its Raft log", description: "Its disk has failed, is hung or is too slow. Its /readyz and log have the cause."}}]
       - {eval_time: 16m, alertname: HighlanderRaftLogFailed, exp_alerts: []}
       - eval_time: 11m
         alertname: HighlanderRaftMemberLagging

@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
                 "failed, 2 for a usage error."})
 public final class RaftCommand implements Callable<Integer> {
     private static final int MOST = 10_000;
+    private static final int MOST_WRITES = 1_000_000;
     private static final int LONGEST_SECONDS = 600;
     private static final int LONGEST_VALUE = 65_536;
 
@@ -59,6 +60,10 @@ public final class RaftCommand implements Callable<Integer> {
     @Option(names = "--writing", paramLabel = "SECONDS", description = "How long each row of writes takes, after a warm-up as long. Default: 5.")
     @Nullable
     Integer writing;
+
+    @Option(names = "--warm-up", paramLabel = "WRITES", description = "How many writes a lone writer makes between the cold and the warm rows. Default: 10000.")
+    @Nullable
+    Integer warmUp;
 
     @Option(names = "--clients", paramLabel = "N", split = ",", defaultValue = "1,64", description = "The numbers of concurrent clients. Default: ${DEFAULT-VALUE}.")
     List<Integer> clients = List.of();
@@ -105,7 +110,8 @@ public final class RaftCommand implements Callable<Integer> {
                 arguments.count("--runs", runs, quick ? 3 : 20, MOST),
                 arguments.count("--transfers", transfers, quick ? 5 : 20, MOST),
                 Duration.ofSeconds(arguments.count("--idle", idle, quick ? 10 : 20, LONGEST_SECONDS)),
-                Duration.ofSeconds(arguments.count("--writing", writing, quick ? 1 : 5, LONGEST_SECONDS)), clients,
+                Duration.ofSeconds(arguments.count("--writing", writing, quick ? 1 : 5, LONGEST_SECONDS)),
+                arguments.count("--warm-up", warmUp, quick ? 200 : 10_000, MOST_WRITES), clients,
                 valueBytes,
                 seed);
     }

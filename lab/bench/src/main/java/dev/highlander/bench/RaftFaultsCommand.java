@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
 public final class RaftFaultsCommand implements Callable<Integer> {
     private static final int MOST_RUNS = 10_000;
 
-    @Option(names = "--faults", paramLabel = "FAULT", split = ",", description = "Which faults: kill-leader, pause-leader, kill-follower, cut-leader, cut-leader-out, cut-leader-in, minority, majority, slow-disk, rolling, crash-all, crash-all-memory, transfer, scale, foreign, wall-clock, drift, full-disk, failing-write, torn-tail. Default: all.")
+    @Option(names = "--faults", paramLabel = "FAULT", split = ",", description = "Which faults: kill-leader, pause-leader, kill-follower, cut-leader, cut-leader-out, cut-leader-in, minority, majority, slow-disk, rolling, crash-all, crash-all-memory, transfer, scale, foreign, wall-clock, drift, full-disk, failing-write, torn-tail, hung-disk, lagging-disk, lagging-disks. Default: all.")
     @Nullable
     List<String> faults;
 

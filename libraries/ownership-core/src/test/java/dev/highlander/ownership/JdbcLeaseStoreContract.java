@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.ownership.time.ManualTime;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.sql.DataSource;
@@ -35,6 +40,44 @@ public abstract class JdbcLeaseStoreContract extends LeaseStoreContract {
 
     /** A table with the leases, to begin a snapshot with. */
     protected abstract String table();
+
+    /** The JDBC URL of the same database. */
+    protected abstract String url();
+
+    /** Opens another store, whose statements time out within a few seconds. The caller closes it. */
+    protected abstract JdbcLeaseStore openOn(DataSource source);
+
+    /** A query that locks the row which a renewal writes. */
+    protected abstract String lockRow(LeaseName name);
+
+    /** A statement that makes its session read-only. */
+    protected abstract String makeReadOnly();
+
+    @Test
+    void onlyABrokenOrReadOnlyConnectionIsDropped() throws Exception {
+        List<Connection> opened = new CopyOnWriteArrayList<>();
+        Epoch epoch = take().epoch();
+        try (JdbcLeaseStore store = openOn(recording(opened))) {
+            Callable<LeaseAnswer> renew = () -> get(store.renew(lease, ann, epoch, ttl()));
+            renew.call();
+            Connection first = opened.getLast();
+            try (Connection transaction = begin(Connection.TRANSACTION_READ_COMMITTED)) {
+                execute(transaction, lockRow(lease));
+                assertThatThrownBy(renew::call).hasCauseInstanceOf(LeaseStoreException.class);
+                transaction.rollback();
+            }
+            assertThat(renew.call()).isEqualTo(new LeaseAnswer.Renewed());
+            assertThat(first.isClosed()).as("closed after a timeout").isFalse();
+
+            execute(first, makeReadOnly());
+            assertThatThrownBy(renew::call).hasCauseInstanceOf(LeaseStoreException.class);
+            assertThat(renew.call()).isEqualTo(new LeaseAnswer.Renewed());
+            assertThat(first.isClosed()).isTrue();
+
+            opened.getLast().close();
+            assertThat(renew.call()).isEqualTo(new LeaseAnswer.Renewed());
+        }
+    }
 
     @Test
     void aRenewalDoesNotWaitForThePoolsLastConnection() throws Exception {
@@ -84,13 +127,30 @@ public abstract class JdbcLeaseStoreContract extends LeaseStoreContract {
                 seen -> {}, () -> {});
     }
 
+    private DataSource recording(List<Connection> opened) {
+        return (DataSource) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{DataSource.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "getConnection" -> {
+                        Connection connection = DriverManager.getConnection(url());
+                        opened.add(connection);
+                        yield connection;
+                    }
+                    case "isWrapperFor" -> false;
+                    default -> method.invoke(pool(), arguments);
+                });
+    }
+
+    private static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
     private Connection begin(int isolation) throws SQLException {
         Connection connection = pool().getConnection();
         connection.setTransactionIsolation(isolation);
         connection.setAutoCommit(false);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("select count(*) from " + table());
-        }
+        execute(connection, "select count(*) from " + table());
         return connection;
     }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,7 @@ public final class Controller<K> implements AutoCloseable {
         this.chance = builder.chance;
         this.patience = builder.patience;
         this.time = time;
-        this.queue = new WorkQueue<>(time);
+        this.queue = new WorkQueue<>(time, builder.isLowPriority);
     }
 
     /** Starts building a controller. The name appears in thread names and log lines. */
@@ -236,6 +237,7 @@ public final class Controller<K> implements AutoCloseable {
         private final String name;
         private final Reconciler<K> reconciler;
         private int workers = 1;
+        private Predicate<? super K> isLowPriority = ignored -> false;
         private Backoff backoff = Backoff.STANDARD;
         private DoubleSupplier chance = () -> ThreadLocalRandom.current().nextDouble();
         private Duration patience = Duration.ofSeconds(5);
@@ -252,6 +254,17 @@ public final class Controller<K> implements AutoCloseable {
                 throw new IllegalArgumentException("workers is " + count + "; expected at least 1");
             }
             this.workers = count;
+            return this;
+        }
+
+        /**
+         * Selects keys that get only every fifth turn while others wait. A key is tested whenever it is added, so adding it again can
+         * raise its priority. By default all keys are equal.
+         *
+         * @param test runs under the queue's lock, and must neither block nor throw
+         */
+        public Builder<K> lowPriority(Predicate<? super K> test) {
+            this.isLowPriority = test;
             return this;
         }
 

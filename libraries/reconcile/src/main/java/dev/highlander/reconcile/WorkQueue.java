@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +37,13 @@ public final class WorkQueue<K> implements AutoCloseable {
 
     /** Creates an empty queue that measures delays with the given clock. */
     public WorkQueue(TimeSource time) {
+        this(time, ignored -> false);
+    }
+
+    /** See {@link Controller.Builder#lowPriority}. */
+    WorkQueue(TimeSource time, Predicate<? super K> isLowPriority) {
         this.time = time;
-        this.queue = new WorkQueueState<>(time.nanos());
+        this.queue = new WorkQueueState<>(time.nanos(), isLowPriority);
     }
 
     /**

@@ -4,10 +4,13 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +20,16 @@ import org.jspecify.annotations.Nullable;
  * that is added while processing goes to the back of the queue when it is done, so a busy key cannot starve the others.
  * A key may also have one alarm, which is the time of a delayed add. The earliest alarm wins, so a key may be added
  * early but never late.
+ *
+ * <p>Ready keys of low priority have their own queue, which gets every fifth turn while other keys wait.
  */
 final class WorkQueueState<K> {
+    private static final int TURNS_BEFORE_LOW_PRIORITY = 4;
+
     private final ArrayDeque<K> queue = new ArrayDeque<>();
-    /** When each ready key was added. Has exactly the keys of {@link #queue}. */
+    private final SequencedSet<K> lowPriorityQueue = new LinkedHashSet<>();
+    private final Predicate<? super K> isLowPriority;
+    /** When each ready key was added. Has exactly the keys of both queues. */
     private final Map<K, Long> readySince = new HashMap<>();
     private final Set<K> inHand = new HashSet<>();
     /** Keys that were added while processing, with the time of the first add. */
@@ -30,6 +39,8 @@ final class WorkQueueState<K> {
     private final PriorityQueue<Alarm<K>> alarms = new PriorityQueue<>(Comparator
             .comparingLong((Alarm<K> a) -> a.order));
     private final long origin;
+    /** How many other keys were taken in a row while one of low priority waited. */
+    private int turns;
 
     /**
      * Creates an empty queue.
@@ -37,7 +48,12 @@ final class WorkQueueState<K> {
      * @param now the monotonic time in nanoseconds; later times must be within 292 years of it
      */
     WorkQueueState(long now) {
+        this(now, ignored -> false);
+    }
+
+    WorkQueueState(long now, Predicate<? super K> isLowPriority) {
         this.origin = now;
+        this.isLowPriority = isLowPriority;
     }
 
     private record Alarm<K>(K key, long order) {}
@@ -50,10 +66,22 @@ final class WorkQueueState<K> {
             return addedWhileProcessing.putIfAbsent(key, now) == null;
         }
         if (readySince.putIfAbsent(key, now) != null) {
+            if (lowPriorityQueue.contains(key) && !isLowPriority.test(key)) {
+                lowPriorityQueue.remove(key);
+                queue.addLast(key);
+            }
             return false;
         }
-        queue.addLast(key);
+        enqueue(key);
         return true;
+    }
+
+    private void enqueue(K key) {
+        if (isLowPriority.test(key)) {
+            lowPriorityQueue.addLast(key);
+        } else {
+            queue.addLast(key);
+        }
     }
 
     /** Adds the key at {@code due}, unless it has an earlier alarm. Returns whether this changed anything. */
@@ -93,7 +121,7 @@ final class WorkQueueState<K> {
 
     @Nullable
     Taken<K> take(long now) {
-        K key = queue.pollFirst();
+        K key = next();
         if (key == null) {
             return null;
         }
@@ -105,19 +133,31 @@ final class WorkQueueState<K> {
         return new Taken<>(key, now - since);
     }
 
+    private @Nullable K next() {
+        if (lowPriorityQueue.isEmpty()) {
+            return queue.pollFirst();
+        }
+        if (queue.isEmpty() || turns >= TURNS_BEFORE_LOW_PRIORITY) {
+            turns = 0;
+            return lowPriorityQueue.removeFirst();
+        }
+        turns++;
+        return queue.pollFirst();
+    }
+
     void done(K key) {
         if (!inHand.remove(key)) {
             throw new IllegalStateException(key + " is not being processed; call done() once for each taken key");
         }
         Long added = addedWhileProcessing.remove(key);
         if (added != null) {
-            queue.addLast(key);
+            enqueue(key);
             readySince.put(key, added);
         }
     }
 
     int ready() {
-        return queue.size();
+        return readySince.size();
     }
 
     int inHand() {

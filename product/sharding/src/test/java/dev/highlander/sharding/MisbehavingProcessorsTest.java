@@ -109,6 +109,20 @@ class MisbehavingProcessorsTest {
     }
 
     @Test
+    void adviceToAddUnmanagedWorkersLeavesTheConfigReadyAndEndsWithTheLoad() {
+        config("timeout: 10m, concurrency: 1");
+        client.resources(ShardConfig.class).withName("work").patch(PatchContext.of(PatchType.JSON_MERGE),
+                "{\"spec\":{\"scaleUpStabilization\":\"1s\",\"scaleDownStabilization\":\"1s\"}}");
+        worker("a");
+        create("slow", 1);
+        SOON.until(() -> status().desiredShards() > 1);
+        assertThat(status().conditions().toString()).doesNotContain("workers have joined");
+
+        slowMayEnd.countDown();
+        SOON.until(() -> status().desiredShards() == 1);
+    }
+
+    @Test
     void aRestartOfTheOnlyWorkerFinishesItsTaskAndRepeatsNothing() throws Exception {
         config("timeout: 10m");
         ShardWorker first = worker("a");

@@ -11,9 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdWriters {
     private static final String MAIN = "dev.highlander.bench.peers.EtcdLoad";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    /** Bounds the warm-up. */
+    private static final Duration SLOWEST_WRITE = Duration.ofMillis(100);
+
+    record Result(int clients, boolean warm, WriteLoad.Figures figures) {}
 
     private EtcdWriters() {}
 
@@ -48,20 +50,21 @@ public final class EtcdWriters {
     }
 
     /**
-     * Measures writes for each number of clients.
+     * Measures writes for each number of clients, cold and warm.
      *
      * @param classPath the result of {@link #classPath}
      * @param folder the log directory
      */
-    static Map<Integer, WriteLoad.Figures> run(String classPath, EtcdServers servers, RaftBenchOptions options,
+    static List<Result> run(String classPath, EtcdServers servers, RaftBenchOptions options,
             Path folder) throws ElectionException, IOException, InterruptedException {
-        Map<Integer, WriteLoad.Figures> found = new ConcurrentSkipListMap<>();
+        List<Result> found = new CopyOnWriteArrayList<>();
         List<String> arguments = Stream.concat(
-                Stream.of(Long.toString(options.writing().toNanos()), Long.toString(options.writing().toNanos()),
+                Stream.of(Integer.toString(options.warmUpWrites()), Long.toString(options.writing().toNanos()),
                         Integer.toString(options.valueBytes()),
                         options.clients().stream().map(String::valueOf).collect(Collectors.joining(","))),
                 servers.endpoints().stream()).toList();
-        Duration longest = options.writing().multipliedBy(2L * options.clients().size()).plus(TIMEOUT);
+        Duration longest = options.writing().multipliedBy(4L * options.clients().size() + 1)
+                .plus(SLOWEST_WRITE.multipliedBy(options.warmUpWrites())).plus(TIMEOUT);
         try (Child child = Child.start("etcd-writers", Child.jvm(List.of(), classPath, MAIN, arguments),
                 folder.resolve("etcd-writers.log"), line -> read(line, found))) {
             if (!child.awaitEnd(longest)) {
@@ -69,18 +72,21 @@ public final class EtcdWriters {
                         child + " does not end within " + longest.toSeconds() + " s" + child.lastWords(), null);
             }
             child.awaitSilence();
-            if (found.size() < options.clients().stream().distinct().count()) {
-                throw new ElectionException(child + " has measured " + found.keySet() + " clients only, expected "
-                        + options.clients() + child.lastWords(), null);
+            if (found.size() < 2 * options.clients().size()) {
+                throw new ElectionException(
+                        child + " has measured " + found.size() + " rows only, expected two for each of "
+                                + options.clients() + child.lastWords(),
+                        null);
             }
         }
-        return new TreeMap<>(found);
+        return List.copyOf(found);
     }
 
-    private static void read(String line, Map<Integer, WriteLoad.Figures> found) {
+    private static void read(String line, List<Result> found) {
         List<String> words = Arrays.asList(line.split(" ", -1));
         if (words.getFirst().equals("figures")) {
-            found.put(Integer.valueOf(words.get(1)), WriteLoad.Figures.parse(words.subList(2, words.size())));
+            found.add(new Result(Integer.parseInt(words.get(1)), Boolean.parseBoolean(words.get(2)),
+                    WriteLoad.Figures.parse(words.subList(3, words.size()))));
         }
     }
 }

@@ -11,12 +11,13 @@ import java.util.List;
  * @param transfers the number of leadership transfers
  * @param idle the duration of the idle measurement
  * @param writing the duration of each write measurement, and of its warm-up
+ * @param warmUpWrites the writes of a lone writer between the cold and the warm measurements
  * @param clients the numbers of concurrent writers to measure
  * @param valueBytes the size of each written value
  * @param seed the random seed for the timing of kills
  */
 public record RaftBenchOptions(List<RaftPhase> phases, int runs, int transfers, Duration idle, Duration writing,
-        List<Integer> clients, int valueBytes, long seed) {
+        int warmUpWrites, List<Integer> clients, int valueBytes, long seed) {
     /** The number of nodes in each group. */
     public static final int NODES = 3;
 
@@ -25,6 +26,7 @@ public record RaftBenchOptions(List<RaftPhase> phases, int runs, int transfers, 
         clients = List.copyOf(clients);
         atLeastOne("runs", runs);
         atLeastOne("transfers", transfers);
+        atLeastOne("warmUpWrites", warmUpWrites);
         atLeastOne("valueBytes", valueBytes);
         clients.forEach(count -> atLeastOne("clients", count));
         if (!idle.isPositive() || !writing.isPositive()) {

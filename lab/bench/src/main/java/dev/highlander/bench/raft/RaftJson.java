@@ -74,7 +74,7 @@ public final class RaftJson {
 
     private static void write(ObjectNode node, WriteRow row) {
         node.put("system", row.system()).put("log", row.storage()).put("tls", row.tls()).put("through", row.through())
-                .put("clients", row.clients()).put("writes", row.figures().writes())
+                .put("clients", row.clients()).put("warm", row.warm()).put("writes", row.figures().writes())
                 .put("failed", row.figures().failed()).put("perSecond", row.figures().perSecond())
                 .put("p50", row.figures().p50() / 1e6).put("p99", row.figures().p99() / 1e6)
                 .put("max", row.figures().max() / 1e6);

@@ -218,18 +218,26 @@ public final class RaftRun {
             group.startAll();
             RaftProcess leader = group.awaitLeader();
             RaftProcess follower = group.others(leader).getFirst();
-            for (int clients : options.clients()) {
-                writes("in the leader", leader, storage, tls, clients);
-                writes("in a follower", follower, storage, tls, clients);
+            for (boolean warm : List.of(false, true)) {
+                // Through the follower, which runs the code of both roles.
+                if (warm && !WriteLoad.warmUp(options.warmUpWrites(),
+                        () -> follower.load(1, options.writing(), options.valueBytes()))) {
+                    throw new ElectionException("the group stopped accepting writes during the warm-up", null);
+                }
+                for (int clients : options.clients()) {
+                    add(new WriteRow("highlander", name(storage), tls, "in the leader", clients, warm,
+                            measure(leader, clients)));
+                    add(new WriteRow("highlander", name(storage), tls, "in a follower", clients, warm,
+                            measure(follower, clients)));
+                }
             }
         }
     }
 
-    private void writes(String through, RaftProcess node, RaftProcesses.Storage storage, boolean tls, int clients)
+    private WriteLoad.Figures measure(RaftProcess node, int clients)
             throws ElectionException, InterruptedException {
         node.load(clients, options.writing(), options.valueBytes());
-        add(new WriteRow("highlander", name(storage), tls, through, clients,
-                node.load(clients, options.writing(), options.valueBytes())));
+        return node.load(clients, options.writing(), options.valueBytes());
     }
 
     private void etcd(RaftProcesses.Storage storage)
@@ -242,19 +250,21 @@ public final class RaftRun {
                 ? MEMORY
                 : Path.of(System.getProperty("java.io.tmpdir"));
         try (EtcdServers servers = EtcdServers.start(RaftBenchOptions.NODES, parent, folder, time)) {
-            for (Map.Entry<Integer, WriteLoad.Figures> each : EtcdWriters.run(classPath, servers, options, folder)
-                    .entrySet()) {
-                add(new WriteRow(servers.name(), name(storage), false, "own process, at the leader", each.getKey(),
-                        each.getValue()));
+            for (EtcdWriters.Result each : EtcdWriters.run(classPath, servers, options, folder)) {
+                add(new WriteRow(servers.name(), name(storage), false, "own process, at the leader", each.clients(),
+                        each.warm(),
+                        each.figures()));
             }
         }
     }
 
     private void add(WriteRow row) {
         writes.add(row);
-        progress.accept("writes, %s, %s, %s, %s, %d clients: %,.0f/s, p50 %.2f ms, p99 %.2f ms".formatted(row.system(),
-                row.storage(), row.tls() ? "TLS" : "plain", row.through(), row.clients(), row.figures().perSecond(),
-                row.figures().p50() / 1e6, row.figures().p99() / 1e6));
+        progress.accept(
+                "writes, %s, %s, %s, %s, %d clients, %s: %,.0f/s, p50 %.2f ms, p99 %.2f ms".formatted(row.system(),
+                        row.storage(), row.tls() ? "TLS" : "plain", row.through(), row.clients(), row.state(),
+                        row.figures().perSecond(),
+                        row.figures().p50() / 1e6, row.figures().p99() / 1e6));
         if (row.figures().failed() > 0) {
             progress.accept(
                     "writes: %d failed, for example: %s".formatted(row.figures().failed(), row.figures().failure()));

@@ -81,12 +81,14 @@ public final class RaftTable {
     private void writes(RaftReport report) {
         line("Replicated writes of %d bytes, acknowledged by a quorum; %.0f s each, after an equal warm-up"
                 .formatted(report.options().valueBytes(), report.options().writing().toMillis() / 1e3));
-        line("%-16s %-8s %-6s %-27s %7s %10s %9s %9s %9s %7s".formatted("what", "log", "link", "clients are",
+        line("Cold rows come first on new processes; warm rows follow %,d more writes"
+                .formatted(report.options().warmUpWrites()));
+        line("%-16s %-8s %-6s %-27s %7s %-5s %10s %9s %9s %9s %7s".formatted("what", "log", "link", "clients are",
                 "clients",
-                "writes/s", "p50 ms", "p99 ms", "max ms", "failed"));
+                "state", "writes/s", "p50 ms", "p99 ms", "max ms", "failed"));
         for (WriteRow row : report.writes()) {
-            line("%-16s %-8s %-6s %-27s %7d %,10.0f %9.2f %9.2f %9.1f %7d".formatted(row.system(), row.storage(),
-                    row.tls() ? "TLS" : "plain", row.through(), row.clients(), row.figures().perSecond(),
+            line("%-16s %-8s %-6s %-27s %7d %-5s %,10.0f %9.2f %9.2f %9.1f %7d".formatted(row.system(), row.storage(),
+                    row.tls() ? "TLS" : "plain", row.through(), row.clients(), row.state(), row.figures().perSecond(),
                     row.figures().p50() / 1e6, row.figures().p99() / 1e6, row.figures().max() / 1e6,
                     row.figures().failed()));
         }

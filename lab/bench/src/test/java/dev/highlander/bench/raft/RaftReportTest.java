@@ -27,12 +27,13 @@ class RaftReportTest {
         return new RaftReport(Instant.parse("2026-01-02T03:04:05Z"), Duration.ofSeconds(125),
                 new Machine(2, "some processor", 24L << 30, "Linux", "a JVM", "ext4", 0.5),
                 new RaftBenchOptions(List.of(RaftPhase.values()), 3, 1, Duration.ofSeconds(20), Duration.ofSeconds(5),
+                        10_000,
                         List.of(1), 100, 7),
                 List.of(failOver(false, 200, 250, 601), failOver(true, 280, 301, 302)),
                 List.of(new TransferRow(List.of(Duration.ofMillis(40)), 2)),
                 List.of(new IdleRow(IdleRow.FOLLOWER, 0.015, 120 * MEBI, 140 * MEBI, 30, "writes"),
                         new IdleRow(IdleRow.LEADER, 0.03, 129 * MEBI, 140 * MEBI, 30, "writes")),
-                List.of(new WriteRow("etcd 3", "disk", false, "own process", 64,
+                List.of(new WriteRow("etcd 3", "disk", false, "own process", 64, true,
                         new WriteLoad.Figures(5_000, 1, 1_000_000_000, 2_000_000, 4_000_000, 5_000_000, "no leader"))),
                 List.of("nodes: as they come"), missing);
     }
@@ -55,7 +56,7 @@ class RaftReportTest {
         String table = RaftTable.of(report(List.of(new RaftReport.Missing("writes, disk, etcd", "no etcd", false))));
         assertThat(table).contains("some processor", "p50 < 300 ms reached,  p99 < 600 ms MISSED",
                 "p50 < 300 ms MISSED,  p99 < 600 ms reached", "p99 < 100 ms reached", "cpu < 2 % reached",
-                "resident < 128 MiB MISSED", "etcd 3", "5,000", "writes, disk, etcd: not run: no etcd",
+                "resident < 128 MiB MISSED", "etcd 3", "5,000", "64 warm", "writes, disk, etcd: not run: no etcd",
                 "Measured in 2 min 5 s.");
         assertThat(table.lines()).anySatisfy(line -> assertThat(line).startsWith("kill -9 of the leader")
                 .contains("3", "250", "601", "125"));

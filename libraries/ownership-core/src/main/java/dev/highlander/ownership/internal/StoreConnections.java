@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreConnections implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StoreConnections.class);
+    /** What MySQL and MariaDB report under {@code read_only} and {@code innodb_read_only}, with a general SQL state. */
+    private static final Set<Integer> MYSQL_READ_ONLY = Set.of(1036, 1290, 1836);
 
     /** Something to do on a connection that is in auto-commit mode. */
     @FunctionalInterface
@@ -72,27 +75,46 @@ public final class StoreConnections implements AutoCloseable {
         this.origin = new Origin(driver, new Semaphore(limit, true), true);
     }
 
-    /** Runs work on a connection. After a failure it drops that and the idle ones, which may all lead to a server that is gone. */
+    /**
+     * Runs work on a connection. If that is broken or read-only, it is dropped with the idle ones, which may all lead to a former primary.
+     * After any other error it is kept, because an overloaded database may accept no new one.
+     */
     public <T> T use(Work<T> work) throws SQLException {
         Origin from = origin();
         acquire(from.permits());
-        boolean succeeded = false;
+        boolean unusable = false;
         BorrowedConnection connection = idle.pollFirst();
         try {
             if (connection == null) {
                 connection = BorrowedConnection.of(from.opener().open(), timeout, isolation);
             }
-            T result = work.apply(connection.connection());
-            succeeded = true;
-            return result;
+            return work.apply(connection.connection());
+        } catch (SQLException e) {
+            unusable = connection != null && isBrokenOrReadOnly(connection.connection(), e);
+            throw e;
         } finally {
             if (connection != null) {
                 idle.addFirst(connection);
             }
-            if (!succeeded || closed || !from.keeps()) {
+            if (unusable || closed || !from.keeps()) {
                 closeIdle();
             }
             from.permits().release();
+        }
+    }
+
+    private static boolean isBrokenOrReadOnly(Connection connection, SQLException error) {
+        String state = error.getSQLState();
+        // Class 08 is a connection error, 57P a PostgreSQL server that shuts down, and 25006 a read-only transaction.
+        if (state == null || state.startsWith("08") || state.startsWith("57P") || state.equals("25006")
+                || MYSQL_READ_ONLY.contains(error.getErrorCode())) {
+            return true;
+        }
+        try {
+            return connection.isClosed();
+        } catch (SQLException e) {
+            error.addSuppressed(e);
+            return true;
         }
     }
 

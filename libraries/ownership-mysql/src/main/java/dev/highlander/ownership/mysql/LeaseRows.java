@@ -35,6 +35,8 @@ final class LeaseRows {
 
     static final int NO_SUCH_TABLE = 1146;
     private static final int DUPLICATE_KEY = 1062;
+    /** Below the network timeout, which would cost the connection. */
+    private static final int STATEMENT_TIMEOUT_SECONDS = 2;
 
     /**
      * A row as it was read.
@@ -74,6 +76,7 @@ final class LeaseRows {
                         + " @@global.server_id as server_id, l.*"
                         + " from (select 1) as always left join highlander_leases l on l.name in ("
                         + String.join(", ", Collections.nCopies(leases.size(), "?")) + ")")) {
+            statement.setQueryTimeout(STATEMENT_TIMEOUT_SECONDS);
             int index = 1;
             for (LeaseName lease : leases) {
                 statement.setString(index++, lease.value());
@@ -107,6 +110,7 @@ final class LeaseRows {
                         + " values (?, ?, ?, ?, ?, ?, ?)"
                 : "update highlander_leases set epoch = ?, holder = ?, released = ?, successor = ?, until_micros = ?,"
                         + " version = version + 1 where name = ? and version = ?")) {
+            statement.setQueryTimeout(STATEMENT_TIMEOUT_SECONDS);
             HolderId holder = entry.holder();
             statement.setLong(1, entry.epoch().value());
             statement.setString(2, holder == null ? null : holder.toString());

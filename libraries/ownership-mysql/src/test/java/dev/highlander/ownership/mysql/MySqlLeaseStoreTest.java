@@ -82,6 +82,26 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
     }
 
     @Override
+    protected String url() {
+        return server.url();
+    }
+
+    @Override
+    protected JdbcLeaseStore openOn(DataSource source) {
+        return MySqlLeaseStore.open(source, time);
+    }
+
+    @Override
+    protected String lockRow(LeaseName name) {
+        return "select * from highlander_leases where name = '" + name.value() + "' for update";
+    }
+
+    @Override
+    protected String makeReadOnly() {
+        return "set session transaction read only";
+    }
+
+    @Override
     protected String table() {
         return "highlander_leases";
     }

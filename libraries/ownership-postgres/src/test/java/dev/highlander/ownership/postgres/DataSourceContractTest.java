@@ -50,6 +50,27 @@ class DataSourceContractTest extends JdbcLeaseStoreContract {
     }
 
     @Override
+    protected String url() {
+        return url;
+    }
+
+    @Override
+    protected JdbcLeaseStore openOn(DataSource source) {
+        return PostgresLeaseStore.open(
+                PostgresLeaseStoreConfig.using(source).responseTimeout(Duration.ofSeconds(4)).build(), Server.TIME);
+    }
+
+    @Override
+    protected String lockRow(LeaseName name) {
+        return "select * from leader_locks where key = '" + name.value() + "' for update";
+    }
+
+    @Override
+    protected String makeReadOnly() {
+        return "set session characteristics as transaction read only";
+    }
+
+    @Override
     protected String table() {
         return "leader_epochs";
     }

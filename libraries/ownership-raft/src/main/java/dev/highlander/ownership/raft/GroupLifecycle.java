@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -64,11 +65,15 @@ final class GroupLifecycle implements AutoCloseable {
     private final PeerAddresses addresses;
     private final MembershipManager manager;
     private final Duration timeout;
-    private final long started = System.nanoTime();
+    private final DiskMonitor diskMonitor;
+    /** Null unless the log may be discarded after a {@link QuorumLoss}. */
+    private volatile @Nullable Runnable onDiscard;
     private volatile @Nullable Thread thread;
     private volatile boolean closed;
     private volatile String waiting = "";
     // Confined to the maintenance thread.
+    private final QuorumLoss quorumLoss;
+    private long started = System.nanoTime();
     private @Nullable Origin origin;
     private final Set<String> peersWithoutLog = new HashSet<>();
     private @Nullable Long mayBootstrapSince;
@@ -94,6 +99,8 @@ final class GroupLifecycle implements AutoCloseable {
                 ? MIN_TIMEOUT
                 : config.requestTimeout();
         this.manager = new MembershipManager(replica, config, this::connect);
+        this.diskMonitor = new DiskMonitor(replica, config);
+        this.quorumLoss = new QuorumLoss(config.leaseTtl());
     }
 
     /**
@@ -124,6 +131,11 @@ final class GroupLifecycle implements AutoCloseable {
 
     void start() {
         thread = LibraryThreads.named("raft-keeper-" + group).start(this::run);
+        diskMonitor.start();
+    }
+
+    void discardLogOnQuorumLoss(Runnable discarded) {
+        onDiscard = discarded;
     }
 
     boolean manages(RaftReplica other) {
@@ -132,13 +144,14 @@ final class GroupLifecycle implements AutoCloseable {
 
     /** Why this node is not participating in the group; empty if it is. */
     String waiting() {
-        String failure = storage.failure();
-        return failure.isEmpty() ? waiting : failure;
+        String disk = storage.problem();
+        return disk.isEmpty() ? waiting : disk;
     }
 
     @Override
     public void close() {
         closed = true;
+        diskMonitor.close();
         Thread running = thread;
         if (running != null) {
             running.interrupt();
@@ -261,15 +274,18 @@ final class GroupLifecycle implements AutoCloseable {
         return new RaftAdmin(group, seeds, RatisSettings.client(timeout), parameters, timeout);
     }
 
+    private RaftAdmin connectToAll() throws IOException {
+        return connect(Stream.concat(Stream.of(config.self()),
+                config.discovery().members().stream().filter(member -> !member.id().equals(config.id()))).toList());
+    }
+
     private void hint(List<RaftMember> discovered) {
         discovered.stream().map(RatisSettings::peer).forEach(addresses::hint);
     }
 
     /** Asks the group to add this node, or to update its address. */
     private void addSelf() throws IOException, InterruptedException {
-        List<RaftMember> seeds = Stream.concat(Stream.of(config.self()),
-                config.discovery().members().stream().filter(member -> !member.id().equals(config.id()))).toList();
-        try (RaftAdmin admin = connect(seeds)) {
+        try (RaftAdmin admin = connectToAll()) {
             if (joining) {
                 admin.add(config.self());
             } else {
@@ -327,6 +343,8 @@ final class GroupLifecycle implements AutoCloseable {
             LOG.info("group={} event=raft-begins-again node={} reason=\"its log has caught up with its admission\"",
                     group, config.id());
             reopen(how);
+        } else if (onDiscard != null && isQuorumLost()) {
+            startOver();
         } else if (joining) {
             addSelf();
         } else if (replica.leader() != null) {
@@ -342,6 +360,46 @@ final class GroupLifecycle implements AutoCloseable {
             leaderlessSince = now;
             recheckMembership();
         }
+    }
+
+    private boolean isQuorumLost() throws IOException, InterruptedException {
+        // A listener never campaigns, so it still names a leader that is gone.
+        if (replica.leader() != null && replica.role() != RaftStatus.Role.LISTENER) {
+            quorumLoss.reset();
+            return false;
+        }
+        Map<String, GroupReport> reports = new HashMap<>();
+        try (RaftAdmin admin = connectToAll()) {
+            admin.status().forEach(member -> reports.put(member.id(), member.report()));
+        } catch (IOException e) {
+            quorumLoss.reset();
+            throw e;
+        }
+        return quorumLoss.observe(reports, System.nanoTime());
+    }
+
+    /** Deletes the log, and goes through {@link Admission} as a new process would. */
+    private void startOver() throws IOException {
+        LOG.warn("group={} event=raft-quorum-lost node={} next=\"discards its log, so that a new group can form\"",
+                group,
+                config.id());
+        Path aside = discardLog();
+        started = System.nanoTime();
+        mayBootstrapSince = null;
+        joining = false;
+        quorumLoss.reset();
+        Objects.requireNonNull(onDiscard).run();
+        LogFolders.setAside(aside, false);
+    }
+
+    /** Returns where the log was moved. */
+    private Path discardLog() throws IOException {
+        storage.close(server);
+        Path aside = storage.discard();
+        origin = null;
+        peersWithoutLog.clear();
+        sawLeader = false;
+        return aside;
     }
 
     /** Announces this node's supported format version, which the group needs before it can adopt a newer one. */
@@ -395,12 +453,9 @@ final class GroupLifecycle implements AutoCloseable {
 
     /** Discards the log. The group has committed this node's removal, so no quorum depends on its votes or entries. */
     private void leave() throws IOException {
-        storage.close(server);
-        Path aside = storage.discard();
-        origin = null;
-        peersWithoutLog.clear();
-        removed = sawLeader;
-        sawLeader = false;
+        boolean wasMember = sawLeader;
+        Path aside = discardLog();
+        removed = wasMember;
         LOG.warn("group={} event=raft-removed node={} log={} next=\"{}\"", group, config.id(), aside,
                 removed ? "stays out of the group until it is restarted" : "joins again");
         if (removed) {

@@ -77,6 +77,7 @@ final class GroupStateMachine extends BaseStateMachine {
     private final AtomicLong electionsWon = new AtomicLong();
     private final AtomicLong resets = new AtomicLong();
     private volatile @Nullable String lastLeader;
+    private volatile boolean rejectsCommands;
     private volatile String versionError = "";
     private volatile MembershipProgress membership = new MembershipProgress();
     // Replaced whenever the log is opened, because it caches the latest snapshot, which may no longer exist.
@@ -122,6 +123,11 @@ final class GroupStateMachine extends BaseStateMachine {
 
     GroupStorage disk() {
         return disk;
+    }
+
+    /** See {@link DiskLatency#rejectsCommands}. */
+    void rejectCommands(boolean reject) {
+        rejectsCommands = reject;
     }
 
     /** How often the state was emptied to be rebuilt from the log. */
@@ -180,6 +186,8 @@ final class GroupStateMachine extends BaseStateMachine {
         lock.writeLock().lock();
         try {
             state = new GroupState();
+            // The next log may be a new group's. A clock that is ahead of that group's would end its leases early.
+            clock.restored(0, time.nanos());
             setLastAppliedTermIndex(TermIndex.INITIAL_VALUE);
         } finally {
             lock.writeLock().unlock();
@@ -243,6 +251,9 @@ final class GroupStateMachine extends BaseStateMachine {
         byte[] command = request.getMessage().getContent().toByteArray();
         TransactionContext.Builder builder = TransactionContext.newBuilder().setStateMachine(this)
                 .setClientRequest(request);
+        if (rejectsCommands) {
+            return builder.build().setException(new IOException("the disk of leader " + self + " is hung or too slow"));
+        }
         try {
             CommandCodec.decodeAll(command, reads);
             requireAdopted(CommandCodec.version(command));

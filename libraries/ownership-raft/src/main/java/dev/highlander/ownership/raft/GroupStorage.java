@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,6 +57,7 @@ final class GroupStorage {
     private final ClientId self = ClientId.randomId();
     private final AtomicBoolean failedSinceOpening = new AtomicBoolean();
     private volatile String failure = "";
+    private volatile String stall = "";
     private volatile boolean reopening;
     private volatile long unwrittenBytes;
     private volatile @Nullable LogEntryProto unwrittenMembership;
@@ -80,6 +82,24 @@ final class GroupStorage {
     /** Why the log cannot be used; empty if it can. */
     String failure() {
         return failure;
+    }
+
+    /** Why the log cannot be written, or not in time; empty if it can. */
+    String problem() {
+        String failed = failure;
+        return failed.isEmpty() ? stall : failed;
+    }
+
+    /** Records the finding of the {@link DiskMonitor}. A stalled member stays in service, because a quorum may need it. */
+    void setStalled(boolean stalled, Duration limit) {
+        if (stalled && stall.isEmpty()) {
+            stall = "the disk of " + log + " is hung or too slow: entries wait over " + limit.toMillis()
+                    + " ms to be synced; check the disk and the CPU, or raise the lease's TTL";
+            LOG.warn("group={} event=raft-disk-stalled reason=\"{}\"", group, stall);
+        } else if (!stalled && !stall.isEmpty()) {
+            stall = "";
+            LOG.info("group={} event=raft-disk-recovered log={}", group, log);
+        }
     }
 
     /** Why this member must not respond; empty if it may. Ratis would tell the others that a closed log does not exist. */

@@ -150,7 +150,8 @@ public final class RaftNode implements AutoCloseable {
         PromptElections elections = new PromptElections(server, machines.keySet(), time,
                 config.electionMin().dividedBy(2), config.electionMax());
         PromptChannels channels = new PromptChannels(server, elections::disconnected);
-        PeerAddresses addresses = new PeerAddresses(server, channels::isConnected, time);
+        PeerAddresses addresses = new PeerAddresses(server, channels, RatisSettings.groupId(config.groups().getFirst()),
+                time);
         LeaderForwarder route = new LeaderForwarder(server, channels::to, config.requestTimeout(), time);
         Map<String, RaftReplica> replicas = new LinkedHashMap<>();
         List<GroupLifecycle> lifecycles = new ArrayList<>();
@@ -249,8 +250,25 @@ public final class RaftNode implements AutoCloseable {
         watch.poll();
     }
 
-    /** For a readiness probe: empty if this node votes, knows the leader, can write its log and passes its health check. */
+    /**
+     * Lets the group start again, empty, after a majority has lost its logs. When for one TTL every member responds, none leads, and those
+     * with logs are no majority, this node deletes its log too. Without this call, it waits for an operator.
+     *
+     * <p><b>The map is lost, and epochs start again.</b> So use it only for a group without a map, whose holders raise a {@link Fence},
+     * and whose leases are no longer than {@link RaftConfig#leaseTtl}.
+     *
+     * @param discarded runs each time, before this node enters the new group; must not block
+     */
+    public void discardLogOnQuorumLoss(String group, Runnable discarded) {
+        lifecycle(group).discardLogOnQuorumLoss(discarded);
+    }
+
+    /** For a readiness probe: empty if this node votes, knows the leader, can write its log in time and passes its health check. */
     public Optional<String> whyNotReady(String group) {
+        String disk = replica(group).machine().disk().problem();
+        if (!disk.isEmpty()) {
+            return Optional.of(disk);
+        }
         RaftStatus status = replica(group).status();
         if (status.leader() == null) {
             String waiting = waitingFor(group);
@@ -286,10 +304,12 @@ public final class RaftNode implements AutoCloseable {
 
     /** What keeps this node from taking part in a group, such as a disk that fails; otherwise empty. */
     public String waitingFor(String group) {
+        return lifecycle(group).waiting();
+    }
+
+    private GroupLifecycle lifecycle(String group) {
         RaftReplica replica = replica(group);
-        return lifecycles.stream().filter(lifecycle -> lifecycle.manages(replica)).map(GroupLifecycle::waiting)
-                .findFirst()
-                .orElse("");
+        return lifecycles.stream().filter(lifecycle -> lifecycle.manages(replica)).findFirst().orElseThrow();
     }
 
     /** The configuration it was started with. */

@@ -161,6 +161,11 @@ public final class RaftReplica {
         return !machine.disk().failure().isEmpty();
     }
 
+    /** Whether its log has {@linkplain #logFailed failed}, or its disk is too slow to keep a lease. {@link RaftNode#waitingFor} has the cause. */
+    public boolean hasDiskProblem() {
+        return !machine.disk().problem().isEmpty();
+    }
+
     GroupStateMachine machine() {
         return machine;
     }

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * could count twice toward a quorum.
  */
 final class RequestGate implements ServerInterceptor {
+    /** The start of the error for a request that is meant for another member. Peers of other releases depend on it. */
+    static final String WRONG_MEMBER = "this address belongs to member ";
+
     private final ByteString self;
     private final Map<ByteString, GroupStorage> groups = new HashMap<>();
 
@@ -96,7 +99,7 @@ final class RequestGate implements ServerInterceptor {
                 return true;
             }
             if (!header.getReplyId().equals(self)) {
-                reject("this address belongs to member " + self.toStringUtf8() + ", not "
+                reject(WRONG_MEMBER + self.toStringUtf8() + ", not "
                         + header.getReplyId().toStringUtf8());
             }
             if (request instanceof InstallSnapshotRequestProto snapshot) {

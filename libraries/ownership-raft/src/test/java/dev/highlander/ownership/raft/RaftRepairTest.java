@@ -7,6 +7,7 @@ import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.raft.election.PromptChannels;
 import dev.highlander.ownership.raft.internal.storage.MembershipFile;
 import dev.highlander.ownership.raft.membership.Origin;
 import dev.highlander.ownership.raft.state.MapEntry;
@@ -27,6 +28,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicies;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,28 @@ class RaftRepairTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit
     Path folder;
+
+    @Test
+    @Tag("long")
+    void membersThatHaveExchangedAddressesFindEachOther() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
+            group.awaitReady();
+            MapEntry written = get(group.leader().map().put("key", "value"));
+            group.close();
+            List<RaftMember> before = List.copyOf(group.members());
+            group.members().replaceAll(member -> new RaftMember(member.id(), member.host(),
+                    before.get((before.indexOf(member) + 1) % before.size()).port()));
+            // The first member falls back to the logged address of the second, which is now its own.
+            PromptChannels channels = new PromptChannels(group.start("n0").server(), ignored -> {});
+            TestGroup.await("n0 has dialled itself",
+                    () -> channels.isConnected(RaftPeerId.valueOf("n1")) ? true : null);
+            group.start("n1");
+            group.start("n2");
+
+            awaitAddresses(group);
+            assertThat(get(group.leader().map().get("key"))).contains(written);
+        }
+    }
 
     @Test
     void aMemberThatCannotStoreItsVoteSaysSoAlsoAfterARestartAndRejoins() throws Exception {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.resources.shard.ShardInstanceStatus.DeadLetter;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param selection see {@link Key#selection}
  * @param name {@code namespace/name}, or the name alone
+ * @param version {@code UID/generation}; the resourceVersion for a kind without generations, and up to 0.6.0
  * @param crashes how many workers in a row died while it was in flight
  * @param dead whether it is a dead letter
  * @param atMillis when the last attempt failed, since 1970
@@ -27,11 +29,26 @@ record Failure(int selection, String kind, String name, String version, int slot
 
     /** The history of an object's current version. A new version gets new attempts, but stays suspected of a crash. */
     static Failure of(Key key, GenericKubernetesResource object, int slot, @Nullable Failure known) {
-        String version = Objects.requireNonNullElse(object.getMetadata().getResourceVersion(), "");
-        return known != null && known.version.equals(version)
-                ? known
-                : new Failure(key.selection(), object.getKind(), key.name().toString(), version, slot, 0,
-                        known == null ? 0 : known.crashes, false, "", 0);
+        String version = versionOf(object.getMetadata());
+        if (known != null && known.appliesTo(object)) {
+            return new Failure(known.selection, known.kind, known.name, version, slot, known.attempts, known.crashes,
+                    known.dead, known.reason, known.atMillis);
+        }
+        return new Failure(key.selection(), object.getKind(), key.name().toString(), version, slot, 0,
+                known == null ? 0 : known.crashes, false, "", 0);
+    }
+
+    /** A status write changes no generation, so a processor that records its error earns no new attempts. */
+    private static String versionOf(ObjectMeta object) {
+        return object.getGeneration() == null
+                ? Objects.requireNonNullElse(object.getResourceVersion(), "")
+                : object.getUid() + "/" + object.getGeneration();
+    }
+
+    /** Whether these attempts count for the object as it is now. */
+    boolean appliesTo(GenericKubernetesResource object) {
+        return version.equals(versionOf(object.getMetadata()))
+                || version.equals(object.getMetadata().getResourceVersion());
     }
 
     Key key() {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,8 @@ final class InformerKeySource implements KeySource {
     private final Informers informers = new Informers();
     private final List<Source> sources = new ArrayList<>();
     private final KeyRule rule;
-    private final Consumer<Key> sink;
+    private final Consumer<Key> changes;
+    private final Consumer<Key> listed;
     private final TimeSource time;
     private volatile SlotSet owned = SlotSet.NONE;
     /** Recently released slots that are still cached. Used only by the thread that calls {@link #follow}. */
@@ -88,14 +90,17 @@ final class InformerKeySource implements KeySource {
      * Starts the informers.
      *
      * @param namespace the config's namespace
-     * @param sink receives keys; must not block
+     * @param changes receives the keys of watch events; must not block
+     * @param listed receives the keys that come with a slot or from a list; must not block
      * @throws IllegalArgumentException if the API server does not serve a selected kind
      */
-    InformerKeySource(KubernetesClient client, ShardConfigSpec config, String namespace, Consumer<Key> sink,
+    InformerKeySource(KubernetesClient client, ShardConfigSpec config, String namespace, Consumer<Key> changes,
+            Consumer<Key> listed,
             TimeSource time) {
         this.time = time;
         this.rule = KeyRule.parse(config.keyBy());
-        this.sink = sink;
+        this.changes = changes;
+        this.listed = listed;
         try {
             for (int i = 0; i < config.sharded().size(); i++) {
                 sources.add(follow(client, config.sharded().get(i), i, namespace));
@@ -122,7 +127,7 @@ final class InformerKeySource implements KeySource {
         Informers.Source<GenericKubernetesResource> source = informers
                 .watch(client, GenericKubernetesResource.class, selection.apiVersion(), resource.getName())
                 .index(SLOT, object -> List.of(Integer.toString(slotOf(object))))
-                .feed(object -> object, object -> offer(selected, object));
+                .feed(object -> object, object -> onEvent(selected, object));
         if (resource.getNamespaced() && !everywhere) {
             source.inNamespace(namespace);
         }
@@ -139,7 +144,15 @@ final class InformerKeySource implements KeySource {
                 .convertValue(RecordWriter.write(some), LabelSelector.class))).orElse(LabelQuery.EVERYTHING);
     }
 
-    private void offer(Selected selected, GenericKubernetesResource object) {
+    /** An informer also reports the objects of a list, before it counts them as cached. */
+    private void onEvent(Selected selected, GenericKubernetesResource object) {
+        int slot = slotOf(object);
+        if (owned.contains(slot)) {
+            offer(selected, object, knows(SlotSet.of(IntStream.of(slot))) ? changes : listed);
+        }
+    }
+
+    private void offer(Selected selected, GenericKubernetesResource object, Consumer<Key> sink) {
         if (owned.contains(slotOf(object)) && selected.has(object)) {
             sink.accept(new Key(selected.number(), NamespacedName.of(object)));
         }
@@ -151,7 +164,7 @@ final class InformerKeySource implements KeySource {
             if (source.selected().namespaces().isPresent()) {
                 source.objects().list().stream()
                         .filter(object -> name.equals(object.getMetadata().getNamespace()))
-                        .forEach(object -> offer(source.selected(), object));
+                        .forEach(object -> offer(source.selected(), object, listed));
             }
         }
     }
@@ -169,7 +182,7 @@ final class InformerKeySource implements KeySource {
                 source.objects().follow(new SlotPart(kept));
             }
             gained.forEach(slot -> source.objects().byIndex(SLOT, Integer.toString(slot))
-                    .forEach(object -> offer(source.selected(), object)));
+                    .forEach(object -> offer(source.selected(), object, listed)));
         }
     }
 

@@ -83,7 +83,8 @@ final class KeyDuty implements Duty {
                 new ConfigMapJournalStore(client, failureTransfer, place.identity().shard(), tenure), time);
         this.work = new TaskRunner(tenure, claims, failures, journal, processor, processing, place.identity().shard(),
                 place.config().getMetadata().getUid(), time, clock);
-        this.keys = new InformerKeySource(client, place.wanted(), place.identity().namespace(), work::offer, time);
+        this.keys = new InformerKeySource(client, place.wanted(), place.identity().namespace(), work::offer,
+                work::offerRepeat, time);
         this.reprocessesMovedKeys = processor.beginsAnew();
         if (hasKeys && !reprocessesMovedKeys) {
             transfers.add(new StateTransfer(client, place.identity(), place.config(), "done", work.marks()));

@@ -26,7 +26,7 @@ public interface KeySource extends AutoCloseable {
      */
     static KeySource informed(KubernetesClient client, ShardConfigSpec config, String namespace, Consumer<Key> sink,
             TimeSource time) {
-        return new InformerKeySource(client, config, namespace, sink, time);
+        return new InformerKeySource(client, config, namespace, sink, sink, time);
     }
 
     /** Sets the slots that the worker owns and those that it may own soon. Emits all keys of newly owned slots. */

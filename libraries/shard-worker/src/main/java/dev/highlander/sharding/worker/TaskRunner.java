@@ -13,7 +13,9 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a worker's tasks: concurrently, but one at a time per key, and only while the {@link Tenure} allows it. A failed
- * task is retried with backoff, and becomes a dead letter after its last attempt.
+ * task is retried with backoff, and becomes a dead letter after its last attempt. Repeats and dead letters yield to new work.
  */
 final class TaskRunner implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TaskRunner.class);
@@ -46,6 +48,8 @@ final class TaskRunner implements AutoCloseable {
     private final Failures failures;
     private final CrashJournal journal;
     private final WaitingKeys waiting = new WaitingKeys();
+    /** When the backoff of each key between attempts ends, in monotonic nanoseconds. */
+    private final Map<Key, Long> retryAt = new ConcurrentHashMap<>();
     /** A task takes one permit, and a suspect of a crash all of them. */
     private final Semaphore isolation = new Semaphore(MAX_THREADS, true);
     private final ProcessedVersions marks = new ProcessedVersions();
@@ -83,7 +87,8 @@ final class TaskRunner implements AutoCloseable {
         int threads = processing.batch() == 1
                 ? processing.concurrency()
                 : Math.min(MAX_THREADS, (processing.concurrency() + 1) * processing.batch());
-        this.controller = Controller.named("shard").<Key>reconciler(this::work).workers(threads).time(time).build();
+        this.controller = Controller.named("shard").<Key>reconciler(this::work).workers(threads)
+                .lowPriority(key -> !isNewWork(key)).time(time).build();
     }
 
     /** Starts the worker threads. Keys may be offered before. */
@@ -92,10 +97,34 @@ final class TaskRunner implements AutoCloseable {
         controller.start();
     }
 
-    /** Enqueues a key. */
+    /** Enqueues the key of an object that was created or changed. */
     void offer(Key key) {
-        waiting.offered(key, clock.millis());
+        waiting.offered(key, true, clock.millis());
         controller.enqueue(key);
+    }
+
+    /** Enqueues the key of an object that may have been processed or given up before. */
+    void offerRepeat(Key key) {
+        waiting.offered(key, false, clock.millis());
+        controller.enqueue(key);
+    }
+
+    /** False also if no task would start, because such a turn would enlarge the share of repeats. */
+    private boolean isNewWork(Key key) {
+        GenericKubernetesResource object = source.map(keys -> keys.get(key)).orElse(null);
+        if (object == null || !waiting.hasChanged(key)) {
+            return false;
+        }
+        Failure failure = failures.get(key);
+        if (failure == null || !failure.appliesTo(object)) {
+            return true;
+        }
+        return !failure.dead() && !remainingBackoff(failure).isPositive();
+    }
+
+    private Duration remainingBackoff(Failure history) {
+        Long due = history.attempts() == 0 ? null : retryAt.get(history.key());
+        return due == null ? Duration.ZERO : Duration.ofNanos(due - time.nanos());
     }
 
     /** Takes the tasks that may no longer start out of the batches that wait, so that their slots can move. */
@@ -118,6 +147,7 @@ final class TaskRunner implements AutoCloseable {
             Failure failure = failures.get(key);
             if (outcome instanceof Outcome.Done || (failure != null && failure.dead())) {
                 waiting.settled(key, offers);
+                retryAt.remove(key);
             }
             return outcome;
         } finally {
@@ -157,6 +187,10 @@ final class TaskRunner implements AutoCloseable {
             }
             if (history.dead() && untilResync(history).map(Duration::isPositive).orElse(true)) {
                 return atResync(history);
+            }
+            Duration backoff = remainingBackoff(history);
+            if (backoff.isPositive()) {
+                return Outcome.again(backoff);
             }
             if (history.suspected() && !alone) {
                 return Outcome.again(Duration.ZERO);
@@ -237,7 +271,9 @@ final class TaskRunner implements AutoCloseable {
         failures.put(failure);
         log.debug("key={} attempt={} failed: {}", failure.name(), failure.attempts(), failure.reason());
         if (!failure.dead()) {
-            return Outcome.again(BACKOFF.delay(failure.attempts(), ThreadLocalRandom.current().nextDouble()));
+            Duration delay = BACKOFF.delay(failure.attempts(), ThreadLocalRandom.current().nextDouble());
+            retryAt.put(failure.key(), time.nanos() + delay.toNanos());
+            return Outcome.again(delay);
         }
         if (!history.dead()) {
             log.warn("key={} is a dead letter after {} attempts: {}", failure.name(), failure.attempts(),
@@ -256,7 +292,7 @@ final class TaskRunner implements AutoCloseable {
     /** See {@link Membership.Following#retry}. */
     int retry(String key) {
         List<Key> retried = failures.retry(key);
-        retried.forEach(this::offer);
+        retried.forEach(this::offerRepeat);
         return retried.size();
     }
 

@@ -12,10 +12,18 @@ import java.util.concurrent.ConcurrentHashMap;
 final class WaitingKeys {
     private final Map<Key, Wait> waits = new ConcurrentHashMap<>();
 
-    private record Wait(long since, long lastOffered, long offers) {}
+    private record Wait(long since, long lastOffered, long offers, boolean changed) {}
 
-    void offered(Key key, long now) {
-        waits.merge(key, new Wait(now, now, 1), (old, ignored) -> new Wait(old.since, now, old.offers + 1));
+    /** {@code changed} is false for an object that has only come with its slot, or is retried as a dead letter. */
+    void offered(Key key, boolean changed, long now) {
+        waits.merge(key, new Wait(now, now, 1, changed),
+                (old, ignored) -> new Wait(old.since, now, old.offers + 1, old.changed || changed));
+    }
+
+    /** Whether the key waits because its object was created or changed. */
+    boolean hasChanged(Key key) {
+        Wait wait = waits.get(key);
+        return wait != null && wait.changed;
     }
 
     /** Returns how often the key was offered. Read it before the object, and pass it to {@link #settled}. */
@@ -27,7 +35,9 @@ final class WaitingKeys {
     /** The key waits no longer, unless it was offered again meanwhile. */
     void settled(Key key, long offers) {
         waits.computeIfPresent(key, (ignored,
-                wait) -> wait.offers == offers ? null : new Wait(wait.lastOffered, wait.lastOffered, wait.offers));
+                wait) -> wait.offers == offers
+                        ? null
+                        : new Wait(wait.lastOffered, wait.lastOffered, wait.offers, wait.changed));
     }
 
     /** Returns the longest-waiting object in the given slots. */

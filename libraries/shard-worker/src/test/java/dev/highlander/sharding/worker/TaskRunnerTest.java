@@ -1,14 +1,18 @@
 package dev.highlander.sharding.worker;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.resources.shard.ShardConfigSpec.Processing;
 import dev.highlander.resources.shard.ShardInstanceSpec;
+import dev.highlander.resources.shard.ShardNames;
 import dev.highlander.sharding.internal.Claims;
 import dev.highlander.sharding.ring.SlotSet;
+import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.io.IOException;
@@ -17,6 +21,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +37,12 @@ class TaskRunnerTest {
     private final Tenure tenure = new Tenure("me", time::nanos, () -> {});
     private final Objects objects = new Objects();
     private final List<String> tries = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
     private final Processing processing = new Processing(Optional.empty(), Optional.empty(), Optional.empty(),
             Optional.empty(), 4, 1, Duration.ofSeconds(20), 2);
     private final Failures failures = new Failures();
     private final CrashJournal journal = new CrashJournal(failures,
-            (_, _) -> tries.add("a write, though no worker has died"), time);
+            (slots, state) -> tries.add("a write, though no worker has died"), time);
     private final TaskRunner work = new TaskRunner(tenure, Claims.NONE, failures, journal, this::process, processing,
             "shard",
             "uid", time,
@@ -85,6 +91,9 @@ class TaskRunnerTest {
 
     private void process(Task task) throws IOException {
         tries.add(task.name() + "@" + task.object().getMetadata().getResourceVersion() + " " + task.attempt());
+        if (task.name().endsWith("blocker")) {
+            unblocked.join();
+        }
         if (task.name().endsWith("bad")) {
             throw new IOException("it is bad");
         }
@@ -118,6 +127,83 @@ class TaskRunnerTest {
     }
 
     @Test
+    void aStatusWriteResetsNeitherTheAttemptsNorTheDelayButANewGenerationDoes() {
+        own();
+        ManualTime manual = new ManualTime();
+        try (TaskRunner serial = serial(manual)) {
+            serial.start(objects);
+            serial.offer(withGeneration(objects.put("bad", 1), 1));
+            drain(serial);
+            serial.offer(withGeneration(objects.put("bad", 2), 1));
+            drain(serial);
+            assertThat(serial.counts().failed()).isEqualTo(1);
+
+            manual.pass(Duration.ofSeconds(1));
+            drain(serial);
+            serial.offer(withGeneration(objects.put("bad", 3), 1));
+            drain(serial);
+            assertThat(failures.deadLetterCount()).isEqualTo(1);
+
+            serial.offer(withGeneration(objects.put("bad", 4), 2));
+            drain(serial);
+            assertThat(tries).filteredOn(line -> line.contains("bad"))
+                    .containsExactly("Thing/n/bad@1 1", "Thing/n/bad@2 2", "Thing/n/bad@4 1");
+        }
+    }
+
+    @Test
+    void aDeadLetterThatWasStoredByItsResourceVersionStaysOne() {
+        own();
+        failures.put(new Failure(0, "Thing", "n/bad", "9", 7, 2, 0, true, "it is bad", 0));
+        try (TaskRunner serial = serial(time)) {
+            serial.start(objects);
+            serial.offerRepeat(withGeneration(objects.put("bad", 9), 1));
+            drain(serial);
+            assertThat(serial.counts().failed()).isZero();
+        }
+    }
+
+    @Test
+    void whileNewWorkWaitsOneStartInFiveIsARepeatOrADeadLetter() {
+        own();
+        try (TaskRunner serial = serial(time)) {
+            serial.start(objects);
+            serial.offer(objects.put("blocker", 1));
+            await().until(() -> tries.size() == 1);
+            objects.put("dead", 1);
+            failures.put(new Failure(0, "Thing", "n/dead", "1", 7, 2, 0, true, "", 0));
+            serial.retry(ShardNames.RETRY_ALL);
+            List.of("r1", "r2", "r3", "changed").forEach(name -> serial.offerRepeat(objects.put(name, 1)));
+            List.of("changed", "n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8")
+                    .forEach(name -> serial.offer(objects.put(name, 2)));
+            unblocked.complete(null);
+            await().until(() -> tries.size() == 14);
+
+            assertThat(tries.stream().map(line -> line.replaceAll(".*/|@.*", ""))).containsExactly("blocker", "changed",
+                    "n1", "n2", "n3", "dead", "n4", "n5", "n6", "n7", "r1", "n8", "r2", "r3");
+        }
+    }
+
+    private TaskRunner serial(TimeSource clock) {
+        return new TaskRunner(tenure, Claims.NONE, failures, journal, this::process, new Processing(Optional.empty(),
+                Optional.empty(), Optional.empty(), Optional.empty(), 1, 1, Duration.ofSeconds(20), 2), "shard", "uid",
+                clock,
+                InstantSource.system());
+    }
+
+    private Key withGeneration(Key key, long generation) {
+        requireNonNull(objects.get(key)).getMetadata().setGeneration(generation);
+        return key;
+    }
+
+    /** Waits until a runner with one thread has handled what is queued. */
+    private void drain(TaskRunner serial) {
+        long before = serial.counts().processed();
+        serial.offerRepeat(objects.put("last-" + before, 1));
+        await().until(() -> serial.counts().processed() > before);
+    }
+
+    @Test
     void eachVersionIsDoneOnce() {
         own();
         work.start(objects);
@@ -138,7 +224,7 @@ class TaskRunnerTest {
         own();
         Processing settings = new Processing(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), 1,
                 batch, Duration.ofSeconds(20), 2);
-        try (TaskRunner broken = new TaskRunner(tenure, Claims.NONE, failures, journal, _ -> {
+        try (TaskRunner broken = new TaskRunner(tenure, Claims.NONE, failures, journal, task -> {
             throw new NoClassDefFoundError("org/example/Missing");
         }, settings, "shard", "uid", time, InstantSource.system())) {
             broken.start(objects);

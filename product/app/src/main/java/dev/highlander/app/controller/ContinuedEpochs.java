@@ -50,6 +50,11 @@ final class ContinuedEpochs implements LeaseStore {
         store.close();
     }
 
+    /** The group starts again without its log, so the next acquisition raises the epoch again. */
+    synchronized void reset() {
+        raised = null;
+    }
+
     private synchronized CompletableFuture<Lease> raised() {
         CompletableFuture<Lease> begun = raised;
         if (begun == null || begun.isCompletedExceptionally()) {

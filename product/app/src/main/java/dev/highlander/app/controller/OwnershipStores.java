@@ -205,7 +205,7 @@ public final class OwnershipStores {
     }
 
     /** One group for each tenant. A new log restarts its epochs, so they continue above the cluster's fence. */
-    private static OwnershipStore raft(HighlanderConfig config, Fence fence, TimeSource time, InstantSource clock) {
+    static OwnershipStore raft(HighlanderConfig config, Fence fence, TimeSource time, InstantSource clock) {
         RaftConfig.Builder builder = RaftSettings.node(config)
                 .requestTimeout(requestTimeout(config, Duration.ofSeconds(1)));
         RaftNode node;
@@ -215,8 +215,11 @@ public final class OwnershipStores {
             throw new UserError("raft: " + e.getMessage());
         }
         RaftReplica replica = node.replica(config.tenant());
-        LeaseStore leases = new ContinuedEpochs(replica.leaderLeases(), SingletonController.lease(config.tenant()),
+        ContinuedEpochs leases = new ContinuedEpochs(replica.leaderLeases(), SingletonController.lease(config.tenant()),
                 fence);
+        if (config.raft().dataDir().isEmpty()) {
+            node.discardLogOnQuorumLoss(config.tenant(), leases::reset);
+        }
         return new OwnershipStore(leases, fence, StorageType.RAFT, String.join(", ", config.raft().members()),
                 () -> replica.leader() != null, new RaftPlace(node, replica));
     }

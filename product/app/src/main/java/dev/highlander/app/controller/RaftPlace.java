@@ -62,7 +62,7 @@ record RaftPlace(RaftNode node, RaftReplica replica) implements OwnershipStore.P
     @Override
     public void meter(HighlanderMetrics metrics) {
         RaftMetrics raft = metrics.raft(replica::electionsBegun, replica::electionsWon);
-        raft.watchLog(replica::logFailed);
+        raft.watchLog(replica::hasDiskProblem);
         replica.onCommitted(raft::committed);
     }
 

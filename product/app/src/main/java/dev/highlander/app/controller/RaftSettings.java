@@ -49,6 +49,7 @@ public final class RaftSettings {
                     : RaftConfig.builder(config.id(), fixed(raft));
             Duration election = electionTimeout(config.leader().lockTtl());
             builder.groups(List.of(config.tenant())).removalGrace(raft.removalGrace())
+                    .leaseTtl(config.leader().lockTtl())
                     .electionTimeout(election, election.multipliedBy(2));
             if (!raft.bind().isEmpty()) {
                 builder.bind(raft.bind());

@@ -1,6 +1,7 @@
 package dev.highlander.app.raft;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.operate.Table;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.raft.RaftAdmin;
 import dev.highlander.ownership.raft.RaftException;
@@ -76,11 +77,10 @@ public final class RaftCommand implements Runnable {
         int carryOut(RaftAdmin admin, PrintWriter out, PrintWriter err) throws InterruptedException {
             List<RaftAdmin.Answer> answers = admin.ask();
             Optional<RaftStatus> leader = leader(answers);
-            out.printf("%-20s %-24s %-10s %6s %10s %10s %8s %8s%n", "NODE", "ADDRESS", "ROLE", "TERM", "COMMITTED",
-                    "APPLIED", "BEHIND", "SILENT");
-            for (RaftAdmin.Answer answer : answers) {
-                out.println(line(answer, leader));
-            }
+            Table table = new Table(
+                    List.of("NODE", "ADDRESS", "ROLE", "TERM", "COMMITTED", "APPLIED", "BEHIND", "SILENT", ""));
+            answers.forEach(answer -> table.row(row(answer, leader)));
+            table.print(out);
             if (leader.isEmpty()) {
                 err.println("highlander: there is no leader");
                 return answers.stream().anyMatch(answer -> answer.status() != null)
@@ -90,10 +90,10 @@ public final class RaftCommand implements Runnable {
             return ExitCode.OK;
         }
 
-        private static String line(RaftAdmin.Answer answer, Optional<RaftStatus> leader) {
+        private static List<String> row(RaftAdmin.Answer answer, Optional<RaftStatus> leader) {
             RaftStatus status = answer.status();
             if (status == null) {
-                return "%-20s %-24s %s".formatted(answer.id(), answer.address(), switch (answer.report()) {
+                return List.of(answer.id(), answer.address(), "-", "-", "-", "-", "-", "-", switch (answer.report()) {
                     case GroupReport.Unknown(String reason) -> "does not answer: " + reason;
                     default -> "not in the group: waiting for the other members, or removed";
                 });
@@ -105,9 +105,9 @@ public final class RaftCommand implements Runnable {
                     : Long.toString(Math.max(0, leader.get().committed() - status.applied()));
             String silent = known.filter(peer -> peer.silentMillis() >= 0)
                     .map(peer -> peer.silentMillis() + " ms").orElse("-");
-            return "%-20s %-24s %-10s %6d %10d %10d %8s %8s".formatted(answer.id(), answer.address(),
-                    status.role().name().toLowerCase(Locale.ROOT), status.term(), status.committed(),
-                    status.applied(), behind, silent);
+            return List.of(answer.id(), answer.address(),
+                    status.role().name().toLowerCase(Locale.ROOT), Long.toString(status.term()),
+                    Long.toString(status.committed()), Long.toString(status.applied()), behind, silent, "");
         }
     }
 
@@ -122,9 +122,10 @@ public final class RaftCommand implements Runnable {
                 err.println("highlander: there is no leader; see \"highlander raft status\"");
                 return ExitCode.SOFTWARE;
             }
-            out.printf("%-20s %-24s %s%n", "NODE", "ADDRESS", "VOTES");
-            leader.members().forEach(member -> out.printf("%-20s %-24s %s%n", member.id(), member.address(),
-                    member.votes() ? "yes" : "not yet: learns"));
+            Table table = new Table(List.of("NODE", "ADDRESS", "VOTES"));
+            leader.members().forEach(member -> table
+                    .row(List.of(member.id(), member.address(), member.votes() ? "yes" : "not yet: learns")));
+            table.print(out);
             return ExitCode.OK;
         }
     }

@@ -19,7 +19,7 @@ public final class RaftMetrics {
         counter(registry, "elections_begun", "Elections that this node has started.", begun);
         counter(registry, "elections_won", "How often this node was elected.", won);
         GaugeWithCallback.builder().name(RAFT + "log_failed")
-                .help("Whether this node is out of service because it cannot write its log, vote or snapshot.")
+                .help("Whether this node cannot write its log, vote or snapshot, or its disk is too slow to keep the lease.")
                 .callback(gauge -> gauge.call(logFailed.getAsBoolean() ? 1 : 0)).register(registry);
         appends = Histogram.builder().name(RAFT + "append_latency_seconds")
                 .help("Time from a proposal to its commit; only on the leader.").classicOnly()

@@ -25,9 +25,12 @@ final class ConfigProgress {
                     "worker " + unable.get().name() + " " + unable.get().status().readError());
         }
         long ready = shards.stream().filter(Shard::isReady).count();
-        if (ready < desired) {
+        boolean managed = spec.workers().map(Workers::managed).orElse(true);
+        // For unmanaged workers the desired number is only advice, which nobody may ever follow.
+        int expected = managed ? desired : spec.minShards();
+        if (ready < expected) {
             long drained = shards.stream().filter(shard -> shard.unwanted() && !shard.isVacant()).count();
-            return State.reconciling("Changing", ready + " of " + desired + " workers have joined"
+            return State.reconciling("Changing", ready + " of " + expected + " workers have joined"
                     + (drained == 0 ? "" : ", not counting " + drained + " drained"));
         }
         if (shards.stream().allMatch(Shard::isEmpty)) {
@@ -47,7 +50,7 @@ final class ConfigProgress {
                     "the query of spec.metric fails, and no worker is removed while its value is unknown; the manager's log has the error");
         }
         // Unmanaged workers and the processor "workloads" find their objects themselves.
-        boolean idle = spec.workers().map(Workers::managed).orElse(true) && spec.sharded().isEmpty()
+        boolean idle = managed && spec.sharded().isEmpty()
                 && spec.processor().flatMap(Processing::workloads).isEmpty();
         return idle ? State.READY_WITHOUT_KEYS : State.READY;
     }

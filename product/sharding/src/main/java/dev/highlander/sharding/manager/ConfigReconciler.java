@@ -238,6 +238,11 @@ final class ConfigReconciler {
         Demand demand = new Demand(count, load(ready), ready.stream().mapToLong(s -> s.status().queueDepth()).sum(),
                 metric.read(spec.metric()), ready.size(), workers.unusable());
         ScalingDecision decision = scaling.decide(spec, demand, calm, tools.time().nanos());
+        if (!managed && decision instanceof ScalingDecision.Hold
+                && scaling.confirms(count, spec, tools.time().nanos())) {
+            // Withdraws advice that nobody has followed, and that is no longer needed.
+            decision = new ScalingDecision.ScaleTo(count, "Load");
+        }
         if (decision instanceof ScalingDecision.ScaleTo(int next, String reason) && next != desired) {
             log.info("config={}/{} workers={} wanted={} reason={}", namespace, name, desired, next, reason);
             tools.listener().scaled(namespace, name, desired, next, reason);

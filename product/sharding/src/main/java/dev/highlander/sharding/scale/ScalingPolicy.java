@@ -47,6 +47,13 @@ public final class ScalingPolicy {
                 .orElse(new ScalingDecision.Hold("no change was recommended for a whole stabilization window"));
     }
 
+    /** Whether every sample of a whole {@code scaleDownStabilization} has recommended this number. */
+    public boolean confirms(int shards, ShardConfigSpec config, long now) {
+        Recommendation latest = recommendations.peekLast();
+        return latest != null && latest.shards() == shards
+                && now - latest.since() >= config.scaleDownStabilization().toNanos();
+    }
+
     private static Recommendation recommendation(ShardConfigSpec config, Demand demand, long now) {
         double aim = config.costPolicy().map(ShardConfigSpec.CostPolicy::targetLoad)
                 .orElse((config.scaleUpThreshold() + config.scaleDownThreshold()) / 2);

@@ -19,8 +19,8 @@ import java.util.concurrent.ExecutionException;
 /**
  * The main class of the etcd write load, which uses gRPC. All writers share one direct connection to the leader.
  *
- * <p>Its arguments are the warm-up and measurement durations in nanoseconds, the value size, comma-separated client
- * counts, and the servers' addresses. For each count it prints {@code figures CLIENTS}, followed by
+ * <p>Its arguments are the number of warm-up writes, the duration of a measurement in nanoseconds, the value size, comma-separated client
+ * counts, and the servers' addresses. For each count it prints {@code figures CLIENTS WARM} twice, followed by
  * {@link WriteLoad.Figures#words()}.
  */
 public final class EtcdLoad {
@@ -33,7 +33,7 @@ public final class EtcdLoad {
         PrintStream out = System.out;
         // Reserve standard output for the results.
         System.setOut(System.err);
-        Duration warmUp = Duration.ofNanos(Long.parseLong(arguments[0]));
+        int warmUpWrites = Integer.parseInt(arguments[0]);
         Duration length = Duration.ofNanos(Long.parseLong(arguments[1]));
         int bytes = Integer.parseInt(arguments[2]);
         List<String> endpoints = Arrays.asList(arguments).subList(ENDPOINTS, arguments.length);
@@ -41,13 +41,18 @@ public final class EtcdLoad {
                 Client client = Client.builder().endpoints(leader(endpoints)).build()) {
             KV kv = client.getKVClient();
             WriteLoad.Target target = (key, value) -> kv.put(sequence(key), sequence(value));
-            for (String clients : arguments[3].split(",", -1)) {
-                WriteLoad.run(target, Integer.parseInt(clients), warmUp, bytes, time);
-                WriteLoad.Figures figures = WriteLoad.run(target, Integer.parseInt(clients), length, bytes, time);
-                List<String> words = new ArrayList<>(List.of("figures", clients));
-                words.addAll(figures.words().stream().map(word -> word.replaceAll("\\s+", "_")).toList());
-                out.println(String.join(" ", words));
-                out.flush();
+            for (boolean warm : List.of(false, true)) {
+                if (warm && !WriteLoad.warmUp(warmUpWrites, () -> WriteLoad.run(target, 1, length, bytes, time))) {
+                    throw new IOException(endpoints + " stopped accepting writes during the warm-up");
+                }
+                for (String clients : arguments[3].split(",", -1)) {
+                    WriteLoad.run(target, Integer.parseInt(clients), length, bytes, time);
+                    WriteLoad.Figures figures = WriteLoad.run(target, Integer.parseInt(clients), length, bytes, time);
+                    List<String> words = new ArrayList<>(List.of("figures", clients, Boolean.toString(warm)));
+                    words.addAll(figures.words().stream().map(word -> word.replaceAll("\\s+", "_")).toList());
+                    out.println(String.join(" ", words));
+                    out.flush();
+                }
             }
             List<KeyValue> kept = kv.get(sequence("load-0-0")).get().getKvs();
             if (kept.size() != 1 || kept.getFirst().getValue().size() != bytes) {

@@ -37,7 +37,8 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
 
     static void requireAvailable(RaftFault fault, FaultGroup group) throws NotAvailableException {
         String missing = group.diskMissing();
-        if (fault == RaftFault.FULL_DISK && missing != null) {
+        // A short stall can also be imitated by pausing the process.
+        if (fault != RaftFault.SLOW_DISK && missing != null) {
             throw new NotAvailableException(missing);
         }
         if (fault == RaftFault.FAILING_WRITE && !SystemTool.isInstalled("prlimit")) {

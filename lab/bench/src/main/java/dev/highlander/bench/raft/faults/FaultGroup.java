@@ -98,7 +98,7 @@ final class FaultGroup implements AutoCloseable {
             data = !fault.onDisk() && Files.isWritable(MEMORY)
                     ? TemporaryFolder.make(MEMORY, "highlander-raft-faults-")
                     : TemporaryFolder.make("highlander-raft-faults-");
-            if (fault == RaftFault.SLOW_DISK || fault == RaftFault.FULL_DISK) {
+            if (fault.usesOwnDisks()) {
                 try {
                     for (String id : ids) {
                         disks.put(id, StallingDisk.make());

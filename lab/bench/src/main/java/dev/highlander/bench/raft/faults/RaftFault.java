@@ -1,5 +1,7 @@
 package dev.highlander.bench.raft.faults;
 
+import java.util.EnumSet;
+
 /** The faults of the Raft suite, each with its group size, log storage and expected outcome. */
 public enum RaftFault {
     /** The leader is killed, and restarted after the takeover. */
@@ -41,7 +43,13 @@ public enum RaftFault {
     /** Some members' writes fail for a while; logs in memory. */
     FAILING_WRITE("failing-write", "writes fail, memory", 3, Outcome.GOES_ON),
     /** Some members lose power in the middle of an append. */
-    TORN_TAIL("torn-tail", "last append torn", 3, Outcome.GOES_ON);
+    TORN_TAIL("torn-tail", "last append torn", 3, Outcome.GOES_ON),
+    /** The leader's disk accepts no write until the takeover. */
+    HUNG_DISK("hung-disk", "leader's disk hangs", 3, Outcome.TAKEN_OVER),
+    /** The leader's disk accepts writes only once in a lease TTL. */
+    LAGGING_DISK("lagging-disk", "leader's disk too slow for a lease", 3, Outcome.TAKEN_OVER),
+    /** All disks accept writes only once in a lease TTL. */
+    LAGGING_DISKS("lagging-disks", "all disks too slow for a lease", 3, Outcome.NO_CIRCLING);
 
     /**
      * The expected outcome of a fault. Every fault must also cause no violation, and the group must recover afterwards.
@@ -53,6 +61,8 @@ public enum RaftFault {
         KEPT("OWNER CHANGED"),
         /** No write is accepted while the fault lasts. */
         NOTHING_ACCEPTED("ACCEPTED WITHOUT MAJORITY"),
+        /** There is at most one election while the fault lasts. */
+        NO_CIRCLING("LEADERSHIP CIRCLED"),
         /** Only recovery is required. */
         GOES_ON("DID NOT GO ON");
 
@@ -100,7 +110,12 @@ public enum RaftFault {
 
     /** Whether the logs are on disk instead of the default tmpfs. */
     boolean onDisk() {
-        return this == CRASH_ALL || this == SLOW_DISK || this == FULL_DISK || this == TORN_TAIL;
+        return this == CRASH_ALL || this == TORN_TAIL || usesOwnDisks();
+    }
+
+    /** Whether each node has a {@link StallingDisk}. */
+    boolean usesOwnDisks() {
+        return EnumSet.of(SLOW_DISK, FULL_DISK, HUNG_DISK, LAGGING_DISK, LAGGING_DISKS).contains(this);
     }
 
     /** Whether the nodes use mTLS. The other faults use plain text, which is easier to debug. */

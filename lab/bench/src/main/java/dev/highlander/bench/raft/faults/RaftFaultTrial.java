@@ -47,6 +47,7 @@ final class RaftFaultTrial {
      */
     private static final Duration SHORT_STALL = Duration.ofMillis(120);
 
+    private static final int LAGGING_LEASES = 6;
     private static final int TRANSFERS = 4;
     private static final int JUMPS = 8;
     private static final List<Integer> SIZES = List.of(3, 5, 3);
@@ -145,6 +146,9 @@ final class RaftFaultTrial {
             case DRIFT -> drifting(leader, load);
             case MAJORITY -> outage(List.of(leader, follower), load);
             case SLOW_DISK -> stalls(leader);
+            case HUNG_DISK -> hung(leader, load);
+            case LAGGING_DISK -> lagging(leader, load);
+            case LAGGING_DISKS -> allLagging();
             case ROLLING -> rolling();
             case CRASH_ALL, CRASH_ALL_MEMORY -> {
                 group.kill(group.ids());
@@ -238,6 +242,43 @@ final class RaftFaultTrial {
                         .formatted(STALLS, SHORT_STALL.toMillis(), group.diskMissing())
                 : "ext4 in a file, frozen (fsfreeze) %d times for %d ms".formatted(STALLS, STALL.toMillis());
         return true;
+    }
+
+    private boolean hung(String leader, ClientLoad load) throws ElectionException, IOException, InterruptedException {
+        long began = time.nanos();
+        group.disk(leader).orElseThrow().stall();
+        boolean taken = takenOver(began, leader, load);
+        how = "frozen for %.1f lease TTLs, until the takeover"
+                .formatted((double) time.since(began).toNanos() / group.lease().toNanos());
+        return taken;
+    }
+
+    private boolean lagging(String leader, ClientLoad load)
+            throws ElectionException, IOException, InterruptedException {
+        long began = time.nanos();
+        slowDown(List.of(leader));
+        return takenOver(began, leader, load);
+    }
+
+    private boolean allLagging() throws IOException, InterruptedException {
+        int before = group.leads().size();
+        slowDown(group.ids());
+        int elections = group.leads().size() - before;
+        how = elections + " elections in " + LAGGING_LEASES + " lease TTLs";
+        return elections <= 1;
+    }
+
+    private void slowDown(List<String> victims) throws IOException, InterruptedException {
+        List<StallingDisk> disks = victims.stream().map(id -> group.disk(id).orElseThrow()).toList();
+        for (int i = 0; i < LAGGING_LEASES; i++) {
+            for (StallingDisk disk : disks) {
+                disk.stall();
+            }
+            Waiting.pause(time, group.lease());
+            for (StallingDisk disk : disks) {
+                disk.thaw();
+            }
+        }
     }
 
     private boolean rolling() throws ElectionException, IOException, InterruptedException {

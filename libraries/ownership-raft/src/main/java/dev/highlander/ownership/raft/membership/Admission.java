@@ -32,6 +32,9 @@ import java.util.TreeSet;
  * dissertation ("Consensus: Bridging Theory and Practice", 2014, sections 4.2.1 and 11.2).
  */
 public final class Admission {
+    private static final String REMEDY = "see 'highlander raft recover'. With logs in the memory of pods, delete all"
+            + " the pods to start an empty group; Highlander's controllers start one by themselves";
+
     private Admission() {}
 
     /** What to do next. */
@@ -73,7 +76,7 @@ public final class Admission {
         for (GroupReport report : reports.values()) {
             if (report instanceof GroupReport.Part part && !part.isFresh()) {
                 return new Step.Wait("the group exists, but has no leader: " + states(reports)
-                        + "; its members must come back, or, if a majority has lost its logs, see 'highlander raft recover'");
+                        + "; its members must come back, or, if a majority has lost its logs, " + REMEDY);
             }
         }
         return switch (founding) {
@@ -111,7 +114,7 @@ public final class Admission {
         if (group.voters().contains(self)) {
             if (group.voters().size() <= 2) {
                 return new Step.Wait("this node's log is lost, and the group of " + new TreeSet<>(group.voters())
-                        + " has no quorum without it; see 'highlander raft recover'");
+                        + " has no quorum without it; " + REMEDY);
             }
             return new Step.Leave();
         }

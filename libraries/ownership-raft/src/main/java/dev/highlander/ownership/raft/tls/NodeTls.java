@@ -4,6 +4,8 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.tls.ReloadingTls;
 import dev.highlander.tls.TlsMaterial;
 import java.io.IOException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
@@ -50,6 +52,22 @@ public final class NodeTls {
         this.time = time;
         this.files = new ReloadingTls(files.certificate(), files.key(), Optional.of(files.ca()), RELOAD_INTERVAL,
                 time::nanos, new ReloadLog());
+        ownCertificateProblem()
+                .ifPresent(problem -> LOG.error("event=raft-certificate-invalid reason=\"{}\"", problem));
+    }
+
+    /** Why peers refuse this node's certificate, if the date is the cause. Their alert does not say. */
+    private Optional<String> ownCertificateProblem() {
+        X509Certificate own = certificate();
+        try {
+            own.checkValidity();
+            return Optional.empty();
+        } catch (CertificateExpiredException e) {
+            return Optional.of("this node's certificate expired at " + own.getNotAfter().toInstant() + "; renew it");
+        } catch (CertificateNotYetValidException e) {
+            return Optional.of("this node's certificate is not valid before " + own.getNotBefore().toInstant()
+                    + "; check the clocks");
+        }
     }
 
     private static final class ReloadLog implements ReloadingTls.Listener {
@@ -106,7 +124,7 @@ public final class NodeTls {
             reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         }
         LOG.warn("event=raft-peer-refused peer={} subject=\"{}\" reason=\"{}\" untold={}", peer, sanitize(subject),
-                sanitize(reason), suppressed);
+                sanitize(reason) + ownCertificateProblem().map("; "::concat).orElse(""), suppressed);
         lastLogged = time.nanos();
         suppressed = 0;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.ownership.raft.TestAuthority;
 import dev.highlander.ownership.time.ManualTime;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -293,5 +294,15 @@ class NodeTlsTest {
 
     private NodeTls peer(String name) throws Exception {
         return new NodeTls(authority.files(folder.resolve(name), name), time);
+    }
+
+    @Test
+    void aNodeNamesItsOwnExpiredCertificate(@TempDir Path files) throws Exception {
+        try (LogOf lines = new LogOf(NodeTls.class)) {
+            new NodeTls(new TestAuthority("ca").files(files, "a", Instant.now().minusSeconds(60)), new ManualTime())
+                    .refused("b", new IOException("certificate_unknown"));
+
+            assertThat(lines.lines("this node's certificate expired at")).hasSize(2);
+        }
     }
 }

@@ -63,6 +63,15 @@ class RaftFaultSuiteTest {
     }
 
     @Test
+    void aLeaderWhoseDiskHangsIsFollowedByAnother() throws Exception {
+        RaftFaultReport report = run(Isolation.PROXY, RaftFault.HUNG_DISK);
+        RaftFaultRow row = report.rows().getFirst();
+        assumeTrue(row.notRun() == null, () -> String.valueOf(row.notRun()));
+
+        assertThat(report.isClean()).as("told: %s", told).isTrue();
+    }
+
+    @Test
     void aForeignCertificateMovesNobody() throws Exception {
         RaftFaultReport report = run(Isolation.PROXY, RaftFault.FOREIGN);
 
