@@ -63,7 +63,7 @@ public final class Console implements AutoCloseable {
         shards = new Broadcast(dashboard::shards, dashboard::pulse);
         server.setHandler(
                 new ConsoleHandler(new HostRule(settings.bindAddress()), settings.access(), new Router(source, clock),
-                        new WorkloadRoutes(source, workloads, clock), control,
+                        new WorkloadRoutes(new ControllerWorkloads(source), workloads, clock), control,
                         Map.of(ConsoleHandler.STREAM, broadcast, ConsoleHandler.SHARDS, shards), metrics.registry(),
                         settings.metricsPath()));
     }

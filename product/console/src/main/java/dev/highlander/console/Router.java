@@ -1,8 +1,8 @@
 package dev.highlander.console;
 
-import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.LeaderControl;
 import dev.highlander.console.model.Readiness;
+import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.StatusSource;
 import java.time.InstantSource;
 import java.util.Map;
@@ -52,7 +52,7 @@ final class Router {
                 case "/debug/status" -> Answer.json(documents.debug());
                 case "/api/summary" -> Answer.success(dashboard.summary());
                 case "/api/workloads" -> Answer.success(documents.workloads());
-                case "/api/workload-names" -> Answer.success(StatusDocuments.names(source));
+                case "/api/workload-names" -> Answer.success(StatusDocuments.names(new ControllerWorkloads(source)));
                 case "/api/pods" -> Answer.success(documents.pods());
                 case "/api/dbinfo" -> Answer.success(documents.store());
                 case "/api/shards" -> Answer.success(source.shards());

@@ -194,7 +194,7 @@ final class StatusDocuments {
 
     /** The data of {@code GET /api/workloads}. */
     Map<String, Map<String, Object>> workloads() {
-        return workloads(source);
+        return workloads(new ControllerWorkloads(source));
     }
 
     static Map<String, Map<String, Object>> workloads(WorkloadSource source) {

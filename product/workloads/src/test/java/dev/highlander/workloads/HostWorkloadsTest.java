@@ -101,7 +101,8 @@ class HostWorkloadsTest {
                 .withName("main").withNewState().withNewRunning(NOW.toString()).endState().endContainerStatus()
                 .endStatus().build();
         PodNotice.PROCESSES_REMAIN.set(pod.getStatus(), "PID 7");
-        Job job = new JobBuilder().withNewMetadata().withName("w-1").endMetadata().withNewSpec().withNewTemplate().withNewMetadata().endMetadata().endTemplate().endSpec().build();
+        Job job = new JobBuilder().withNewMetadata().withName("w-1").endMetadata().withNewSpec().withNewTemplate()
+                .withNewMetadata().endMetadata().endTemplate().endSpec().build();
         assertThat(new Run(JobAttempts.with(job, Attempts.current(pod).stream())).recorded().message())
                 .isEqualTo("PID 7");
     }

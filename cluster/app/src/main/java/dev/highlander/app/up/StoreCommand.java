@@ -63,7 +63,9 @@ public final class StoreCommand implements Runnable {
         }
 
         StoreMaintenance maintenance(@Nullable Path pki) {
-            Path home = spec.commandLine().getParseResult().hasMatchedOption("--data-dir") ? dataDirectory : DataDirectories.current().preferred();
+            Path home = spec.commandLine().getParseResult().hasMatchedOption("--data-dir")
+                    ? dataDirectory
+                    : DataDirectories.current().preferred();
             return new StoreMaintenance(home, new KeyFolder(pki != null ? pki : home.resolve("pki")),
                     InstantSource.system(), spec.commandLine().getOut());
         }

@@ -11,12 +11,14 @@ import org.junit.jupiter.api.Test;
 class PodNoticesTest {
     @Test
     void anUnmountedClaimIsReportedUnlessTheContainerUsesItsVariable() {
-        assertThat(noticeFor("date >/data/orders")).contains("writes to /data", "$HIGHLANDER_MOUNT_SHOP_DATA", "/volumes/1");
+        assertThat(noticeFor("date >/data/orders")).contains("writes to /data", "$HIGHLANDER_MOUNT_SHOP_DATA",
+                "/volumes/1");
         assertThat(noticeFor("date >$HIGHLANDER_MOUNT_SHOP_DATA/orders")).isEmpty();
     }
 
     private static String noticeFor(String script) {
-        Pod pod = new PodBuilder().withNewSpec().addNewVolume().withName("shop-data").withNewPersistentVolumeClaim("claim", false)
+        Pod pod = new PodBuilder().withNewSpec().addNewVolume().withName("shop-data")
+                .withNewPersistentVolumeClaim("claim", false)
                 .endVolume().addNewContainer().withName("main").withCommand("sh", "-c", script).addNewVolumeMount()
                 .withName("shop-data").withMountPath("/data").endVolumeMount().endContainer().endSpec().build();
         return PodNotices.unmountedClaim(pod, Map.of("shop-data", Path.of("/volumes/1")));

@@ -8,29 +8,17 @@ import java.util.Optional;
  * Where the console takes its answers from. Called on the console's threads, often and at once; must answer from memory within
  * milliseconds. What throws becomes an answer 500 and nothing else.
  */
-public interface StatusSource extends WorkloadSource {
+public interface StatusSource {
     /** How this controller and its leadership stand. */
     ControllerStatus controller();
-
-    @Override
-    default String tenant() {
-        return controller().tenant();
-    }
-
-    @Override
-    default boolean isLeaderless() {
-        return controller().leadership().currentLeader().isEmpty();
-    }
 
     /** Whether this controller can be relied upon at this moment. */
     Readiness readiness();
 
     /** How every workload stands, in the order in which they are shown. */
-    @Override
     List<WorkloadStatusView> workloads();
 
     /** Those of them with one name, in any namespace. */
-    @Override
     default List<WorkloadStatusView> workloads(String name) {
         return workloads().stream().filter(workload -> workload.name().equals(name)).toList();
     }
@@ -41,7 +29,6 @@ public interface StatusSource extends WorkloadSource {
     }
 
     /** The pauses that were requested for single workloads, including workloads that no longer exist. */
-    @Override
     default Map<WorkloadControl.Name, PauseView> workloadPauses() {
         return Map.of();
     }
@@ -84,7 +71,6 @@ public interface StatusSource extends WorkloadSource {
     }
 
     /** Everything about one of the {@link #workloads}. */
-    @Override
     default WorkloadDetail detail(WorkloadStatusView workload) {
         return WorkloadDetail.of(workload);
     }
