@@ -134,7 +134,7 @@ class ScriptRunnerTest {
     private Process start(Optional<Boolean> strict, String... commands) throws IOException {
         Script script = new Script(List.of(commands), folder.resolve(name()).toString(), strict);
         Container main = new ContainerBuilder().withCommand(script.shell()).build();
-        ScriptRunner.applyTo(main, script);
+        ScriptRunner.applyTo(main, script, false);
         // The JVM blocks SIGQUIT, and the build may have been started in the background.
         List<String> runtime = List.of("env", "--default-signal=INT,QUIT",
                 "PATH=" + folder + ":" + System.getenv("PATH"));
