@@ -152,6 +152,7 @@ public final class UpCommand implements Callable<Integer> {
                     : "--nodes are real and --simulated-nodes are not; give one of them");
         }
         ServiceRange services = serviceRange.range();
+        RuntimeChoice requested = podRange.choose(runtimeKind(), services);
         boolean quickstartOnly = config == null && shared.isEmpty()
                 && (ephemeral || QuickstartMarker.holdsNothingElse(directory()));
         ControllerGroup group = election.group(controllers);
@@ -171,7 +172,9 @@ public final class UpCommand implements Callable<Integer> {
             output.line("no --config: workloads of another file that ran here are left as they are; "
                     + "give that file to run them, or --prune to remove them");
         }
-        RuntimeChoice containers = podRange.choose(runtimeKind(loaded), services);
+        RuntimeChoice containers = runtime == null && isNewWithHostPrograms(loaded)
+                ? podRange.choose(RuntimeKind.PROCESS, services)
+                : requested;
         boolean withToken = requireToken && !loaded.config().console().guarded();
 
         BriefExceptions.begin(LoggerFactory.getILoggerFactory());
@@ -290,15 +293,17 @@ public final class UpCommand implements Callable<Integer> {
         return taken;
     }
 
-    /** The quick start uses the process runtime, so that it needs no images. An existing node keeps its runtime, as a change stops its pods. */
-    private RuntimeKind runtimeKind(LoadedConfig loaded) {
-        if (runtime != null) {
-            return runtime;
-        }
+    /** The quick start uses the process runtime, so that it needs no images. */
+    private RuntimeKind runtimeKind() {
+        return runtime != null ? runtime : config == null || train ? RuntimeKind.PROCESS : RuntimeKind.AUTO;
+    }
+
+    /** An existing node keeps its runtime, because a change stops its pods. */
+    private boolean isNewWithHostPrograms(LoadedConfig loaded) {
         boolean hasHostPrograms = loaded.config().workloads().stream().flatMap(workload -> workload.spec().stream())
                 .anyMatch(declared -> declared.template().isHostProgram());
         boolean isNew = ephemeral || !Files.exists(directory().resolve(nodes > 0 ? FormerNodes.PARTS : "node"));
-        return config == null || train || (hasHostPrograms && isNew) ? RuntimeKind.PROCESS : RuntimeKind.AUTO;
+        return hasHostPrograms && isNew;
     }
 
     private Path configFile() {

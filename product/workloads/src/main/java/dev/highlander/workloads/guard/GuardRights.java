@@ -125,9 +125,9 @@ public final class GuardRights {
     }
 
     /** The rule that lets a standby compare itself with the template of one of the {@code deployments} or {@code statefulsets}. */
-    public static PolicyRule ownerRule(String resource, String name) {
+    public static PolicyRule ownerRule(String resource, String name, String... verbs) {
         return new PolicyRuleBuilder().withApiGroups("apps").withResources(resource).withResourceNames(name)
-                .withVerbs("get", "watch").build();
+                .withVerbs(verbs).build();
     }
 
     /** The ServiceAccount that a pod runs as. */

@@ -113,6 +113,6 @@ final class Standbys {
     }
 
     private static void addRule(ArrayNode rules, String resource, String name) {
-        rules.add(ManifestObject.JSON.<JsonNode>valueToTree(GuardRights.ownerRule(resource, name)));
+        rules.add(ManifestObject.JSON.<JsonNode>valueToTree(GuardRights.ownerRule(resource, name, "get", "watch")));
     }
 }

@@ -218,7 +218,7 @@ public final class GuardProvisioner {
         String name = snapshot.rendering().orElseThrow().names().getFirst().name();
         return GuardRights.of(settings, ordinals(snapshot), false, ownedBy(snapshot, owner)).stream()
                 .map(right -> right instanceof Role role && settings.readyStandbys()
-                        ? new RoleBuilder(role).addToRules(GuardRights.ownerRule("deployments", name)).build()
+                        ? new RoleBuilder(role).addToRules(GuardRights.ownerRule("deployments", name, "get")).build()
                         : right)
                 .toList();
     }
