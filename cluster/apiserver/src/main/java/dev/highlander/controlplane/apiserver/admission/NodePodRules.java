@@ -10,10 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+
 /** The rules of {@link NodeRestriction} for pods and their tokens. */
 final class NodePodRules {
     static final String MIRROR = "kubernetes.io/config.mirror";
     private static final String CLAIMS = "persistentvolumeclaims";
+    /** The volume types that Kubernetes translates to CSI drivers, and this server does not. */
+    private static final List<String> IN_TREE = List.of("awsElasticBlockStore", "azureDisk", "azureFile", "cinder",
+            "gcePersistentDisk", "portworxVolume", "vsphereVolume");
 
     private NodePodRules() {}
 
@@ -119,6 +123,8 @@ final class NodePodRules {
                 driver.at("/spec/tokenRequests").forEach(tokens::add);
             } else if (!name.isEmpty()) {
                 problems.add("CSIDriver \"" + name + "\" does not exist");
+            } else if (IN_TREE.stream().anyMatch(source::has)) {
+                problems.add("the pod has an in-tree volume in place of a CSI volume");
             }
         }
         boolean needed = tokens.stream().anyMatch(token -> token.path("audience").asText().equals(audience));

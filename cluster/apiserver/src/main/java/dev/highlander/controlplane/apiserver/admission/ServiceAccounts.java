@@ -1,31 +1,38 @@
 package dev.highlander.controlplane.apiserver.admission;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.controlplane.apiserver.kinds.rules.PodParts;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.admission.AdmissionRequest.Operation;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.kinds.rules.PodAdmission;
+import dev.highlander.controlplane.apiserver.kinds.rules.PodParts;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Kubernetes' {@code ServiceAccount} admission plugin: assigns each pod a service account, and mounts its token unless
  * that is disabled.
- *
- * <p>The {@code default} account need not exist yet, so a pod created right after its namespace does not race with the
- * service account controller.
- */
+ * * <p>A pod that is created right after its namespace waits a moment for the {@code default} account. On a server where
+ * the service account controller has never run, as in many tests, that account need not exist.
+*/
 public final class ServiceAccounts implements AdmissionStep {
     private static final String LETTERS = "bcdfghjklmnpqrstvwxz2456789";
     private static final int SUFFIX_LENGTH = 5;
     private static final String ENFORCE_SECRETS = "kubernetes.io/enforce-mountable-secrets";
     private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "True", "TRUE");
 
+    private static final String DEFAULT = "default";
+    private static final int DEFAULT_LOOKUPS = 250;
+    private static final Duration LOOKUP_INTERVAL = Duration.ofMillis(20);
+
     private final RandomGenerator random;
+    /** Stays set, so that deleting an account cannot turn the check off. */
+    private volatile boolean controllerHasRun;
 
     /** Uses {@code random} for the suffix of the token volume's name. */
     public ServiceAccounts(RandomGenerator random) {
@@ -41,7 +48,13 @@ public final class ServiceAccounts implements AdmissionStep {
         }
         String name = PodAdmission.serviceAccountName(pod);
         ObjectNode account = cluster.get("serviceaccounts", request.namespace(), name);
-        if (account == null && !name.equals("default")) {
+        if (!controllerHasRun && cluster.get("serviceaccounts", "kube-system", DEFAULT) != null) {
+            controllerHasRun = true;
+        }
+        if (account == null && name.equals(DEFAULT) && controllerHasRun) {
+            account = awaitDefaultAccount(cluster, request.namespace());
+        }
+        if (account == null && (controllerHasRun || !name.equals(DEFAULT))) {
             throw ApiStatus.forbidden("", "pods", request.name(), "error looking up service account "
                     + request.namespace() + "/" + name + ": serviceaccount \"" + name + "\" not found");
         }
@@ -76,6 +89,20 @@ public final class ServiceAccounts implements AdmissionStep {
                 requireListed(request, spec.path("imagePullSecrets"), "/name", account, "imagePullSecrets");
             }
         }
+    }
+
+    /** Returns null if the controller does not create the account in time. */
+    private static @Nullable ObjectNode awaitDefaultAccount(ClusterReader cluster, String namespace) {
+        ObjectNode account = null;
+        try {
+            for (int i = 0; account == null && i < DEFAULT_LOOKUPS; i++) {
+                Thread.sleep(LOOKUP_INTERVAL);
+                account = cluster.get("serviceaccounts", namespace, DEFAULT);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return account;
     }
 
     private static List<JsonNode> containers(JsonNode spec) {

@@ -1,5 +1,7 @@
 package dev.highlander.controlplane.node.plan;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import io.fabric8.kubernetes.api.model.Container;
@@ -12,6 +14,7 @@ import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.HostIP;
 import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -167,6 +170,8 @@ final class PodStatuses {
             case ContainerState.Running running -> {
                 Health health = lifecycle.health(container);
                 status.setContainerID(id(running.id()));
+                // The API server lets only a pod be resized whose running containers report their resources.
+                status.setResources(requireNonNullElseGet(container.getResources(), ResourceRequirements::new));
                 status.setStarted(health.started());
                 status.setReady((!init || sidecar) && health.started() && health.ready());
                 status.setState(new io.fabric8.kubernetes.api.model.ContainerState(

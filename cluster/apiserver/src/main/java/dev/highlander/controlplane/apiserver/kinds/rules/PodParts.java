@@ -83,6 +83,9 @@ public final class PodParts {
     }
 
     private static void resized(ObjectNode updated, ObjectNode old, Problems problems) {
+        if (!nodeCanResize(old)) {
+            problems.forbidden(SPEC, "Pod running on node without support for resize");
+        }
         String before = QualityOfService.of(Tree.view(old, "spec"));
         if (!before.equals(QualityOfService.of(Tree.view(updated, "spec")))) {
             problems.invalid(SPEC, JsonNodeFactory.instance.textNode(before),
@@ -100,6 +103,16 @@ public final class PodParts {
                 }
             }
         }
+    }
+
+    /** A node that resizes in place reports the resources of its running containers. */
+    private static boolean nodeCanResize(ObjectNode pod) {
+        for (JsonNode status : pod.at("/status/containerStatuses")) {
+            if (status.path("state").hasNonNull("running")) {
+                return status.hasNonNull("resources");
+            }
+        }
+        return true;
     }
 
     /** Returns the immutable part of a container's resources: everything except CPU and memory. */
