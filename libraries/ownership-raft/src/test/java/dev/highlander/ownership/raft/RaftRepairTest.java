@@ -130,9 +130,16 @@ class RaftRepairTest {
                     .hasMessageContaining("belongs to member n0");
 
             // The others run on with its old address.
+            Membership beforeMove = Membership.of(group.leader().status());
             group.move("n2");
             group.start("n2");
             awaitAddresses(group);
+            Membership stale = new Membership(Membership.of(group.leader().status()).leader(), beforeMove.voters(),
+                    List.of());
+            assertThatThrownBy(() -> admin.configure(stale, stale,
+                    RetryPolicies.retryUpToMaximumCountWithFixedSleep(30,
+                            RatisSettings.duration(Duration.ofSeconds(1)))))
+                    .hasMessageContaining("address has changed meanwhile");
 
             group.close();
             List.of("n0", "n1", "n2").forEach(group::move);
@@ -144,7 +151,7 @@ class RaftRepairTest {
         }
     }
 
-    /** Ratis compares only ids in a compare-and-set, so one member's move can undo another's. */
+    /** Under a leader of an earlier release, one member's move can undo another's. */
     @Test
     void aMemberWhoseAddressAStaleRequestHasReplacedIsReachedAgain() throws Exception {
         try (SystemTime time = new SystemTime("test-time");
@@ -311,7 +318,7 @@ class RaftRepairTest {
         return ((LeaseAnswer.Granted) answer).epoch().value();
     }
 
-    /** Moves can undo each other, and a member repeats its move only after its pending request has timed out. */
+    /** A member repeats its move only after its pending request has timed out. */
     private static void awaitAddresses(TestGroup group) throws Exception {
         List<String> expected = group.members().stream().map(RaftMember::address).toList();
         TestGroup.await("the new addresses", TestGroup.TIMEOUT.multipliedBy(3),
