@@ -72,6 +72,16 @@ lock_omits() {
 # A client command starts like a lock, but ends before most compilations would pay, and the workloads that it lists may need the usual heap.
 client_options="$lock_options -XX:CompileThresholdScaling=16 -Xmx${HIGHLANDER_HEAP:-${mib}m}"
 
+# Whether a client command of the archive can do without a jar. It keeps the Kubernetes client, as KUBECONFIG may send it to a cluster.
+client_omits() {
+  case $1 in
+    bc*-jdk* | ratis-* | lettuce-* | netty-* | reactor-* | postgresql-* | mariadb-* | docker-java-* | jna-* | dnsjava-* | guava-* | \
+      protobuf-* | cel-* | common-* | compiler-* | runtime-* | v1alpha1-* | antlr4-* | checker-qual-* | jib-* | google-http-* | \
+      httpclient-* | httpcore-* | opencensus-* | prometheus-metrics-exposition-formats-*) ;;
+    *) return 1 ;;
+  esac
+}
+
 # Whether the arguments only print help or ask a console directly. A port-forward needs the Kubernetes client, which is in the large cache.
 is_client() {
   case ${1:-} in
