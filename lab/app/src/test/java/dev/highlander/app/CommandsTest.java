@@ -63,6 +63,7 @@ class CommandsTest {
         "bench simulate --sedes 1 | highlander bench simulate: unknown option --sedes (did you mean --seeds?);",
         "validat x.yaml           | highlander: unknown command validat (did you mean validate?);",
         "bench jmh --itrations 1  | highlander bench jmh: unknown option --itrations (did you mean --iterations?);",
+        "history backup           | highlander history: this command lists changes of leadership; for a job's history, use \"highlander runs backup\";",
         "up surplus               | highlander up: unknown argument surplus;",
         "up --api-port many       | highlander up: Invalid value for option '--api-port'",
         "validate                 | highlander validate: Missing required parameter: 'FILE'"})

@@ -9,14 +9,12 @@ import picocli.CommandLine.IHelpSectionRenderer;
 /** Lists the commands by what they are for. A group without an installed command is left out. */
 final class GroupedHelp implements IHelpSectionRenderer {
     private static final List<Group> GROUPS = List.of(
-            new Group("Try it", List.of("up", "demo")),
-            new Group("Guard workloads", List.of("doctor", "inject", "uninject", "drill", "lock")),
-            new Group("Inspect", List.of("status", "workloads", "describe", "runs", "logs", "events", "pods")),
-            new Group("Operate workloads",
-                    List.of("switchover", "restart", "run", "stop", "suspend", "resume", "pause", "unpause", "notify")),
+            new Group("Run jobs", List.of("up", "import", "validate", "run", "runs", "logs", "stop", "notify")),
+            new Group("Inspect", List.of("status", "workloads", "describe", "events", "pods", "doctor")),
+            new Group("Operate workloads", List.of("restart", "suspend", "resume", "pause", "unpause")),
+            new Group("Guard workloads", List.of("inject", "uninject", "switchover", "drill", "lock")),
             new Group("Run controllers",
-                    List.of("controller", "import", "validate", "leader", "history", "step-down", "epoch", "raft",
-                            "shards")),
+                    List.of("controller", "leader", "history", "step-down", "epoch", "raft", "shards")),
             new Group("Run the embedded cluster",
                     List.of("apiserver", "scheduler", "controller-manager", "node", "kubeconfig", "store", "envtest")));
 

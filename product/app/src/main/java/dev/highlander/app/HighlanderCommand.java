@@ -37,28 +37,16 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Spec;
 
 /** The root of all commands. */
-@Command(name = "highlander", mixinStandardHelpOptions = true, versionProvider = Version.class, description = "Exactly one owner: for controllers, workloads and shards.", footer = {
+@Command(name = "highlander", mixinStandardHelpOptions = true, versionProvider = Version.class, description = "Runs cron jobs, workers and services with exactly one owner.", footer = {
     "", "Examples:",
-    "  highlander up                                starts a local cluster with sample workloads",
-    "  highlander up --ephemeral                    the same, and keeps no data",
-    "  highlander demo raft                         breaks one system, and shows how it recovers",
-    "  highlander doctor --node worker-2            predicts what the loss of a node would do",
-    "  highlander inject -f app.yaml --only db      adds the guard to a manifest",
-    "  highlander drill db                          rehearses a failover, and times it",
-    "  highlander controller --config my.yaml       runs the controller for an existing cluster",
-    "  highlander --config my.yaml                  the same: options without a command are the controller's",
-    "  highlander import /etc/cron.d/backup         converts a crontab, or CronJobs, to workloads",
-    "  highlander workloads                         lists the workloads and their state",
-    "  highlander describe heartbeat                shows why it is down, and whether it ever ran twice",
-    "  highlander suspend heartbeat                 stops a workload; see also resume, restart and logs",
-    "  highlander pause --all                       moves and replaces nothing, while programs run on",
-    "  highlander lock reports -- ./report.sh       runs a program on one machine at a time",
-    "  highlander step-down                         hands leadership over",
-    "  highlander raft status                       shows each Raft member's role",
-    "  highlander validate examples/quickstart.yaml checks a configuration file",
-    "  highlander doctor --config my.yaml           checks the store and the cluster",
-    "  highlander bench api --quick                 benchmarks the API server",
-    "  source <(highlander completion)              completions for this shell", "",
+    "  highlander up --config jobs.yaml           runs the file's jobs and workers on this machine",
+    "  highlander import --host crontab.txt       converts a crontab to such a file",
+    "  highlander validate jobs.yaml              checks the file, and prints each job's next times",
+    "  highlander run backup --wait               starts a job now, and shows its output",
+    "  highlander runs                            lists the runs of all jobs, with their results",
+    "  highlander logs backup                     prints the output of a job's last run",
+    "  highlander controller --config my.yaml     runs the controller for a Kubernetes cluster",
+    "  highlander inject -f app.yaml --only db    adds the guard to a manifest, for failover", "",
     "\"highlander COMMAND --help\" shows the details."})
 final class HighlanderCommand implements Runnable {
     private static final List<Class<?>> PRODUCT = List.of(ControllerCommand.class,

@@ -32,8 +32,8 @@ class ProductOnlyTest {
     @Test
     void theHelpOffersOnlyWhatIsInstalled() {
         assertThat(run("--help")).isZero();
-        assertThat(out.toString()).containsSubsequence("Guard workloads:", "inject", "Other commands:", "version")
-                .doesNotContain("Try it:");
+        assertThat(out.toString()).containsSubsequence("Run jobs:", "import", "validate", "runs", "Guard workloads:",
+                "inject", "Other commands:", "version").doesNotContain("Run the embedded cluster:");
         assertThat(out.toString()).contains("highlander controller --config", "doctor")
                 .doesNotContain("highlander up", "bench", "apiserver");
     }

@@ -7,14 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 
 /** Lists changes of leadership. */
 @Command(name = "history", mixinStandardHelpOptions = true, description = "Lists the changes of leadership that a controller has seen since it started, the newest first.", footer = {
     "", "Examples:", "  highlander history", "  highlander history -o yaml", "",
+    "For the history of a cron job, use \"highlander runs NAME\".",
     "Exit code 0, 2 if no controller can be reached."})
 public final class HistoryCommand extends ConsoleCommand {
     @Mixin
@@ -28,6 +32,16 @@ public final class HistoryCommand extends ConsoleCommand {
     @Option(names = {"-w",
         "--watch"}, description = "List the oldest first, and keep printing each change, until Ctrl-C.")
     boolean watch;
+
+    /** Whoever names a job expects its runs. */
+    @Parameters(arity = "0..1", hidden = true)
+    void rejectName(@Nullable String name) {
+        if (name != null) {
+            throw new ParameterException(spec.commandLine(),
+                    "this command lists changes of leadership; for a job's history, use \"" + spec.root().name()
+                            + " runs " + name + "\"");
+        }
+    }
 
     @Override
     int ask(ConsoleClient console) throws IOException, InterruptedException {
