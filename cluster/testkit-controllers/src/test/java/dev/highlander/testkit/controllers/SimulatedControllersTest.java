@@ -6,9 +6,15 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.testkit.HighlanderTest;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Nested;
@@ -38,6 +44,24 @@ class SimulatedControllersTest {
         await().atMost(BOUND).untilAsserted(() -> assertThat(client.pods().list().getItems())
                 .extracting(pod -> pod.getStatus().getPhase()).containsExactly("Pending", "Pending"));
         assertThat(client.nodes().list().getItems()).isEmpty();
+    }
+
+    @Test
+    void aPodWaitsForTheDefaultAccountOfItsNewNamespaceAndCanBeResized(KubernetesClient client) {
+        await().atMost(BOUND).until(() -> client.serviceAccounts().inNamespace("kube-system").withName("default").get() != null);
+        Pod pod = new PodBuilder().withNewMetadata().withNamespace("new").withName("web").endMetadata().withNewSpec()
+                .addNewContainer().withName("web").withImage("web").withNewResources().addToRequests("cpu", new Quantity("100m"))
+                .endResources().endContainer().endSpec().build();
+
+        client.resource(new NamespaceBuilder().withNewMetadata().withName("new").endMetadata().build()).create();
+        client.resource(pod).create();
+        assertThat(client.serviceAccounts().inNamespace("new").withName("default").get()).isNotNull();
+
+        client.resource(pod).waitUntilReady(1, TimeUnit.MINUTES);
+        client.resource(pod).subresource("resize").patch(PatchContext.of(PatchType.JSON), """
+                [{"op": "replace", "path": "/spec/containers/0/resources/requests/cpu", "value": "200m"}]""");
+        await().atMost(BOUND).untilAsserted(() -> assertThat(client.resource(pod).get().getStatus().getContainerStatuses()
+                .getFirst().getResources().getRequests()).containsEntry("cpu", new Quantity("200m")));
     }
 
     @Test

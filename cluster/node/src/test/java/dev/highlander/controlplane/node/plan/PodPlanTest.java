@@ -53,6 +53,13 @@ class PodPlanTest {
     }
 
     @Test
+    void aRunningContainerReportsItsResourcesSoThatItCanBeResized() {
+        assertThat(status(world.decide()).getResources()).isNull();
+        world.running("main", 0);
+        assertThat(status(world.decide()).getResources()).isNotNull();
+    }
+
+    @Test
     void aConditionKeepsTheTimeOfItsLastChange() {
         world.running("main", 0).condition(new PodConditionBuilder().withType("Ready").withStatus("True")
                 .withLastTransitionTime("2020-01-01T00:00:00Z").build());
