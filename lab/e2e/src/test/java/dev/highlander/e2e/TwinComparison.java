@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** One row of the twins' table: what an unguarded and a guarded program showed in one event. */
 record TwinComparison(String program, String event, Map<String, String> plain, Map<String, String> guarded) {
-    /** The only differences that are allowed; docs/guard/guard.md states each. */
+    /** The only differences that are allowed; docs/guard/programs.md states each. */
     private static final List<Documented> DOCUMENTED = List.of(
             new Documented("added variables", "start", "variable HIGHLANDER_(EPOCH|POD_IP): absent -> .+"),
             new Documented("added mounts", "start", "mount /\\.highlander/.*: absent -> r[ow]"),

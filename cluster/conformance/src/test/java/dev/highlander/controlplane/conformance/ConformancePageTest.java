@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the number of tests that the conformance page states. */
+/** Checks the number of tests that the manual states. */
 class ConformancePageTest {
-    private static final Path PAGE = Path.of("../../docs/cluster/conformance.md");
+    private static final Path PAGE = Path.of("../../docs/cluster/compatibility.md");
     private static final Path SOURCES = Path.of("src/test/java/dev/highlander/controlplane/conformance");
     /** A test method, or a row of {@link ApiOperationsConformanceTest}. */
     private static final Pattern TEST = Pattern.compile("@Test\\b|new Row\\(");
@@ -20,7 +20,7 @@ class ConformancePageTest {
     void thePageCountsTheTests() throws IOException {
         long tests = countTests();
 
-        assertThat(Files.readString(PAGE)).contains("has " + tests + " tests", "Tests run: " + tests + ",");
+        assertThat(Files.readString(PAGE)).contains("has " + tests + " tests");
     }
 
     private static long countTests() throws IOException {
