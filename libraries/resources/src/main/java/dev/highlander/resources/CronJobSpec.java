@@ -54,4 +54,9 @@ public record CronJobSpec(@Inline PodTemplate template,
                 .getLeastSignificantBits();
         return Duration.ofSeconds(Math.floorMod(hash, Math.max(1, jitter.orElse(Duration.ZERO).toSeconds())));
     }
+
+    CronJobSpec with(PodTemplate otherTemplate, RunLimits otherLimits) {
+        return new CronJobSpec(otherTemplate, schedule, timeZone, concurrencyPolicy, otherLimits, catchUpPolicy,
+                concurrencyGroup, jitter);
+    }
 }

@@ -61,10 +61,9 @@ final class HostProgramRules {
         }
         if (spec instanceof CronJobSpec cron && cron.limits().backoffLimit().isEmpty()) {
             RunLimits limits = cron.limits();
-            return new CronJobSpec(cron.template(), cron.schedule(), cron.timeZone(), cron.concurrencyPolicy(),
+            return cron.with(cron.template(),
                     new RunLimits(limits.startingDeadlineSeconds(), limits.activeDeadlineSeconds(), Optional.of(0),
-                            limits.successfulJobsHistoryLimit(), limits.failedJobsHistoryLimit()),
-                    cron.catchUpPolicy(), cron.concurrencyGroup(), cron.jitter());
+                            limits.successfulJobsHistoryLimit(), limits.failedJobsHistoryLimit()));
         }
         return spec;
     }

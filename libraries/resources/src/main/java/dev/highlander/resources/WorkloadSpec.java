@@ -19,9 +19,7 @@ public sealed interface WorkloadSpec permits ProcessSpec, CronJobSpec, ServiceSp
     default WorkloadSpec with(PodTemplate other) {
         return switch (this) {
             case ProcessSpec it -> new ProcessSpec(other, it.maxRestarts(), it.nodeLossPolicy());
-            case CronJobSpec it ->
-                new CronJobSpec(other, it.schedule(), it.timeZone(), it.concurrencyPolicy(), it.limits(),
-                        it.catchUpPolicy(), it.concurrencyGroup(), it.jitter());
+            case CronJobSpec it -> it.with(other, it.limits());
             case ServiceSpec it -> new ServiceSpec(other, it.replicas(), it.healthCheckPath(), it.healthCheckPort(),
                     it.readinessTimeout(), it.updateStrategy());
             case PersistentSpec it -> new PersistentSpec(other, it.replicas(), it.healthCheckPath(),

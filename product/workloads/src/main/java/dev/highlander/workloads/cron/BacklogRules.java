@@ -1,19 +1,22 @@
 package dev.highlander.workloads.cron;
 
-import dev.highlander.resources.ConcurrencyPolicy;
+import static java.util.Objects.requireNonNull;
+
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.Backlog.Owed;
 import dev.highlander.resources.custom.Backlog.Started;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.backlog.TimeRange;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the writes for the times in a cron job's {@link Backlog}, of backfills and of catching up alike. A time runs once by four writes, between
@@ -22,7 +25,7 @@ import java.util.stream.IntStream;
  * <ol>
  * <li>When it could start, its Job is created suspended, from the present template.
  * <li>The record moves the time from owed to started, with the Job's name. A Job that does not get this far is deleted, and the time stays owed.
- * <li>{@link CronRules} admit the Job.
+ * <li>{@link AdmitStep} admits the Job.
  * <li>The record gets the result. Only then may the Job be pruned.
  * </ol>
  */
@@ -33,136 +36,166 @@ final class BacklogRules {
     private BacklogRules() {}
 
     /** Under {@code catchUpPolicy: All}, due times are owed if they queue up, or if an edit or a suspension would drop them. */
-    static Optional<CronAction> catchUp(CronState state) {
-        if (!state.catchesUpAll()) {
-            return Optional.empty();
+    static @Nullable CronAction catchUp(CronState state) {
+        if (!state.policy().catchesUpAll()) {
+            return null;
         }
         int due = state.due().size();
-        if (due == 0 || (due == 1 && state.followsSchedule() && state.nextCatchUp().isEmpty())) {
-            return Optional.empty();
+        if (due == 0 || (due == 1 && state.followsSchedule() && state.nextCatchUp() == null)) {
+            return null;
         }
         TimeRange.Source source = state.recordedSource();
-        List<Instant> times = new TimeRange(source.schedule().next(state.cursor()).orElseThrow(),
-                state.now().minus(state.delay()), source)
-                .times().limit(Backlogs.MAX_TIMES).toList();
+        Instant first = source.schedule().next(state.cursor()).orElseThrow();
+        TimeRange range = new TimeRange(first, state.now().minus(state.delay()), source);
+        List<Instant> times = range.times().limit(Backlogs.MAX_TIMES).toList();
+        Backlog backlog = Backlogs.owe(state.backlog(), notInBacklog(state, times), source, true);
         RunHistory.Schedule schedule = state.history().schedule();
-        return Optional.of(new CronAction.Save(state.history()
-                .with(Backlogs.owe(state.backlog(),
-                        times.stream().filter(Backlogs.pending(state.backlog()).negate()).toList(), source, true))
-                .with(CronRules.moved(schedule, times.getLast(), schedule.missed()))));
+        return new CronAction.Save(
+                state.history().with(backlog).with(ScheduledTimes.moved(schedule, times.getLast(), schedule.missed())));
     }
 
     /** Version 0.3.0 queued a backfill as suspended Jobs. Their times are recorded first, and then they are deleted. */
-    static Optional<CronAction> takeOver(CronState state) {
+    static @Nullable CronAction takeOver(CronState state) {
         List<Run> queued = state.runs().stream().filter(Run::isQueuedByEarlierVersion).toList();
         if (queued.isEmpty()) {
-            return Optional.empty();
+            return null;
         }
-        List<Instant> times = queued.stream().flatMap(run -> run.scheduledTime().stream())
-                .filter(Backlogs.pending(state.backlog()).negate()).distinct().sorted().toList();
-        return Optional.of(times.isEmpty()
-                ? new CronAction.Delete(queued.getFirst().job(), "its run is queued in the backlog now")
-                : save(state, Backlogs.owe(state.backlog(), times, state.source(), false)));
+        Set<Instant> times = new TreeSet<>();
+        for (Run run : queued) {
+            times.add(requireNonNull(run.scheduledTime()));
+        }
+        List<Instant> unrecorded = notInBacklog(state, times);
+        if (unrecorded.isEmpty()) {
+            return new CronAction.Delete(queued.getFirst().job(), "its run is queued in the backlog now");
+        }
+        return save(state, Backlogs.owe(state.backlog(), unrecorded, state.source(), false));
     }
 
     /** Brings the record and the unfinished Jobs of the backlog into agreement. */
-    static Optional<CronAction> track(CronState state) {
-        return state.unfinished().stream().filter(run -> run.isOfBacklog() && !run.deleting())
-                .flatMap(run -> track(state, run).stream()).findFirst();
+    static @Nullable CronAction track(CronState state) {
+        for (Run run : state.unfinished()) {
+            if (!run.isOfBacklog() || run.deleting()) {
+                continue;
+            }
+            Started entry = state.backlogEntry(run);
+            if (entry == null) {
+                return recordStart(state, run);
+            }
+            if (entry.cancelled() && run.waitsInBacklog()) {
+                return new CronAction.Delete(run.job(), "its scheduled run was cancelled");
+            }
+        }
+        return null;
     }
 
     /** Records how a started time has ended. */
-    static Optional<CronAction> recordResult(CronState state) {
-        return state.backlog().started().stream().flatMap(started -> result(state, started).stream()).findFirst();
+    static @Nullable CronAction recordResult(CronState state) {
+        for (Started entry : state.backlog().started()) {
+            Run run = lastJob(state, entry);
+            if (run == null) {
+                return save(state, entry.cancelled()
+                        ? Backlogs.drop(state.backlog(), entry)
+                        : Backlogs.fail(state.backlog(), entry, entry.job(), "its Job was deleted before it ended"));
+            }
+            if (run.finished()) {
+                return recordEnd(state, entry, run);
+            }
+        }
+        return null;
     }
 
     /** Creates the Job of the next time, or gives up those that are past their deadline. */
-    static Optional<CronAction> start(CronState state) {
-        return Backlogs.next(state.backlog()).filter(_ -> !CronState.isSuspended(state.cron()))
-                .flatMap(next -> miss(state, next).or(() -> create(state, next)));
+    static @Nullable CronAction start(CronState state) {
+        Owed next = Backlogs.next(state.backlog()).orElse(null);
+        if (next == null || state.suspended()) {
+            return null;
+        }
+        String tooLate = ScheduledTimes.pastDeadline(state, Instant.parse(next.first()));
+        if (next.catchUp() && tooLate != null) {
+            List<Instant> missed = TimeRange.of(next).times()
+                    .takeWhile(time -> ScheduledTimes.pastDeadline(state, time) != null).toList();
+            RunHistory history = state.history().with(Backlogs.miss(state.backlog(), next, missed));
+            return ScheduledTimes.miss(history, state.cursor(), missed, tooLate);
+        }
+        return mayStart(state, next, state.unfinished()) ? create(state, next) : null;
     }
 
     /** The record's entry for a Job that has none. */
-    static Started entry(CronState state, Run run) {
-        return new Started(run.scheduledTime().orElseThrow().toString(), run.firstJob(),
+    static Started newEntry(CronState state, Run run) {
+        return new Started(requireNonNull(run.scheduledTime()).toString(), run.firstJob(),
                 state.cron().getSpec().getSchedule(), state.zone().getId(), false);
     }
 
-    private static Optional<CronAction> track(CronState state, Run run) {
-        Optional<Started> started = state.started(run);
-        if (started.isPresent()) {
-            return started.filter(entry -> entry.cancelled() && run.held())
-                    .map(_ -> new CronAction.Delete(run.job(), "its scheduled run was cancelled"));
-        }
+    private static List<Instant> notInBacklog(CronState state, Collection<Instant> times) {
+        return times.stream().filter(Backlogs.pending(state.backlog()).negate()).toList();
+    }
+
+    private static CronAction recordStart(CronState state, Run run) {
         if (!run.held() || run.isRetry()) {
             // An earlier version has started it, or the record was lost.
-            return Optional.of(save(state, Backlogs.track(state.backlog(), entry(state, run))));
+            return save(state, Backlogs.track(state.backlog(), newEntry(state, run)));
         }
-        return Optional.of(Backlogs.next(state.backlog())
-                .filter(next -> run.scheduledTime().equals(Optional.of(Instant.parse(next.first())))
-                        && !CronState.isSuspended(state.cron()) && !state.isOutdated(run)
-                        && mayStart(state, next, other -> !other.uid().equals(run.uid())))
-                .map(next -> save(state, Backlogs.start(state.backlog(), next, run.name())))
-                .orElseGet(() -> new CronAction.Delete(run.job(), "its scheduled run may not start now")));
+        Owed next = Backlogs.next(state.backlog()).orElse(null);
+        List<Run> others = new ArrayList<>(state.unfinished());
+        others.remove(run);
+        if (next != null && Instant.parse(next.first()).equals(run.scheduledTime()) && !state.suspended()
+                && !state.isOutdated(run) && mayStart(state, next, others)) {
+            return save(state, Backlogs.start(state.backlog(), next, run.name()));
+        }
+        return new CronAction.Delete(run.job(), "its scheduled run may not start now");
     }
 
-    private static Optional<CronAction> result(CronState state, Started started) {
-        Optional<Run> last = state.runs().stream()
-                .filter(run -> run.isOfBacklog() && run.firstJob().equals(started.job()) && !state.isRepeated(run))
-                .min(Comparator.comparing(Run::deleting));
-        if (last.isEmpty()) {
-            return Optional.of(save(state, started.cancelled()
-                    ? Backlogs.drop(state.backlog(), started)
-                    : Backlogs.fail(state.backlog(), started, started.job(), "its Job was deleted before it ended")));
-        }
-        return last.filter(Run::finished).map(run -> {
-            if (run.stopped()) {
-                return save(state, Backlogs.drop(state.backlog(), started));
+    /** The entry's Job that no other repeats. One that is being deleted counts only if there is no other. */
+    private static @Nullable Run lastJob(CronState state, Started entry) {
+        Run last = null;
+        for (Run run : state.runs()) {
+            if (!run.isOfBacklog() || !run.firstJob().equals(entry.job()) || state.isRepeated(run)) {
+                continue;
             }
-            String error = CronHealth.failure(state, run);
-            if (!error.isEmpty()) {
-                return save(state, Backlogs.fail(state.backlog(), started, run.name(), error));
+            if (last == null || (last.deleting() && !run.deleting())) {
+                last = run;
             }
-            TimeRange.Source source = new TimeRange.Source(started.expression(), ZoneId.of(started.timeZone()));
-            return new CronAction.Save(state.history().with(Backlogs.succeed(state.backlog(), started))
-                    .withSucceeded(state.recordedSuccesses().plus(Instant.parse(started.time()), source).format()));
-        });
+        }
+        return last;
     }
 
-    private static Optional<CronAction> miss(CronState state, Owed next) {
-        if (!next.catchUp() || state.pastDeadline(Instant.parse(next.first())).isEmpty()) {
-            return Optional.empty();
+    private static CronAction recordEnd(CronState state, Started entry, Run run) {
+        if (run.stopped()) {
+            return save(state, Backlogs.drop(state.backlog(), entry));
         }
-        List<Instant> missed = TimeRange.of(next).times().takeWhile(time -> state.pastDeadline(time).isPresent())
-                .toList();
-        return Optional.of(CronRules.miss(state.history().with(Backlogs.miss(state.backlog(), next, missed)),
-                state.cursor(), missed, state.pastDeadline(missed.getLast()).orElseThrow()));
+        String error = state.failure(run);
+        if (!error.isEmpty()) {
+            return save(state, Backlogs.fail(state.backlog(), entry, run.name(), error));
+        }
+        TimeRange.Source source = new TimeRange.Source(entry.expression(), ZoneId.of(entry.timeZone()));
+        return new CronAction.Save(state.history().with(Backlogs.succeed(state.backlog(), entry))
+                .withSucceeded(state.recordedSuccesses().plus(Instant.parse(entry.time()), source).format()));
     }
 
-    private static Optional<CronAction> create(CronState state, Owed next) {
-        if (!mayStart(state, next, _ -> true)) {
-            return Optional.empty();
-        }
+    /** Takes the first free name for the time's Job, or frees one. */
+    private static @Nullable CronAction create(CronState state, Owed next) {
         Instant time = Instant.parse(next.first());
-        Optional<CronAction> create = IntStream.range(0, Character.MAX_RADIX)
-                .mapToObj(attempt -> new Run(Run.owed(state.cron(), time, attempt, next.catchUp())))
-                .filter(fresh -> state.runs().stream().noneMatch(run -> run.firstJob().equals(fresh.name())))
-                .findFirst().map(fresh -> new CronAction.Create(fresh.job(),
-                        (next.catchUp() ? "catches up on " : "backfills ") + time));
-        return create.or(() -> state.runs().stream()
-                .filter(run -> run.isOfBacklog() && run.finished() && !run.deleting()
-                        && run.scheduledTime().equals(Optional.of(time)))
-                .findFirst()
-                .map(run -> new CronAction.Delete(run.job(), "a new run for the same scheduled time needs its name")));
+        List<String> usedNames = state.runs().stream().map(Run::firstJob).toList();
+        for (int number = 0; number < Character.MAX_RADIX; number++) {
+            Job job = RunJobs.owed(state.cron(), time, number, next.catchUp());
+            if (!usedNames.contains(job.getMetadata().getName())) {
+                return new CronAction.Create(job, (next.catchUp() ? "catches up on " : "backfills ") + time);
+            }
+        }
+        for (Run run : state.runs()) {
+            if (run.isOfBacklog() && run.finished() && !run.deleting() && time.equals(run.scheduledTime())) {
+                return new CronAction.Delete(run.job(), "a new run for the same scheduled time needs its name");
+            }
+        }
+        return null;
     }
 
     /** A due time and a Job that waits go first, and backfills run one at a time. */
-    private static boolean mayStart(CronState state, Owed next, Predicate<Run> counted) {
-        List<Run> active = state.unfinished().stream().filter(counted).toList();
+    private static boolean mayStart(CronState state, Owed next, List<Run> active) {
         if (!state.due().isEmpty() || active.stream().anyMatch(Run::held)) {
             return false;
         }
-        if (state.policy() != ConcurrencyPolicy.Allow) {
+        if (!state.policy().allowsOverlap()) {
             return !state.busy();
         }
         return next.catchUp() ? active.size() < MAX_PARALLEL_CATCH_UP : active.stream().noneMatch(Run::isBackfill);

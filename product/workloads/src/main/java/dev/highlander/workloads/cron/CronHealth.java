@@ -2,21 +2,22 @@ package dev.highlander.workloads.cron;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.Backlog;
+import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
-import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds out why a cron job is unhealthy. */
 public final class CronHealth {
@@ -28,63 +29,95 @@ public final class CronHealth {
      * @param warnings the latest warning event of a Job or pod
      */
     public static Optional<Fault> fault(CronState state, Function<HasMetadata, Optional<Fault>> warnings) {
-        return state.unfinished().stream()
-                .filter(run -> !run.held() && !run.deleting() && !run.isStopRequested() && !run.hasSucceededPod())
-                .flatMap(run -> notRunning(state, run, warnings).stream()).findFirst()
-                .or(() -> Optional.of(state.history().lastRun()).filter(last -> !last.error().isEmpty()
-                        && state.backlog().failures().stream().noneMatch(failure -> failure.job().equals(last.job())))
-                        .map(last -> new Fault("LastRunFailed",
-                                "its last run, Job " + last.job() + ", did not succeed: " + last.error())))
-                .or(() -> missed(state)).or(() -> failedTimes(state));
+        Fault fault = ofActiveRuns(state, warnings);
+        if (fault == null) {
+            fault = failedLastRun(state);
+        }
+        if (fault == null) {
+            fault = missedTime(state);
+        }
+        if (fault == null) {
+            fault = failedBacklog(state);
+        }
+        return Optional.ofNullable(fault);
     }
 
-    /** Why a finished run failed; empty if it succeeded. */
-    static String failure(CronState state, Run run) {
-        return run.succeeded() && state.wasInterrupted(run)
-                ? "it was interrupted, and backoffLimit allows no further try"
-                : run.outcome().message();
+    private static @Nullable Fault ofActiveRuns(CronState state, Function<HasMetadata, Optional<Fault>> warnings) {
+        for (Run run : state.unfinished()) {
+            Fault fault = notRunning(state, run, warnings);
+            if (fault != null) {
+                return fault;
+            }
+        }
+        return null;
     }
 
-    private static Optional<Fault> notRunning(CronState state, Run run,
+    private static @Nullable Fault notRunning(CronState state, Run run,
             Function<HasMetadata, Optional<Fault>> warnings) {
-        List<PodFacts> pods = state.podsOf(run);
+        if (run.held() || run.deleting() || run.isStopRequested() || state.isRunningOrDone(run)) {
+            return null;
+        }
+        List<PodFacts> pods = new ArrayList<>(state.podsOf(run));
         if (pods.isEmpty()) {
-            return warnings.apply(run.job())
-                    .or(() -> Optional.of(new Fault("NoPod", "Job " + run.name() + " has no pod"))
-                            .filter(_ -> state.now().isAfter(run.startedAt().plus(CronRules.ON_TIME))));
+            Fault warning = warnings.apply(run.job()).orElse(null);
+            if (warning == null && state.now().isAfter(run.startedAt().plus(ScheduledTimes.ON_TIME))) {
+                return Reason.NoPod.fault("Job " + run.name() + " has no pod");
+            }
+            return warning;
         }
-        if (pods.stream().anyMatch(pod -> pod.running() || pod.exitedWithZero())) {
-            return Optional.empty();
+        pods.removeIf(PodFacts::ending);
+        pods.sort(Comparator.comparing(CronHealth::createdAt).reversed());
+        for (PodFacts pod : pods) {
+            if (!pod.lastError().isEmpty()) {
+                return new Fault("RunFailing", "Job " + run.name() + ": " + pod.lastError());
+            }
+            Fault warning = warnings.apply(pod.pod()).orElse(null);
+            if (warning != null && !GuardedPod.isAtGate(pod.pod())) {
+                return warning;
+            }
         }
-        return pods.stream()
-                .sorted(Comparator
-                        .comparing((PodFacts pod) -> Timestamps.orEpoch(pod.pod().getMetadata().getCreationTimestamp()))
-                        .reversed())
-                .filter(pod -> !pod.ending() && !(pod.lastError().isEmpty() && GuardedPod.isAtGate(pod.pod())))
-                .flatMap(pod -> pod.lastError().isEmpty()
-                        ? warnings.apply(pod.pod()).stream()
-                        : Stream.of(new Fault("RunFailing", "Job " + run.name() + ": " + pod.lastError())))
-                .findFirst();
+        return null;
     }
 
-    private static Optional<Fault> failedTimes(CronState state) {
-        List<Backlog.Failure> failures = state.backlog().failures();
-        return failures.reversed().stream().findFirst().map(last -> Reason.BackfillFailed.fault(
-                (failures.size() == 1 ? "the past time " : failures.size() + " past times did not succeed; the last, ")
-                        + last.time() + (failures.size() == 1 ? "" : ",") + " failed: " + last.error()));
+    private static Instant createdAt(PodFacts pod) {
+        return Timestamps.orEpoch(pod.pod().getMetadata().getCreationTimestamp());
     }
 
-    private static Optional<Fault> missed(CronState state) {
+    private static @Nullable Fault failedLastRun(CronState state) {
+        RunHistory.LastRun last = state.history().lastRun();
+        if (last.error().isEmpty()
+                || state.backlog().failures().stream().anyMatch(failure -> failure.job().equals(last.job()))) {
+            return null;
+        }
+        return Reason.LastRunFailed.fault("its last run, Job " + last.job() + ", did not succeed: " + last.error());
+    }
+
+    private static @Nullable Fault missedTime(CronState state) {
+        Instant next = state.nextCatchUp();
+        List<Instant> due = state.due();
+        if (next == null && !due.isEmpty()) {
+            next = due.getFirst();
+        }
         // With Replace, the old run may use its whole grace period.
-        long grace = requireNonNullElse(
-                PodTemplates.of(state.cron()).orElseThrow().getSpec().getTerminationGracePeriodSeconds(), 0L);
-        Duration tolerance = CronRules.ON_TIME.plusSeconds(state.policy() == ConcurrencyPolicy.Replace ? grace : 0);
-        return state.nextCatchUp().or(() -> state.due().stream().findFirst())
-                .filter(time -> state.now().isAfter(state.startOf(time).plus(tolerance)))
-                .map(time -> "the run of " + time + " has not started"
-                        + (state.busy() ? ": an earlier run has not ended" : ""))
-                .or(() -> Optional.of(state.history().schedule().missed()).filter(time -> !time.isEmpty())
-                        .map(time -> "missed the scheduled time " + time))
-                .map(message -> new Fault("MissedSchedule", message));
+        long grace = requireNonNullElse(state.podTemplate().getTerminationGracePeriodSeconds(), 0L);
+        Duration tolerance = ScheduledTimes.ON_TIME.plusSeconds(state.policy().replacesActiveRun() ? grace : 0);
+        if (next != null && state.isLate(next, tolerance)) {
+            return Reason.MissedSchedule.fault(
+                    "the run of " + next + " has not started" + (state.busy() ? ": an earlier run has not ended" : ""));
+        }
+        String missed = state.history().schedule().missed();
+        return missed.isEmpty() ? null : Reason.MissedSchedule.fault("missed the scheduled time " + missed);
+    }
+
+    private static @Nullable Fault failedBacklog(CronState state) {
+        List<Backlog.Failure> failures = state.backlog().failures();
+        if (failures.isEmpty()) {
+            return null;
+        }
+        Backlog.Failure last = failures.getLast();
+        String subject = failures.size() == 1
+                ? "the past time " + last.time()
+                : failures.size() + " past times did not succeed; the last, " + last.time() + ",";
+        return Reason.BackfillFailed.fault(subject + " failed: " + last.error());
     }
 }

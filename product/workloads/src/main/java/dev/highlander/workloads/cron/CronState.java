@@ -1,19 +1,17 @@
 package dev.highlander.workloads.cron;
 
 import static java.util.Objects.requireNonNullElse;
+import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.reconcile.internal.ParseCache;
-import dev.highlander.resources.CatchUpPolicy;
-import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.Backlog;
+import dev.highlander.resources.custom.Backlog.Started;
 import dev.highlander.resources.custom.RunHistory;
-import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.backlog.SucceededTimes;
 import dev.highlander.workloads.internal.backlog.TimeRange;
-import dev.highlander.workloads.internal.guard.pod.ImagePins;
-import dev.highlander.workloads.internal.pipeline.plan.FailedPulls;
+import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
@@ -25,12 +23,13 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,20 +64,22 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** When the next run that is not due yet starts: its scheduled time, plus the {@link #delay}. */
     public Optional<Instant> nextTime() {
+        if (history.schedule().expression().isEmpty()) {
+            return Optional.empty();
+        }
         List<Instant> due = due();
-        return schedule(history.schedule())
-                .flatMap(schedule -> schedule.next(due.isEmpty() ? cursor() : due.getLast())).map(this::startOf);
+        return parse(history.schedule()).next(due.isEmpty() ? cursor() : due.getLast()).map(this::startOf);
     }
 
     /** By how much {@code jitter} delays each scheduled run. */
     public Duration delay() {
-        String seconds = new MarkedObject(cron).annotation(Marks.DELAY);
-        return Duration.ofSeconds(seconds.matches("[0-9]{1,9}") ? Long.parseLong(seconds) : 0);
+        return policy().delay();
     }
 
     /** Its {@code concurrencyGroup}. */
     public Optional<String> group() {
-        return Optional.of(new MarkedObject(cron).label(Marks.GROUP)).filter(group -> !group.isEmpty());
+        String group = policy().group();
+        return group.isEmpty() ? Optional.empty() : Optional.of(group);
     }
 
     /** When the run of a scheduled time is to start. Deadlines count from then. */
@@ -93,21 +94,32 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** The Jobs that wait for admission. One of the backlog does not while the workload is suspended. */
     public static List<Run> waiting(CronJob cron, List<Run> runs) {
-        return runs.stream()
-                .filter(run -> run.held() && !run.deleting() && !run.isStopRequested() && !isRepeated(run, runs))
-                .filter(run -> !run.isOfBacklog() || !isSuspended(cron)).toList();
+        List<Run> waiting = new ArrayList<>();
+        for (Run run : runs) {
+            if (!run.held() || run.deleting() || run.isStopRequested() || successor(run, runs) != null) {
+                continue;
+            }
+            if (!run.waitsInBacklog() || !isSuspended(cron)) {
+                waiting.add(run);
+            }
+        }
+        return waiting;
     }
 
     /** When a run last succeeded. */
     public Optional<Instant> lastSuccess() {
-        Stream<String> recorded = Stream.concat(
-                Optional.ofNullable(cron.getStatus()).map(CronJobStatus::getLastSuccessfulTime).stream(),
-                Stream.of(history.lastRun().time()).filter(_ -> history.lastRun().error().isEmpty()));
-        return Stream
-                .concat(recorded,
-                        runs.stream().filter(run -> run.succeeded() && !wasInterrupted(run))
-                                .map(run -> run.finishedAt().toString()))
-                .map(this::plausible).filter(Instant.EPOCH::isBefore).max(Comparator.naturalOrder());
+        List<Instant> times = new ArrayList<>();
+        times.add(plausible(status().getLastSuccessfulTime()));
+        if (history.lastRun().error().isEmpty()) {
+            times.add(plausible(history.lastRun().time()));
+        }
+        for (Run run : runs) {
+            if (hasSucceeded(run)) {
+                times.add(plausibleEnd(run));
+            }
+        }
+        Instant last = Collections.max(times);
+        return last.isAfter(Instant.EPOCH) ? Optional.of(last) : Optional.empty();
     }
 
     /** The scheduled times that have succeeded, by the record and by the Jobs that are kept. */
@@ -115,8 +127,9 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
         SucceededTimes times = recordedSuccesses();
         TimeRange.Source source = source();
         for (Run run : runs) {
-            if (run.succeeded() && !wasInterrupted(run) && !isRepeated(run) && run.scheduledTime().isPresent()) {
-                times = times.plus(run.scheduledTime().get(), source);
+            Instant time = run.scheduledTime();
+            if (time != null && hasSucceeded(run) && !isRepeated(run)) {
+                times = times.plus(time, source);
             }
         }
         return times;
@@ -128,12 +141,12 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** The latest scheduled times that have come and are neither started, owed nor missed, oldest first. */
     List<Instant> due() {
-        return pending(now.minus(delay()));
+        return pending(history.schedule(), now.minus(delay()));
     }
 
     /** The latest scheduled times after the cursor and up to an instant. */
-    List<Instant> pending(Instant upTo) {
-        return schedule(history.schedule()).map(schedule -> schedule.recent(cursor(), upTo)).orElse(List.of());
+    List<Instant> pending(RunHistory.Schedule schedule, Instant upTo) {
+        return schedule.expression().isEmpty() ? List.of() : parse(schedule).recent(cursor(), upTo);
     }
 
     Backlog backlog() {
@@ -141,20 +154,30 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     }
 
     /** The oldest time that is owed by {@code catchUpPolicy}. */
-    Optional<Instant> nextCatchUp() {
-        return Backlogs.next(backlog()).filter(Backlog.Owed::catchUp).map(owed -> Instant.parse(owed.first()));
+    @Nullable
+    Instant nextCatchUp() {
+        Backlog.Owed next = Backlogs.next(backlog()).orElse(null);
+        return next != null && next.catchUp() ? Instant.parse(next.first()) : null;
     }
 
-    /** The backlog's entry for a Job. */
-    Optional<Backlog.Started> started(Run run) {
-        return backlog().started().stream().filter(entry -> entry.job().equals(run.firstJob())).findFirst();
+    @Nullable
+    Started backlogEntry(Run run) {
+        for (Started entry : backlog().started()) {
+            if (entry.job().equals(run.firstJob())) {
+                return entry;
+            }
+        }
+        return null;
     }
 
-    /** Why a time may not start any more, if that is so. */
-    Optional<String> pastDeadline(Instant time) {
-        return Optional.ofNullable(cron.getSpec().getStartingDeadlineSeconds())
-                .filter(deadline -> now.isAfter(startOf(time).plusSeconds(deadline)))
-                .map(deadline -> "it could not start within startingDeadlineSeconds (" + deadline + ")");
+    /** Whether the run of a scheduled time should have started more than {@code tolerance} ago. */
+    boolean isLate(Instant scheduled, Duration tolerance) {
+        return now.isAfter(startOf(scheduled).plus(tolerance));
+    }
+
+    /** The last time that is recorded as missed, or one before all others. */
+    Instant lastMissed() {
+        return Timestamps.orEpoch(history.schedule().missed());
     }
 
     /** The schedule to follow, without a position. */
@@ -181,8 +204,16 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
         return recorded.expression().isEmpty() ? source() : new TimeRange.Source(recorded.expression(), zone(recorded));
     }
 
-    boolean catchesUpAll() {
-        return new MarkedObject(cron).annotation(Marks.CATCH_UP).equals(CatchUpPolicy.All.name());
+    boolean suspended() {
+        return isSuspended(cron);
+    }
+
+    CronJobStatus status() {
+        return requireNonNullElseGet(cron.getStatus(), CronJobStatus::new);
+    }
+
+    PodSpec podTemplate() {
+        return cron.getSpec().getJobTemplate().getSpec().getTemplate().getSpec();
     }
 
     /** Whether the template has changed since a Job was created. */
@@ -190,42 +221,39 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
         return !run.annotation(Marks.TEMPLATE).equals(new MarkedObject(cron).annotation(Marks.TEMPLATE));
     }
 
-    /**
-     * Whether the guard has chosen other images since a Job was created: a tag has another digest, or a pod cannot pull
-     * an agent that the template no longer has.
-     */
-    boolean hasOldImages(Run run) {
-        PodSpec present = run.job().getSpec().getTemplate().getSpec();
-        if (present == null || !GuardedPod.isGuarded(present)) {
-            return false;
-        }
-        return ImagePins.hasMoved(present, cron.getSpec().getJobTemplate().getSpec().getTemplate().getSpec())
-                || new FailedPulls(podsOf(run).stream().map(PodFacts::pod).toList()).areEndedBy(cron);
-    }
-
     /** Whether another Job repeats this one. */
     boolean isRepeated(Run run) {
-        return isRepeated(run, runs);
+        return successor(run, runs) != null;
     }
 
-    private static boolean isRepeated(Run run, List<Run> runs) {
-        return runs.stream().anyMatch(other -> other.annotation(Run.RETRY_OF).equals(run.uid()));
+    static @Nullable Run successor(Run run, List<Run> runs) {
+        for (Run other : runs) {
+            if (other.annotation(Run.RETRY_OF).equals(run.uid())) {
+                return other;
+            }
+        }
+        return null;
     }
 
     /** A recorded time, unless a clock that was ahead has written it. */
     Instant plausible(@Nullable String time) {
-        return Timestamps.parse(time).filter(parsed -> parsed.isBefore(now.plus(CronRules.MAX_CLOCK_SKEW)))
-                .orElse(Instant.EPOCH);
+        return plausible(Timestamps.orEpoch(time));
+    }
+
+    private Instant plausible(Instant time) {
+        return time.isBefore(now.plus(CronRules.MAX_CLOCK_SKEW)) ? time : Instant.EPOCH;
+    }
+
+    Instant plausibleEnd(Run run) {
+        return plausible(run.finishedAt());
     }
 
     Instant cursor() {
         return Timestamps.parse(history.schedule().cursor()).orElse(now);
     }
 
-    Optional<WallClockSchedule> schedule(RunHistory.Schedule recorded) {
-        return recorded.expression().isEmpty()
-                ? Optional.empty()
-                : Optional.of(SCHEDULES.get(Map.entry(recorded.expression(), zone(recorded))));
+    WallClockSchedule parse(RunHistory.Schedule schedule) {
+        return SCHEDULES.get(Map.entry(schedule.expression(), zone(schedule)));
     }
 
     private ZoneId zone(RunHistory.Schedule recorded) {
@@ -234,11 +262,11 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** The time zone of the CronJob's schedule. */
     public ZoneId zone() {
-        return Optional.ofNullable(cron.getSpec().getTimeZone()).map(ZoneId::of).orElse(defaultZone);
+        return zone(wantedSchedule());
     }
 
-    ConcurrencyPolicy policy() {
-        return ConcurrencyPolicy.valueOf(cron.getSpec().getConcurrencyPolicy());
+    RunPolicy policy() {
+        return RunPolicy.of(cron);
     }
 
     List<PodFacts> podsOf(Run run) {
@@ -254,5 +282,26 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     /** Whether the Job is complete only because its pod exited with 0 when it was told to stop. */
     boolean wasInterrupted(Run run) {
         return run.needsRepeat() || (interrupted.contains(run.uid()) && run.succeeded());
+    }
+
+    boolean hasSucceeded(Run run) {
+        return run.succeeded() && !wasInterrupted(run);
+    }
+
+    /** Whether the Job has ended, but its run goes on in another. */
+    boolean needsNextJob(Run run) {
+        return wasInterrupted(run) && run.mayRetry();
+    }
+
+    /** Whether the Job's program is running, or has exited with 0. */
+    boolean isRunningOrDone(Run run) {
+        return run.hasSucceededPod() || podsOf(run).stream().anyMatch(pod -> pod.running() || pod.exitedWithZero());
+    }
+
+    /** Why a finished run failed; empty if it succeeded. */
+    String failure(Run run) {
+        return run.succeeded() && wasInterrupted(run)
+                ? "it was interrupted, and backoffLimit allows no further try"
+                : run.outcome().message();
     }
 }

@@ -3,29 +3,22 @@ package dev.highlander.workloads.cron;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
-import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.internal.Retries;
-import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.Timestamps;
-import io.fabric8.kubernetes.api.model.EnvVar;
-import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A Job of a cron job. */
 public record Run(Job job) {
@@ -33,90 +26,25 @@ public record Run(Job job) {
     public static final String RETRY_OF = "highlander.plexobject.io/retry-of";
     /** Annotation: when the main container had completed and the Job was suspended to stop its sidecars. */
     public static final String COMPLETED = "highlander.plexobject.io/completed";
-    private static final String BACKFILL = "highlander.plexobject.io/backfill";
+    static final String BACKFILL = "highlander.plexobject.io/backfill";
     /** Annotation of the Jobs for a time of the backlog: the name of the first of them, by which the record knows them. */
-    private static final String FIRST_JOB = "highlander.plexobject.io/first-job";
-    private static final String SCHEDULED_TIME_VARIABLE = "HIGHLANDER_SCHEDULED_TIME";
-    private static final String ATTEMPT = "highlander.plexobject.io/attempt";
-    private static final String SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
+    static final String FIRST_JOB = "highlander.plexobject.io/first-job";
+    /** Annotation: how many attempts the earlier Jobs of its run have made. */
+    static final String ATTEMPT = "highlander.plexobject.io/attempt";
+    static final String SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
     /** Annotations of a Job that repeats another: the name and the start of its run, and the ids of the attempts that it has taken over. */
-    private static final String RUN = "highlander.plexobject.io/run";
-    private static final String RUN_STARTED = "highlander.plexobject.io/run-started";
-    private static final String INHERITED = "highlander.plexobject.io/inherited-attempts";
-
-    /** The Job of a scheduled time. A whole minute gets the name that Kubernetes gives it, so that the two cannot both run it. */
-    static Job scheduled(CronJob cron, Instant time) {
-        long seconds = time.getEpochSecond();
-        return create(cron, Long.toString(seconds % 60 == 0 ? seconds / 60 : seconds),
-                Map.of(SCHEDULED, time.toString()));
-    }
+    static final String RUN = "highlander.plexobject.io/run";
+    static final String RUN_STARTED = "highlander.plexobject.io/run-started";
+    static final String INHERITED = "highlander.plexobject.io/inherited-attempts";
 
     /** The Job of {@code highlander run}; the API server names it. */
     public static Job manual(CronJob cron) {
-        Job job = create(cron, "", Map.of("cronjob.kubernetes.io/instantiate", "manual"));
-        job.getMetadata().setGenerateName(job.getMetadata().getName());
-        job.getMetadata().setName(null);
-        // Blocking the CronJob's deletion can need a right that the role edit lacks.
-        job.getMetadata().getOwnerReferences().forEach(owner -> owner.setBlockOwnerDeletion(false));
-        return job;
+        return RunJobs.manual(cron);
     }
 
     /** A Job that makes up for a past time; {@code attempt}, from 0 to 35, tells several for one time apart. */
     public static Job backfill(CronJob cron, Instant time, int attempt) {
-        return owed(cron, time, attempt, false);
-    }
-
-    /** The same, for a backfill or to catch up. */
-    static Job owed(CronJob cron, Instant time, int attempt, boolean catchUp) {
-        String suffix = "b" + Long.toString(time.getEpochSecond(), Character.MAX_RADIX)
-                + Integer.toString(attempt, Character.MAX_RADIX);
-        Map<String, String> annotations = new TreeMap<>(
-                Map.of(SCHEDULED, time.toString(), FIRST_JOB, cron.getMetadata().getName() + "-" + suffix));
-        if (!catchUp) {
-            annotations.put(BACKFILL, "true");
-        }
-        return create(cron, suffix, annotations);
-    }
-
-    /** The Job that repeats this one with the present template and the attempts that remain. Its name follows from this one's uid, so there is only one. */
-    Job retry(CronJob cron) {
-        int used = outcome().attemptCount();
-        Map<String, String> annotations = new TreeMap<>(Map.of(RETRY_OF, uid(), ATTEMPT, Integer.toString(used), RUN,
-                runName(), RUN_STARTED, runStartedAt().toString(),
-                JobAttempts.ANNOTATION, JobAttempts.toStore(job), INHERITED,
-                JobAttempts.of(job).stream().map(Attempt::id).collect(Collectors.joining(","))));
-        scheduledTime().ifPresent(time -> annotations.put(SCHEDULED, time.toString()));
-        if (isBackfill()) {
-            annotations.put(BACKFILL, "true");
-        }
-        if (isOfBacklog()) {
-            annotations.put(FIRST_JOB, firstJob());
-        }
-        Job retry = create(cron, "r" + Integer.toHexString(uid().hashCode()), annotations);
-        retry.getSpec().setBackoffLimit(Math.max(0, backoffLimit(retry) - used));
-        if (backoffLimit(retry) == 0) {
-            retry.getSpec().getTemplate().getSpec().setRestartPolicy(RestartPolicy.Never.name());
-        }
-        return retry;
-    }
-
-    /** The CronJob owns the Job without being its controller, or Kubernetes would warn of a Job that it did not create, and prune it. */
-    private static Job create(CronJob cron, String suffix, Map<String, String> annotations) {
-        var template = cron.getSpec().getJobTemplate();
-        Job job = new JobBuilder().withMetadata(template.getMetadata()).editOrNewMetadata()
-                .withName(cron.getMetadata().getName() + "-" + suffix)
-                .withNamespace(cron.getMetadata().getNamespace()).addToAnnotations(annotations)
-                .addNewOwnerReference().withApiVersion("batch/v1").withKind("CronJob")
-                .withName(cron.getMetadata().getName())
-                .withUid(cron.getMetadata().getUid()).withBlockOwnerDeletion(true).endOwnerReference().endMetadata()
-                .withSpec(template.getSpec()).build();
-        PodSpec pod = job.getSpec().getTemplate().getSpec();
-        // First, so that other variables can refer to it, and one of the same name wins.
-        Optional.ofNullable(annotations.get(SCHEDULED)).map(time -> new EnvVar(SCHEDULED_TIME_VARIABLE, time, null))
-                .ifPresent(variable -> Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
-                        .forEach(container -> container
-                                .setEnv(Stream.concat(Stream.of(variable), container.getEnv().stream()).toList())));
-        return job;
+        return RunJobs.owed(cron, time, attempt, false);
     }
 
     /** The name of the Job. */
@@ -135,7 +63,8 @@ public record Run(Job job) {
     /** How it went. */
     public Summary summary() {
         RecordedRun run = recorded();
-        return new Summary(name(), scheduledTime(), held() ? Optional.empty() : Optional.of(startedAt()),
+        return new Summary(name(), Optional.ofNullable(scheduledTime()),
+                held() ? Optional.empty() : Optional.of(startedAt()),
                 Timestamps.parse(run.finishedAt()),
                 (run.result().isFailure() ? RunResult.Failed : run.result()).name(), run.message());
     }
@@ -144,10 +73,10 @@ public record Run(Job job) {
     public RecordedRun recorded() {
         RunOutcome outcome = outcome();
         RunResult result = needsRepeat() && mayRetry() ? RunResult.Running : outcome.result();
-        RecordedRun run = new RecordedRun(runName(), scheduledTime().map(Instant::toString).orElse(""),
+        RecordedRun run = new RecordedRun(runName(), Objects.toString(scheduledTime(), ""),
                 runStartedAt().toString(), "", result, outcome.waitsFor(), outcome.attemptCount(), outcome.attempts());
         return result.hasEnded()
-                ? run.with(result, outcome.message(), outcome.end().orElseGet(this::finishedAt).toString())
+                ? run.with(result, outcome.message(), outcome.end().toString())
                 : run;
     }
 
@@ -197,7 +126,12 @@ public record Run(Job job) {
 
     /** Whether it is for a backfill, or to catch up. */
     boolean isOfBacklog() {
-        return (isBackfill() || !annotation(FIRST_JOB).isEmpty()) && scheduledTime().isPresent();
+        return (isBackfill() || !annotation(FIRST_JOB).isEmpty()) && scheduledTime() != null;
+    }
+
+    /** Whether a suspension or a cancellation of the backlog keeps it from starting. */
+    boolean waitsInBacklog() {
+        return isOfBacklog() && held();
     }
 
     /** The name by which the backlog knows it. */
@@ -212,16 +146,16 @@ public record Run(Job job) {
 
     /** Whether Kubernetes has scheduled it, because somebody resumed the CronJob. The leader's Jobs have no controller. */
     boolean isFromResumedCronJob() {
-        return held() && scheduledTime().isPresent()
+        return held() && scheduledTime() != null
                 && job.getMetadata().getOwnerReferences().stream()
                         .anyMatch(owner -> Boolean.TRUE.equals(owner.getController()));
     }
 
     /** Whether it was created before its time by the API server's clock, so by a leader whose clock was ahead. */
     boolean isPremature() {
-        return Timestamps.parse(job.getMetadata().getCreationTimestamp())
-                .flatMap(created -> scheduledTime().filter(created.plus(CronRules.MAX_CLOCK_SKEW)::isBefore))
-                .isPresent();
+        Instant created = time(job.getMetadata().getCreationTimestamp());
+        Instant scheduled = scheduledTime();
+        return created != null && scheduled != null && created.plus(CronRules.MAX_CLOCK_SKEW).isBefore(scheduled);
     }
 
     /** Whether it waits for admission. */
@@ -248,7 +182,7 @@ public record Run(Job job) {
 
     /** Whether a pod of it has succeeded, which the Job reports before it is complete. */
     boolean hasSucceededPod() {
-        JobStatus status = requireNonNullElseGet(job.getStatus(), JobStatus::new);
+        JobStatus status = status();
         return requireNonNullElse(status.getSucceeded(), 0) > 0 || (status.getUncountedTerminatedPods() != null
                 && !status.getUncountedTerminatedPods().getSucceeded().isEmpty());
     }
@@ -264,47 +198,68 @@ public record Run(Job job) {
     }
 
     boolean mayRetry() {
-        return !isStopRequested() && outcome().attemptCount() - earlierAttempts() <= backoffLimit(job);
+        return !isStopRequested() && outcome().attemptCount() - earlierAttempts() <= backoffLimit();
     }
 
-    Optional<Instant> scheduledTime() {
-        return Timestamps.parse(annotation(SCHEDULED));
+    /** Null for a manual run. */
+    @Nullable
+    Instant scheduledTime() {
+        return time(annotation(SCHEDULED));
     }
 
     /** When it was admitted; before that, when it was created. The Job's own start time corrects a leader's clock that was ahead. */
     Instant startedAt() {
-        Instant admitted = Timestamps.parse(annotation(Marks.ADMITTED))
-                .orElseGet(() -> Timestamps.orEpoch(job.getMetadata().getCreationTimestamp()));
-        return Optional.ofNullable(job.getStatus()).flatMap(status -> Timestamps.parse(status.getStartTime()))
-                .filter(started -> started.plus(CronRules.MAX_CLOCK_SKEW).isBefore(admitted)).orElse(admitted);
+        Instant admitted = time(annotation(Marks.ADMITTED));
+        if (admitted == null) {
+            admitted = Timestamps.orEpoch(job.getMetadata().getCreationTimestamp());
+        }
+        Instant started = time(status().getStartTime());
+        return started != null && started.plus(CronRules.MAX_CLOCK_SKEW).isBefore(admitted) ? started : admitted;
     }
 
     Instant finishedAt() {
-        return recordedEnd().orElseGet(this::startedAt);
+        Instant end = time(annotation(COMPLETED));
+        JobCondition verdict = condition(hasCondition("Complete") ? "Complete" : "Failed");
+        if (end == null && verdict != null) {
+            end = time(verdict.getLastTransitionTime());
+        }
+        if (end == null) {
+            end = time(annotation(Marks.STOP_REQUESTED));
+        }
+        return end == null ? startedAt() : end;
     }
 
-    private Optional<Instant> recordedEnd() {
-        return Timestamps.parse(annotation(COMPLETED))
-                .or(() -> condition("Complete").or(() -> condition("Failed"))
-                        .flatMap(end -> Timestamps.parse(end.getLastTransitionTime())))
-                .or(() -> Timestamps.parse(annotation(Marks.STOP_REQUESTED)));
+    boolean hasCondition(String type) {
+        return condition(type) != null;
     }
 
-    Optional<JobCondition> condition(String type) {
-        return Stream.ofNullable(job.getStatus()).flatMap(status -> status.getConditions().stream())
-                .filter(condition -> type.equals(condition.getType()) && "True".equals(condition.getStatus()))
-                .findFirst();
+    @Nullable
+    JobCondition condition(String type) {
+        for (JobCondition condition : status().getConditions()) {
+            if (type.equals(condition.getType()) && "True".equals(condition.getStatus())) {
+                return condition;
+            }
+        }
+        return null;
     }
 
-    private String runName() {
+    JobStatus status() {
+        return requireNonNullElseGet(job.getStatus(), JobStatus::new);
+    }
+
+    String runName() {
         return annotation(RUN).isEmpty() ? name() : annotation(RUN);
     }
 
-    private Instant runStartedAt() {
+    Instant runStartedAt() {
         return Timestamps.parse(annotation(RUN_STARTED)).orElseGet(this::startedAt);
     }
 
-    private static int backoffLimit(Job job) {
+    int backoffLimit() {
         return requireNonNullElse(job.getSpec().getBackoffLimit(), Retries.DEFAULT_BACKOFF_LIMIT);
+    }
+
+    private static @Nullable Instant time(@Nullable String text) {
+        return Timestamps.parse(text).orElse(null);
     }
 }

@@ -1,5 +1,7 @@
 package dev.highlander.workloads.cron;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.pipeline.attempt.Interruptions;
@@ -7,11 +9,9 @@ import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
-import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The outcome of a Job by its attempts. Kubernetes' own verdict counts only where they are unknown, because it looks at exit codes and at its own clock. */
 record RunOutcome(Run run, List<Attempt> attempts) {
@@ -21,8 +21,8 @@ record RunOutcome(Run run, List<Attempt> attempts) {
 
     RunResult result() {
         boolean stopped = run.isStopRequested()
-                && (run.held() || (run.isSuspended() && run.condition("Suspended").isPresent()));
-        if (!(stopped || isComplete() || run.condition("Failed").isPresent()) || has(RunResult.Running)) {
+                && (run.held() || (run.isSuspended() && run.hasCondition("Suspended")));
+        if (!(stopped || isComplete() || run.hasCondition("Failed")) || has(RunResult.Running)) {
             return run.held() && !run.isRetry() ? RunResult.Waiting : RunResult.Running;
         }
         if (has(RunResult.Succeeded) || (isComplete() && !isWronglyComplete())) {
@@ -31,21 +31,23 @@ record RunOutcome(Run run, List<Attempt> attempts) {
         if (run.isStopRequested()) {
             return RunResult.Stopped;
         }
-        return jobReason().equals("DeadlineExceeded")
-                ? RunResult.TimedOut
-                : deciding().map(Attempt::result).orElse(RunResult.Failed);
+        if (jobReason().equals("DeadlineExceeded")) {
+            return RunResult.TimedOut;
+        }
+        Attempt deciding = deciding();
+        return deciding == null ? RunResult.Failed : deciding.result();
     }
 
     /** Why it has not succeeded; empty if it has, or has not ended. */
     String message() {
-        String cause = deciding().map(Attempt::message).orElse("its pod was gone before a controller saw why");
+        Attempt deciding = deciding();
+        String cause = deciding == null ? "its pod was gone before a controller saw why" : deciding.message();
         return switch (result()) {
             case Waiting, Running, Succeeded -> "";
             case Stopped -> "it was stopped on request";
-            case TimedOut -> deciding().filter(attempt -> attempt.result() == RunResult.TimedOut).isPresent()
+            case TimedOut -> deciding != null && deciding.result() == RunResult.TimedOut
                     ? cause
-                    : Interruptions.deadlineMessage(run.job())
-                            + deciding().map(attempt -> "; " + attempt.message()).orElse("");
+                    : Interruptions.deadlineMessage(run.job()) + (deciding == null ? "" : "; " + cause);
             case Interrupted -> "it was interrupted, and backoffLimit allows no further try: " + cause;
             case Failed -> cause;
         };
@@ -74,18 +76,26 @@ record RunOutcome(Run run, List<Attempt> attempts) {
         return run.earlierAttempts() + Math.max(ownAttempts().size(), failedPods() + (run.hasSucceededPod() ? 1 : 0));
     }
 
-    /** When the last attempt ended, if the run ended with it. */
-    Optional<Instant> end() {
-        return attempts.reversed().stream().findFirst().filter(last -> last.result() == result())
-                .flatMap(last -> Timestamps.parse(last.finishedAt()));
+    /** When the last attempt ended, if the run ended with it; otherwise when the Job did. */
+    Instant end() {
+        if (attempts.isEmpty() || attempts.getLast().result() != result()) {
+            return run.finishedAt();
+        }
+        return Timestamps.parse(attempts.getLast().finishedAt()).orElseGet(run::finishedAt);
     }
 
     /** With restarts in place, Kubernetes deletes the pod when the last retry starts. The failure before that is the cause. */
-    private Optional<Attempt> deciding() {
+    private @Nullable Attempt deciding() {
         boolean inPlace = "OnFailure".equals(run.job().getSpec().getTemplate().getSpec().getRestartPolicy())
                 && jobReason().equals("BackoffLimitExceeded");
-        return attempts.reversed().stream()
-                .min(Comparator.comparing(attempt -> inPlace && attempt.result() != RunResult.Failed));
+        if (inPlace) {
+            for (Attempt attempt : attempts.reversed()) {
+                if (attempt.result() == RunResult.Failed) {
+                    return attempt;
+                }
+            }
+        }
+        return attempts.isEmpty() ? null : attempts.getLast();
     }
 
     private List<Attempt> ownAttempts() {
@@ -93,7 +103,7 @@ record RunOutcome(Run run, List<Attempt> attempts) {
     }
 
     private boolean isComplete() {
-        return !run.annotation(Run.COMPLETED).isEmpty() || run.condition("Complete").isPresent();
+        return !run.annotation(Run.COMPLETED).isEmpty() || run.hasCondition("Complete");
     }
 
     private boolean has(RunResult result) {
@@ -101,10 +111,11 @@ record RunOutcome(Run run, List<Attempt> attempts) {
     }
 
     private int failedPods() {
-        return Optional.ofNullable(run.job().getStatus()).map(JobStatus::getFailed).orElse(0);
+        return requireNonNullElse(run.status().getFailed(), 0);
     }
 
     private String jobReason() {
-        return run.condition("Failed").map(JobCondition::getReason).orElse("");
+        JobCondition failed = run.condition("Failed");
+        return failed == null ? "" : requireNonNullElse(failed.getReason(), "");
     }
 }

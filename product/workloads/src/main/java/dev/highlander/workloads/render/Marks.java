@@ -1,6 +1,7 @@
 package dev.highlander.workloads.render;
 
 import dev.highlander.guard.internal.pod.FlatTemplate;
+import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
 import java.util.Set;
 
 /** Labels and annotations by which objects are found, told apart and fenced. The first four and the shutdown mark are a contract. */
@@ -53,11 +54,11 @@ public final class Marks {
     /** Annotation of CronJobs: {@code true} if the workload is suspended. The CronJob itself always is, because the leader starts its Jobs. */
     public static final String SUSPENDED = "highlander.plexobject.io/suspended";
     /** Annotation of CronJobs: {@code All} if every missed time is run. */
-    public static final String CATCH_UP = "highlander.plexobject.io/catch-up";
+    public static final String CATCH_UP = RunPolicy.CATCH_UP_ANNOTATION;
     /** Label of CronJobs: the workload's {@code concurrencyGroup}. */
-    public static final String GROUP = "highlander.plexobject.io/concurrency-group";
+    public static final String GROUP = RunPolicy.GROUP_LABEL;
     /** Annotation of CronJobs: by how many seconds {@code jitter} delays their runs. */
-    public static final String DELAY = "highlander.plexobject.io/delay-seconds";
+    public static final String DELAY = RunPolicy.DELAY_ANNOTATION;
     /** Annotation: {@code true} on what a deletion with {@code --cascade=orphan} has left. It is not removed as undesired. */
     public static final String ORPHANED = "highlander.plexobject.io/orphaned";
     /** Annotation of custom resources: the uid that the leader has claimed. A restored copy has another. */

@@ -1,7 +1,6 @@
 package dev.highlander.workloads.render;
 
 import dev.highlander.cron.internal.CrontabSyntax;
-import dev.highlander.resources.CatchUpPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.PersistentSpec;
 import dev.highlander.resources.PersistentVolume;
@@ -9,7 +8,7 @@ import dev.highlander.resources.PodTemplate;
 import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.WorkloadKey;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
+import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -31,26 +30,17 @@ final class PodOwners {
 
     static CronJob cronJob(WorkloadKey key, CronJobSpec spec, RenderIdentity identity) {
         PodShape shape = new PodShape(key, spec.template(), identity, Optional.empty(), List.of());
-        ObjectMeta metadata = shape.metadata(key.name());
-        spec.catchUpPolicy().filter(CatchUpPolicy.All::equals)
-                .ifPresent(policy -> PodTemplates.annotate(metadata, Marks.CATCH_UP, policy.name()));
-        spec.concurrencyGroup().ifPresent(group -> metadata.getLabels().put(Marks.GROUP, group));
-        spec.jitter().ifPresent(
-                _ -> PodTemplates.annotate(metadata, Marks.DELAY, Long.toString(spec.delay(key).toSeconds())));
-        return new CronJobBuilder().withMetadata(metadata).withNewSpec()
+        CronJob cron = new CronJobBuilder().withMetadata(shape.metadata(key.name())).withNewSpec()
                 .withSchedule(CrontabSyntax.forKubernetes(spec.schedule())).withTimeZone(spec.timeZone().orElse(null))
-                .withConcurrencyPolicy(spec.concurrencyPolicy().name()).withSuspend(spec.template().suspend())
-                .withStartingDeadlineSeconds(spec.limits().startingDeadlineSeconds().orElse(null))
-                .withSuccessfulJobsHistoryLimit(spec.limits().successfulJobsHistoryLimit().orElse(null))
-                .withFailedJobsHistoryLimit(spec.limits().failedJobsHistoryLimit().orElse(null))
+                .withSuspend(spec.template().suspend())
                 .withNewJobTemplate().withNewMetadata().withLabels(shape.podLabels())
                 .withAnnotations(shape.annotations()).endMetadata().withNewSpec()
                 // Unless told so, a job makes its next pod while the last one still ends.
                 .withPodReplacementPolicy("Failed")
-                .withActiveDeadlineSeconds(spec.limits().activeDeadlineSeconds().orElse(null))
-                .withBackoffLimit(spec.limits().backoffLimit().orElse(null))
                 .withTemplate(HostPod.of(shape.pod(spec.restartPolicy()), spec))
                 .endSpec().endJobTemplate().endSpec().build();
+        RunPolicy.write(key, spec, cron);
+        return cron;
     }
 
     static Deployment deployment(WorkloadKey key, ServiceSpec spec, RenderIdentity identity) {

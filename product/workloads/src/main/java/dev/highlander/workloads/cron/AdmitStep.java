@@ -1,0 +1,57 @@
+package dev.highlander.workloads.cron;
+
+import dev.highlander.reconcile.internal.HostProgram;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Step 4: lets a suspended Job start. Every Job passes here, so this step alone keeps runs from overlapping. */
+final class AdmitStep {
+    /** Keeps the hung runs of one host program from taking all of its node's pods. */
+    static final int MAX_HOST_RUNS = 25;
+
+    private AdmitStep() {}
+
+    static @Nullable CronAction next(CronState state) {
+        return Rule.first(state, AdmitStep::giveUpWaiting, AdmitStep::admit);
+    }
+
+    static boolean isAtRunLimit(CronState state) {
+        return HostProgram.isIn(state.podTemplate())
+                && state.unfinished().stream().filter(run -> !run.held()).count() >= MAX_HOST_RUNS;
+    }
+
+    /** A scheduled run may wait long for its group. It must not start after its deadline or a suspension. */
+    private static @Nullable CronAction giveUpWaiting(CronState state) {
+        if (state.policy().group().isEmpty()) {
+            return null;
+        }
+        for (Run run : state.unfinished()) {
+            Instant time = run.scheduledTime();
+            if (time == null || !run.held() || run.deleting() || run.isOfBacklog() || run.isRetry()) {
+                continue;
+            }
+            String tooLate = ScheduledTimes.pastDeadline(state, time);
+            if (tooLate != null) {
+                return state.lastMissed().isBefore(time)
+                        ? ScheduledTimes.miss(state.history(), state.cursor(), List.of(time), tooLate)
+                        : new CronAction.Delete(run.job(), tooLate);
+            }
+            if (state.suspended()) {
+                return new CronAction.Delete(run.job(), "the workload was suspended while the run waited");
+            }
+        }
+        return null;
+    }
+
+    /** The oldest Job is next, but a backfill lets every other go first. */
+    private static @Nullable CronAction admit(CronState state) {
+        List<Run> waiting = CronState.waiting(state.cron(), state.runs());
+        if (waiting.isEmpty() || (!state.policy().allowsOverlap() && state.busy()) || isAtRunLimit(state)) {
+            return null;
+        }
+        return new CronAction.Admit(Collections.min(waiting, Comparator.comparing(Run::isBackfill)).job());
+    }
+}

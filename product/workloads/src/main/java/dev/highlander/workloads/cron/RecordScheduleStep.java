@@ -1,0 +1,73 @@
+package dev.highlander.workloads.cron;
+
+import dev.highlander.resources.custom.RunHistory.Schedule;
+import dev.highlander.workloads.internal.backlog.SucceededTimes;
+import dev.highlander.workloads.report.Timestamps;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Step 1: records which scheduled times have a Job or are owed, and which schedule applies from now on. */
+final class RecordScheduleStep {
+    private RecordScheduleStep() {}
+
+    static @Nullable CronAction next(CronState state) {
+        return Rule.first(state,
+                // These three need the recorded schedule, which followSchedule replaces after an edit.
+                RecordScheduleStep::migrateSucceeded,
+                RecordScheduleStep::advanceCursor,
+                BacklogRules::catchUp,
+                RecordScheduleStep::followSchedule,
+                BacklogRules::takeOver);
+    }
+
+    /** Adds the schedule to the ranges of version 0.3.0. */
+    private static @Nullable CronAction migrateSucceeded(CronState state) {
+        if (!SucceededTimes.lacksSchedule(state.history().succeeded())) {
+            return null;
+        }
+        return new CronAction.Save(state.history().withSucceeded(state.recordedSuccesses().format()));
+    }
+
+    /** Moves the cursor to the newest Job's time. A punctual run also clears the last missed time. */
+    private static @Nullable CronAction advanceCursor(CronState state) {
+        Schedule schedule = state.history().schedule();
+        Instant time = ScheduledTimes.lastWithJob(state);
+        if (time == null || schedule.cursor().isEmpty() || !state.cursor().isBefore(time)) {
+            return null;
+        }
+        boolean punctual = state.now().isBefore(state.startOf(time).plus(ScheduledTimes.ON_TIME));
+        return save(state, ScheduledTimes.moved(schedule, time, punctual ? "" : schedule.missed()));
+    }
+
+    private static @Nullable CronAction followSchedule(CronState state) {
+        if (state.followsSchedule()) {
+            return null;
+        }
+        Instant cursor = state.history().schedule().cursor().isEmpty() ? firstCursor(state) : cursorAfterEdit(state);
+        return save(state, ScheduledTimes.moved(state.wantedSchedule(), cursor, ""));
+    }
+
+    /** Continues where Kubernetes, or a record that was lost, left off. */
+    private static Instant firstCursor(CronState state) {
+        Instant created = Timestamps.parse(state.cron().getMetadata().getCreationTimestamp()).orElse(state.now());
+        return Timestamps.parse(state.status().getLastScheduleTime()).orElse(created);
+    }
+
+    /** An edited or resumed schedule counts from now. A pending time that both schedules share stays due. */
+    private static Instant cursorAfterEdit(CronState state) {
+        Instant cursor = state.now().isAfter(state.cursor()) ? state.now() : state.cursor();
+        List<Instant> pendingBefore = state.pending(state.history().schedule(), state.now());
+        for (Instant time : state.pending(state.wantedSchedule(), state.now()).reversed()) {
+            if (!pendingBefore.contains(time)) {
+                break;
+            }
+            cursor = time.minusSeconds(1);
+        }
+        return cursor;
+    }
+
+    private static CronAction save(CronState state, Schedule schedule) {
+        return new CronAction.Save(state.history().with(schedule));
+    }
+}

@@ -1,0 +1,114 @@
+package dev.highlander.workloads.cron;
+
+import dev.highlander.resources.RestartPolicy;
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Builds the Jobs of runs from the CronJob's present template. {@link Run} reads them. */
+final class RunJobs {
+    private static final String SCHEDULED_TIME_VARIABLE = "HIGHLANDER_SCHEDULED_TIME";
+
+    private RunJobs() {}
+
+    /** A whole minute gets the name that Kubernetes gives it, so that the two cannot both run it. */
+    static Job scheduled(CronJob cron, Instant time) {
+        long seconds = time.getEpochSecond();
+        return create(cron, Long.toString(seconds % 60 == 0 ? seconds / 60 : seconds),
+                Map.of(Run.SCHEDULED, time.toString()));
+    }
+
+    static Job manual(CronJob cron) {
+        Job job = create(cron, "", Map.of("cronjob.kubernetes.io/instantiate", "manual"));
+        job.getMetadata().setGenerateName(job.getMetadata().getName());
+        job.getMetadata().setName(null);
+        // Blocking the CronJob's deletion can need a right that the role edit lacks.
+        job.getMetadata().getOwnerReferences().forEach(owner -> owner.setBlockOwnerDeletion(false));
+        return job;
+    }
+
+    /** The Job for a time of the backlog; {@code number}, from 0 to 35, tells several for one time apart. */
+    static Job owed(CronJob cron, Instant time, int number, boolean catchUp) {
+        String suffix = "b" + Long.toString(time.getEpochSecond(), Character.MAX_RADIX)
+                + Integer.toString(number, Character.MAX_RADIX);
+        Map<String, String> annotations = new TreeMap<>();
+        annotations.put(Run.SCHEDULED, time.toString());
+        annotations.put(Run.FIRST_JOB, cron.getMetadata().getName() + "-" + suffix);
+        if (!catchUp) {
+            annotations.put(Run.BACKFILL, "true");
+        }
+        return create(cron, suffix, annotations);
+    }
+
+    /** The Job that continues a run with its remaining attempts. It is named after the old uid, so there is only one. */
+    static Job successor(CronState state, Run old) {
+        Job job = create(state.cron(), "r" + Integer.toHexString(old.uid().hashCode()), inheritedAnnotations(old));
+        int retries = Math.max(0, new Run(job).backoffLimit() - old.outcome().attemptCount());
+        job.getSpec().setBackoffLimit(retries);
+        if (retries == 0) {
+            job.getSpec().getTemplate().getSpec().setRestartPolicy(RestartPolicy.Never.name());
+        }
+        return job;
+    }
+
+    private static Map<String, String> inheritedAnnotations(Run old) {
+        RunOutcome outcome = old.outcome();
+        Map<String, String> annotations = new TreeMap<>();
+        annotations.put(Run.RETRY_OF, old.uid());
+        annotations.put(Run.RUN, old.runName());
+        annotations.put(Run.RUN_STARTED, old.runStartedAt().toString());
+        annotations.put(Run.ATTEMPT, Integer.toString(outcome.attemptCount()));
+        annotations.put(Run.INHERITED, outcome.attempts().stream().map(Attempt::id).collect(Collectors.joining(",")));
+        annotations.put(JobAttempts.ANNOTATION, JobAttempts.toStore(old.job()));
+        Instant time = old.scheduledTime();
+        if (time != null) {
+            annotations.put(Run.SCHEDULED, time.toString());
+        }
+        if (old.isBackfill()) {
+            annotations.put(Run.BACKFILL, "true");
+        }
+        if (old.isOfBacklog()) {
+            annotations.put(Run.FIRST_JOB, old.firstJob());
+        }
+        return annotations;
+    }
+
+    /** The CronJob is the Job's owner but not its controller, or Kubernetes would warn of the Job and prune it. */
+    private static Job create(CronJob cron, String suffix, Map<String, String> annotations) {
+        var template = cron.getSpec().getJobTemplate();
+        Job job = new JobBuilder().withMetadata(template.getMetadata()).editOrNewMetadata()
+                .withName(cron.getMetadata().getName() + "-" + suffix)
+                .withNamespace(cron.getMetadata().getNamespace()).addToAnnotations(annotations)
+                .addNewOwnerReference().withApiVersion("batch/v1").withKind("CronJob")
+                .withName(cron.getMetadata().getName())
+                .withUid(cron.getMetadata().getUid()).withBlockOwnerDeletion(true).endOwnerReference().endMetadata()
+                .withSpec(template.getSpec()).build();
+        String time = annotations.get(Run.SCHEDULED);
+        if (time != null) {
+            PodSpec pod = job.getSpec().getTemplate().getSpec();
+            addScheduledTime(pod.getInitContainers(), time);
+            addScheduledTime(pod.getContainers(), time);
+        }
+        return job;
+    }
+
+    /** The variable comes first, so that others can refer to it, and one of the same name wins. */
+    private static void addScheduledTime(List<Container> containers, String time) {
+        for (Container container : containers) {
+            List<EnvVar> variables = new ArrayList<>(container.getEnv());
+            variables.addFirst(new EnvVar(SCHEDULED_TIME_VARIABLE, time, null));
+            container.setEnv(variables);
+        }
+    }
+}
