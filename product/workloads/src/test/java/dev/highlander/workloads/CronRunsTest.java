@@ -431,6 +431,26 @@ class CronRunsTest {
                 .filter(run -> run.result() == RunResult.Succeeded).count() == 2);
     }
 
+    @Test
+    void aNewLeaderFindsARunOverdueByTheHistoryAndLetsItFinish() {
+        start("schedule: '1 12 * * *', successfulJobsHistoryLimit: 0");
+        cluster.pass(MINUTE);
+        running();
+        cluster.pass(Duration.ofMinutes(30));
+        complete(1);
+        stored(RunResult.Succeeded);
+        cluster.until("the Job is pruned", () -> cluster.all(Job.class).isEmpty());
+        String name = cluster.leader().orders().startRun(KEY);
+        running();
+        cluster.stopLeader();
+        cluster.pass(Duration.ofMinutes(91));
+        cluster.lead();
+        cluster.until("it is overdue", () -> cluster.reason("c").equals("RunOverdue"));
+        assertThat(cluster.status("c").lastError()).contains(name, "the longest successful run took 30m");
+        complete(2);
+        cluster.until("it is healthy", () -> cluster.status("c").healthy());
+    }
+
     /** Waits until the history has exactly one run, with this result. */
     private RecordedRun stored(RunResult result) {
         cluster.until("the run is stored as " + result, () -> cluster.history("runs.").runs().stream()

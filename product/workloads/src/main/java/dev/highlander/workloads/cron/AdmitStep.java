@@ -46,12 +46,13 @@ final class AdmitStep {
         return null;
     }
 
-    /** The oldest Job is next, but a backfill lets every other go first. */
+    /** The oldest run is next, but a backfill lets every other go first. */
     private static @Nullable CronAction admit(CronState state) {
         List<Run> waiting = CronState.waiting(state.cron(), state.runs());
         if (waiting.isEmpty() || (!state.policy().allowsOverlap() && state.busy()) || isAtRunLimit(state)) {
             return null;
         }
-        return new CronAction.Admit(Collections.min(waiting, Comparator.comparing(Run::isBackfill)).job());
+        Run next = Collections.min(waiting, Comparator.comparing(Run::isBackfill).thenComparing(Run::runStartedAt));
+        return new CronAction.Admit(next.job());
     }
 }

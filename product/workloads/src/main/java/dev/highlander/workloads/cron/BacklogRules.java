@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BacklogRules {
     /** How many runs are active at once under {@code Allow} while missed times are caught up. */
-    private static final int MAX_PARALLEL_CATCH_UP = 10;
+    static final int MAX_PARALLEL_CATCH_UP = 10;
 
     private BacklogRules() {}
 

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out why a cron job is unhealthy. */
@@ -29,7 +30,10 @@ public final class CronHealth {
      * @param warnings the latest warning event of a Job or pod
      */
     public static Optional<Fault> fault(CronState state, Function<HasMetadata, Optional<Fault>> warnings) {
-        Fault fault = ofActiveRuns(state, warnings);
+        Fault fault = StalledRuns.onLostNode(state);
+        if (fault == null) {
+            fault = ofActiveRuns(state, warnings);
+        }
         if (fault == null) {
             fault = failedLastRun(state);
         }
@@ -40,6 +44,25 @@ public final class CronHealth {
             fault = failedBacklog(state);
         }
         return Optional.ofNullable(fault);
+    }
+
+    /**
+     * The oldest overdue run, unless {@link #fault} knows why it does not end. It takes precedence over that method.
+     *
+     * @param longestSuccess the duration of the longest recorded success; called only for a run that has lasted long
+     */
+    public static Optional<Fault> overdue(CronState state, Function<HasMetadata, Optional<Fault>> warnings,
+            Supplier<Optional<Duration>> longestSuccess) {
+        if (StalledRuns.onLostNode(state) != null) {
+            return Optional.empty();
+        }
+        for (Run run : state.unfinished()) {
+            Fault overdue = StalledRuns.overdue(state, run, longestSuccess);
+            if (overdue != null && notRunning(state, run, warnings) == null) {
+                return Optional.of(overdue);
+            }
+        }
+        return Optional.empty();
     }
 
     private static @Nullable Fault ofActiveRuns(CronState state, Function<HasMetadata, Optional<Fault>> warnings) {

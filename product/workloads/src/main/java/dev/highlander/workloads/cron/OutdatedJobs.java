@@ -9,7 +9,11 @@ import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The part of {@link RepairStep} for Jobs that are not running when the spec changes. A running one is left alone. */
 final class OutdatedJobs {
@@ -22,18 +26,75 @@ final class OutdatedJobs {
         return run.held() ? isHeldOnOldSpec(state, run) : isStuckOnOldSpec(state, run) && run.mayRetry();
     }
 
-    static CronAction replace(CronState state, Run run) {
+    /** A scheduled run that never started counts as a late time, so that a corrected spec starts no flood. */
+    static @Nullable CronAction replace(CronState state, Run run) {
+        Instant time = lateTime(run);
+        if (time != null) {
+            String missed = whyMissed(state, time);
+            if (missed != null) {
+                return state.lastMissed().isBefore(time)
+                        ? ScheduledTimes.miss(state.history(), state.cursor(), missedTimes(state), missed)
+                        : new CronAction.Delete(run.job(), missed);
+            }
+            if (state.policy().catchesUpAll() && !mayCatchUp(state)) {
+                return null;
+            }
+            if (state.suspended()) {
+                return new CronAction.Delete(run.job(), "the workload was suspended before the run could start");
+            }
+        }
         return new CronAction.Create(RunJobs.successor(state, run),
                 "Job " + run.name() + " was not running, and the spec has changed");
     }
 
-    /** A Job with an old digest is never admitted, because another run may have used the new digest already. */
+    /** The time of a scheduled run that was admitted but never started; null for any other run. */
+    private static @Nullable Instant lateTime(Run run) {
+        return run.held() || run.isOfBacklog() || !run.outcome().neverStarted() ? null : run.scheduledTime();
+    }
+
+    private static @Nullable String whyMissed(CronState state, Instant time) {
+        String tooLate = ScheduledTimes.pastDeadline(state, time);
+        if (tooLate != null || state.policy().catchesUpAll()) {
+            return tooLate;
+        }
+        boolean latest = state.due().isEmpty() && time.equals(ScheduledTimes.lastWithJob(state));
+        return latest ? null : ScheduledTimes.pastCatchUp(state, time);
+    }
+
+    /** All times that are given up, so that hundreds of stuck runs cause one warning. */
+    private static List<Instant> missedTimes(CronState state) {
+        List<Instant> times = new ArrayList<>();
+        for (Run run : state.unfinished()) {
+            Instant time = lateTime(run);
+            if (time != null && needsReplacement(state, run) && whyMissed(state, time) != null) {
+                times.add(time);
+            }
+        }
+        Collections.sort(times);
+        return times;
+    }
+
+    /** The stuck Jobs serve as a backlog, with its limit on parallel runs. */
+    private static boolean mayCatchUp(CronState state) {
+        long active = state.unfinished().stream().filter(run -> run.isRetry() && !needsReplacement(state, run)).count();
+        return !state.suspended() && active < BacklogRules.MAX_PARALLEL_CATCH_UP;
+    }
+
+    /** A run starts with the spec that holds when it is admitted. */
     private static boolean isHeldOnOldSpec(CronState state, Run run) {
         Backlog.Started entry = state.backlogEntry(run);
-        if (entry != null) {
-            return !entry.cancelled() && (state.isOutdated(run) || hasOldImages(state, run));
+        if (run.waitsInBacklog() && (entry == null || entry.cancelled())) {
+            return false; // BacklogRules.track records or deletes it.
         }
-        return !run.isOfBacklog() && hasOldImages(state, run);
+        // A Job that somebody has written by hand has neither annotation.
+        String template = run.annotation(Marks.TEMPLATE);
+        String limits = run.annotation(Run.LIMITS);
+        return (!template.isEmpty() && !template.equals(templateOfNewJobs(state)))
+                || (!limits.isEmpty() && !limits.equals(RunJobs.limits(state.cron()))) || hasOldImages(state, run);
+    }
+
+    private static @Nullable String templateOfNewJobs(CronState state) {
+        return state.cron().getSpec().getJobTemplate().getMetadata().getAnnotations().get(Marks.TEMPLATE);
     }
 
     private static boolean isStuckOnOldSpec(CronState state, Run run) {

@@ -16,6 +16,8 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,10 @@ public record Run(Job job) {
     static final String RUN = "highlander.plexobject.io/run";
     static final String RUN_STARTED = "highlander.plexobject.io/run-started";
     static final String INHERITED = "highlander.plexobject.io/inherited-attempts";
+    /** Annotation of a Job that replaces one which was never admitted: when its run began to wait. */
+    static final String WAITING_SINCE = "highlander.plexobject.io/waiting-since";
+    /** Annotation: the template's limits when the Job was created. A webhook may change those in its spec. */
+    static final String LIMITS = "highlander.plexobject.io/limits";
 
     /** The Job of {@code highlander run}; the API server names it. */
     public static Job manual(CronJob cron) {
@@ -75,9 +81,12 @@ public record Run(Job job) {
         RunResult result = needsRepeat() && mayRetry() ? RunResult.Running : outcome.result();
         RecordedRun run = new RecordedRun(runName(), Objects.toString(scheduledTime(), ""),
                 runStartedAt().toString(), "", result, outcome.waitsFor(), outcome.attemptCount(), outcome.attempts());
-        return result.hasEnded()
-                ? run.with(result, outcome.message(), outcome.end().toString())
-                : run;
+        if (!result.hasEnded()) {
+            return run;
+        }
+        // Only the start has fractions of a second, so a quick run could seem to end before it.
+        Instant end = Collections.max(List.of(outcome.end(), runStartedAt()));
+        return run.with(result, outcome.message(), end.toString());
     }
 
     /** How long its run took, including retries; zero until it has ended. */
@@ -120,8 +129,9 @@ public record Run(Job job) {
         return !annotation(BACKFILL).isEmpty();
     }
 
+    /** Whether an earlier Job of its run was admitted. */
     boolean isRetry() {
-        return !annotation(RETRY_OF).isEmpty();
+        return !annotation(RETRY_OF).isEmpty() && annotation(WAITING_SINCE).isEmpty();
     }
 
     /** Whether it is for a backfill, or to catch up. */
@@ -251,8 +261,10 @@ public record Run(Job job) {
         return annotation(RUN).isEmpty() ? name() : annotation(RUN);
     }
 
+    /** When its run was first admitted; before that, when it began to wait. */
     Instant runStartedAt() {
-        return Timestamps.parse(annotation(RUN_STARTED)).orElseGet(this::startedAt);
+        Instant inherited = time(annotation(held() && !isRetry() ? WAITING_SINCE : RUN_STARTED));
+        return inherited == null ? startedAt() : inherited;
     }
 
     int backoffLimit() {

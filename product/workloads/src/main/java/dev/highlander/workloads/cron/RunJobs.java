@@ -9,10 +9,12 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.JobTemplateSpec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -62,12 +64,20 @@ final class RunJobs {
         return job;
     }
 
+    /** The settings of the Job template that the digest of its pod leaves out. */
+    static String limits(CronJob cron) {
+        JobTemplateSpec template = cron.getSpec().getJobTemplate();
+        return "backoffLimit=" + Objects.toString(template.getSpec().getBackoffLimit(), "")
+                + ",activeDeadlineSeconds=" + Objects.toString(template.getSpec().getActiveDeadlineSeconds(), "");
+    }
+
     private static Map<String, String> inheritedAnnotations(Run old) {
         RunOutcome outcome = old.outcome();
         Map<String, String> annotations = new TreeMap<>();
         annotations.put(Run.RETRY_OF, old.uid());
         annotations.put(Run.RUN, old.runName());
-        annotations.put(Run.RUN_STARTED, old.runStartedAt().toString());
+        annotations.put(old.held() && !old.isRetry() ? Run.WAITING_SINCE : Run.RUN_STARTED,
+                old.runStartedAt().toString());
         annotations.put(Run.ATTEMPT, Integer.toString(outcome.attemptCount()));
         annotations.put(Run.INHERITED, outcome.attempts().stream().map(Attempt::id).collect(Collectors.joining(",")));
         annotations.put(JobAttempts.ANNOTATION, JobAttempts.toStore(old.job()));
@@ -90,6 +100,7 @@ final class RunJobs {
         Job job = new JobBuilder().withMetadata(template.getMetadata()).editOrNewMetadata()
                 .withName(cron.getMetadata().getName() + "-" + suffix)
                 .withNamespace(cron.getMetadata().getNamespace()).addToAnnotations(annotations)
+                .addToAnnotations(Run.LIMITS, limits(cron))
                 .addNewOwnerReference().withApiVersion("batch/v1").withKind("CronJob")
                 .withName(cron.getMetadata().getName())
                 .withUid(cron.getMetadata().getUid()).withBlockOwnerDeletion(true).endOwnerReference().endMetadata()

@@ -76,6 +76,12 @@ record RunOutcome(Run run, List<Attempt> attempts) {
         return run.earlierAttempts() + Math.max(ownAttempts().size(), failedPods() + (run.hasSucceededPod() ? 1 : 0));
     }
 
+    /** Whether no attempt is known to have started a container, as with an image that cannot be pulled. */
+    boolean neverStarted() {
+        return attempts.size() == attemptCount() && attempts.stream().allMatch(attempt -> attempt.result().hasEnded()
+                && attempt.exitCode() < 0 && attempt.cause() != Attempt.Cause.NodeLost);
+    }
+
     /** When the last attempt ended, if the run ended with it; otherwise when the Job did. */
     Instant end() {
         if (attempts.isEmpty() || attempts.getLast().result() != result()) {

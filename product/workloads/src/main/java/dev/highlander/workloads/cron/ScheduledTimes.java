@@ -26,6 +26,11 @@ final class ScheduledTimes {
         return "it could not start within startingDeadlineSeconds (" + seconds + ")";
     }
 
+    /** Why a time that is not the latest may no longer start; null if it still may. */
+    static @Nullable String pastCatchUp(CronState state, Instant time) {
+        return state.isLate(time, CATCH_UP) ? "it could not start before the next time" : null;
+    }
+
     /** The latest time for which the leader has created a Job. A premature Job counts only when its time has come. */
     static @Nullable Instant lastWithJob(CronState state) {
         Instant last = null;

@@ -66,7 +66,7 @@ final class StartStep {
                 }
             }
         }
-        return state.isLate(time, ScheduledTimes.CATCH_UP) ? "it could not start before the next time" : null;
+        return ScheduledTimes.pastCatchUp(state, time);
     }
 
     private static @Nullable CronAction deleteActiveRun(CronState state, Instant due) {

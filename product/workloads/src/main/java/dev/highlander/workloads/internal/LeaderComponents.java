@@ -122,7 +122,7 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 new PlanExecutor(leader, context.pending, context.tracker, context.records, placement, context.metrics,
                         context.listener),
                 Map.of(WorkloadKind.CRON_JOB,
-                        new CronSupervisor(leader, context.cache, context.records, runs, context.listener,
+                        new CronSupervisor(leader, context.cache, context.records, runs, context.runs, context.listener,
                                 context.clock),
                         WorkloadKind.SERVICE, new ServiceSupervisor(leader), WorkloadKind.PERSISTENT,
                         new PersistentSupervisor(leader)));

@@ -22,9 +22,9 @@ import java.util.Set;
  */
 public record Finding(Phase phase, String reason, String message, boolean active, boolean ready, boolean healthy,
         String error, Optional<String> since) {
-    /** Problems of past and waiting runs. They must not fail the rollout of the spec that fixes them. */
+    /** Problems of past, waiting and stalled runs. They must not fail the rollout of the spec that fixes them. */
     private static final Set<String> PAST_RUNS = Set.of("BackfillFailed", "LastRunFailed", "MissedSchedule",
-            "WaitingForGroup");
+            "NodeLost", "RunOverdue", "WaitingForGroup");
     /** Faults that no retry fixes. */
     private static final Set<String> LASTING = Set.of("StorageClassDiffers", "VolumeResizeFailed",
             "ConfigMapUnreadable");

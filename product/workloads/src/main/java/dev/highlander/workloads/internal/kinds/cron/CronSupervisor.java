@@ -1,7 +1,10 @@
 package dev.highlander.workloads.internal.kinds.cron;
 
 import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.cron.CronHealth;
+import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunRecorder;
+import dev.highlander.workloads.internal.kinds.cron.runs.RunStore;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.internal.pipeline.apply.KindSupervisor;
@@ -22,7 +25,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Has a {@link CronScheduler} start the runs of a cron job, and checks that its pods would be admitted. */
+/** Has a {@link CronScheduler} start the runs of a cron job, reports overdue ones, and checks that its pods would be admitted. */
 public final class CronSupervisor implements KindSupervisor {
     /** Rejections that do not depend on the moment or on who creates the pod, unlike a quota or a policy against bare pods. */
     private static final Pattern LASTING_REJECTION = Pattern
@@ -36,10 +39,10 @@ public final class CronSupervisor implements KindSupervisor {
     private final InstantSource clock;
     private final VersionCheck admission;
     private final QuotaRefusals refusals;
+    private final LongestSuccesses successes;
 
     public CronSupervisor(LeaderApi leader, InformerCache cache, RecordStore records, RunRecorder recorder,
-            WorkloadListener listener,
-            InstantSource clock) {
+            RunStore history, WorkloadListener listener, InstantSource clock) {
         this.leader = leader;
         this.cache = cache;
         this.records = records;
@@ -48,16 +51,24 @@ public final class CronSupervisor implements KindSupervisor {
         this.clock = clock;
         this.admission = new VersionCheck(leader.memory());
         this.refusals = new QuotaRefusals(leader.memory().newMap());
+        this.successes = new LongestSuccesses(history, leader.memory().newMap());
     }
 
     @Override
     public Supervision supervise(Snapshot snapshot, HasMetadata main) {
-        Supervision runs = CronStrategy.state(snapshot)
-                .map(new CronScheduler(snapshot, leader, cache, records, recorder, refusals, listener, clock)::run)
-                .orElse(Supervision.NONE);
-        return new Supervision(
-                runs.fault().or(() -> admission.run(snapshot.key(), main, () -> dryRunPod(main, leader.api()))),
-                runs.requeueAfter());
+        CronState state = CronStrategy.state(snapshot).orElse(null);
+        Supervision runs = state == null
+                ? Supervision.NONE
+                : new CronScheduler(snapshot, leader, cache, records, recorder, refusals, listener, clock).run(state);
+        Optional<Fault> fault = runs.fault();
+        if (fault.isEmpty()) {
+            fault = admission.run(snapshot.key(), main, () -> dryRunPod(main, leader.api()));
+        }
+        if (fault.isEmpty() && state != null) {
+            fault = CronHealth.overdue(state, snapshot.observed().warning(),
+                    () -> successes.of(snapshot.key(), state.history().lastRun()));
+        }
+        return new Supervision(fault, runs.requeueAfter());
     }
 
     /** Finds out before its first time, which may be months away, that a cron job's pods would be rejected. Other causes show when it runs. */

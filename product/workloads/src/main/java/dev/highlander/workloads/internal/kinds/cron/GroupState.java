@@ -58,7 +58,7 @@ record GroupState(List<CronJob> members, Holder holder, List<Job> jobs, List<Pod
                         jobs.stream().filter(job -> workloadOf(job).equals(workloadOf(cron))).map(Run::new).toList())
                         .stream())
                 .map(Run::job).min(Comparator.comparing((Job job) -> !isHolder(job))
-                        .thenComparing(job -> Timestamps.orEpoch(job.getMetadata().getCreationTimestamp()))
+                        .thenComparing(job -> Timestamps.orEpoch(new Run(job).recorded().startedAt()))
                         .thenComparing(job -> job.getMetadata().getName()));
     }
 

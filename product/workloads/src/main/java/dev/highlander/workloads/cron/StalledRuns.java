@@ -1,0 +1,106 @@
+package dev.highlander.workloads.cron;
+
+import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.resources.schema.Spans;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.report.Fault;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The part of {@link CronHealth} for runs that look active but may never end. It only reports them. */
+final class StalledRuns {
+    private static final int LONGEST_SUCCESS_FACTOR = 3;
+    private static final Duration LONG_RUN = Duration.ofHours(1);
+    /** How long after a pod's grace period a working node has confirmed its end. */
+    private static final Duration STOP_CONFIRMATION = Duration.ofMinutes(1);
+
+    private StalledRuns() {}
+
+    /** Also covers a pod whose Job has timed out or was deleted, because it still blocks the next run. */
+    static @Nullable Fault onLostNode(CronState state) {
+        for (Pod pod : state.pods()) {
+            if (isOnLostNode(pod, state.now())) {
+                return Reason.NodeLost.fault(describe(state, pod) + " is on node " + pod.getSpec().getNodeName()
+                        + ", which does not respond, so it may still be running; if the node is off, run `kubectl delete"
+                        + " pod " + pod.getMetadata().getName() + " -n " + pod.getMetadata().getNamespace()
+                        + " --force`");
+            }
+        }
+        return null;
+    }
+
+    /** The message stays the same while the run lasts, so that it causes no further writes of the status. */
+    static @Nullable Fault overdue(CronState state, Run run, Supplier<Optional<Duration>> longestSuccess) {
+        if (run.held() || run.deleting() || run.isStopRequested() || run.hasSucceededPod() || hasDeadline(run)) {
+            return null;
+        }
+        Duration lasted = Duration.between(run.startedAt(), state.now());
+        boolean twoTimesPassed = haveTwoTimesPassed(state, run);
+        if (!twoTimesPassed && lasted.compareTo(LONG_RUN) < 0) {
+            return null;
+        }
+        Duration longest = longestSuccess.get().orElse(null);
+        String evidence;
+        if (longest == null && twoTimesPassed) {
+            evidence = "two further scheduled times have passed";
+        } else if (longest != null && lasted.compareTo(longest.multipliedBy(LONGEST_SUCCESS_FACTOR)) >= 0) {
+            evidence = "the longest successful run took "
+                    + Spans.format(Duration.ofSeconds(Math.max(1, longest.toSeconds())));
+        } else {
+            return null;
+        }
+        return Reason.RunOverdue.fault("run " + run.runName() + " is overdue: it has been running since "
+                + run.startedAt().truncatedTo(ChronoUnit.SECONDS) + ", and " + evidence + "; if it hangs, run"
+                + " `highlander stop " + state.cron().getMetadata().getName() + "`, and set activeDeadlineSeconds");
+    }
+
+    /** Judged by the pod alone, which needs no right to read nodes. */
+    private static boolean isOnLostNode(Pod pod, Instant now) {
+        if (new PodFacts(pod).ended() || pod.getSpec().getNodeName() == null) {
+            return false;
+        }
+        Instant endOfGrace = Timestamps.parse(pod.getMetadata().getDeletionTimestamp()).orElse(now);
+        if (now.isAfter(endOfGrace.plus(STOP_CONFIRMATION))) {
+            return true;
+        }
+        // Without readiness gates a kubelet writes both conditions alike. The node controller resets only Ready.
+        return pod.getSpec().getReadinessGates().isEmpty() && hasCondition(pod, "ContainersReady", "True")
+                && hasCondition(pod, "Ready", "False");
+    }
+
+    private static boolean hasCondition(Pod pod, String type, String status) {
+        return pod.getStatus() != null && pod.getStatus().getConditions().stream()
+                .anyMatch(condition -> type.equals(condition.getType()) && status.equals(condition.getStatus()));
+    }
+
+    private static String describe(CronState state, Pod pod) {
+        for (Run run : state.runs()) {
+            if (pod.hasOwnerReferenceFor(run.uid())) {
+                return "run " + run.runName();
+            }
+        }
+        return "the pod of a deleted run";
+    }
+
+    private static boolean hasDeadline(Run run) {
+        JobSpec job = run.job().getSpec();
+        return job.getActiveDeadlineSeconds() != null || job.getTemplate().getSpec().getActiveDeadlineSeconds() != null;
+    }
+
+    private static boolean haveTwoTimesPassed(CronState state, Run run) {
+        if (state.suspended()) {
+            return false;
+        }
+        WallClockSchedule schedule = state.parse(state.wantedSchedule());
+        Optional<Instant> second = schedule.next(run.startedAt().minus(state.delay())).flatMap(schedule::next);
+        return second.isPresent() && state.isLate(second.get(), Duration.ZERO);
+    }
+}

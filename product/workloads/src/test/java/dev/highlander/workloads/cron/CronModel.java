@@ -1,0 +1,137 @@
+package dev.highlander.workloads.cron;
+
+import static java.util.Objects.requireNonNullElse;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.resources.Workload;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.workloads.Workloads;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.render.RenderIdentity;
+import dev.highlander.workloads.render.Renderer;
+import dev.highlander.workloads.render.Safeguards;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** One cron job with its Jobs and pods in memory, to test the rules without an API server. It starts at 12:00:30. */
+final class CronModel {
+    final List<Job> jobs = new ArrayList<>();
+    final List<Pod> pods = new ArrayList<>();
+    /** Each Job as it was admitted. */
+    final List<Job> admitted = new ArrayList<>();
+    final List<String> misses = new ArrayList<>();
+    Instant now = Instant.parse("2027-03-01T12:00:30Z");
+    RunHistory history = RunHistory.EMPTY;
+    CronJob cron = new CronJob();
+    boolean mayAdmit = true;
+    private int uids;
+
+    CronModel(String fields) {
+        edit(fields);
+        settle();
+    }
+
+    void edit(String fields) {
+        Workload workload = Workloads.of(WorkloadKind.CRON_JOB, "{name: c, command: [work], " + fields + "}");
+        CronJobStatus status = cron.getStatus();
+        cron = (CronJob) Renderer.desired(workload, new RenderIdentity("c-1", "east", "team")).getFirst().object();
+        new Safeguards(PodTemplates.program(cron), PodTemplates.fingerprint(cron), true).applyTo(cron,
+                workload.spec().orElseThrow());
+        cron.setStatus(status);
+    }
+
+    CronState state() {
+        return new CronState(cron, jobs.stream().map(Run::new).toList(), pods, history, Set.of(), now, ZoneOffset.UTC);
+    }
+
+    /** Lets the rules act once in each minute. */
+    void passMinutes(int minutes) {
+        for (int i = 0; i < minutes; i++) {
+            now = now.plusSeconds(60);
+            settle();
+        }
+    }
+
+    void settle() {
+        for (int writes = 0; step(); writes++) {
+            assertThat(writes).as("writes without coming to rest").isLessThan(500);
+        }
+    }
+
+    /** Carries out the next action, and returns whether there was one. */
+    boolean step() {
+        CronAction action = CronRules.decide(state(), mayAdmit).orElse(null);
+        if (action == null) {
+            return false;
+        }
+        switch (action) {
+            case CronAction.Save(RunHistory saved) -> history = saved;
+            case CronAction.Miss(RunHistory saved, String message) -> {
+                history = saved;
+                misses.add(message);
+            }
+            case CronAction.Create(Job job, String _) -> create(job);
+            case CronAction.Admit(Job job) -> admitted.add(suspend(job, false, Marks.ADMITTED));
+            case CronAction.Complete(Job job) -> suspend(job, true, Run.COMPLETED);
+            case CronAction.Stop(Job job) -> end(suspend(job, true, Marks.STOP_REQUESTED), "Suspended", "");
+            case CronAction.Delete(HasMetadata job, String _) -> {
+                jobs.removeIf(each -> each.getMetadata().getUid().equals(job.getMetadata().getUid()));
+                pods.removeIf(pod -> pod.hasOwnerReferenceFor(job));
+            }
+            case CronAction.Publish(CronJobStatus status) -> cron.setStatus(status);
+        }
+        return true;
+    }
+
+    void create(Job job) {
+        ObjectMeta metadata = job.getMetadata();
+        metadata.setUid("uid-" + ++uids);
+        metadata.setName(requireNonNullElse(metadata.getName(), "c-" + uids));
+        metadata.setCreationTimestamp(now.toString());
+        jobs.add(job);
+    }
+
+    /** Gives a Job a running pod. */
+    Pod start(Job job) {
+        Pod pod = new PodBuilder().withNewMetadata().withName(job.getMetadata().getName() + "-pod")
+                .withNamespace("default").addNewOwnerReference().withUid(job.getMetadata().getUid()).endOwnerReference()
+                .endMetadata().withNewSpec().withNodeName("node-3").endSpec().withNewStatus().withPhase("Running")
+                .addNewContainerStatus().withName("main").withNewState().withNewRunning(now.toString()).endState()
+                .endContainerStatus().endStatus().build();
+        pods.add(pod);
+        return pod;
+    }
+
+    /** Ends a Job and its pod with a condition, as the Job controller does. */
+    void end(Job job, String condition, String reason) {
+        boolean hadPod = pods.removeIf(pod -> pod.hasOwnerReferenceFor(job));
+        job.setStatus(new JobStatusBuilder().withFailed(hadPod && condition.equals("Failed") ? 1 : 0)
+                .addNewCondition().withType(condition).withStatus("True").withReason(reason)
+                .withLastTransitionTime(now.toString()).endCondition().build());
+    }
+
+    static Container container(Job job) {
+        return PodTemplates.main(job.getSpec().getTemplate());
+    }
+
+    private Job suspend(Job job, boolean suspended, String annotation) {
+        job.getSpec().setSuspend(suspended);
+        job.getMetadata().getAnnotations().put(annotation, now.toString());
+        jobs.replaceAll(each -> each.getMetadata().getUid().equals(job.getMetadata().getUid()) ? job : each);
+        return job;
+    }
+}

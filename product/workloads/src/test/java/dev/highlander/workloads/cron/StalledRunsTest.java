@@ -1,0 +1,78 @@
+package dev.highlander.workloads.cron;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.workloads.report.Fault;
+import io.fabric8.kubernetes.api.model.PodConditionBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StalledRunsTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            * * * * *  |       | 2
+            * * * * *  | PT1S  | 2
+            * * * * *  | PT10M | 30
+            1 12 * * * | PT5M  | 60
+            1 12 * * * | PT2H  | 360
+            1 12 * * * |       | 2880
+            """)
+    void aRunBecomesOverdueAfter(String schedule, @Nullable Duration longestSuccess, int minutes) {
+        CronModel model = running("schedule: '" + schedule + "'");
+        model.now = model.now.plus(Duration.ofMinutes(minutes - 1));
+        assertThat(overdue(model, longestSuccess)).isEmpty();
+        model.now = model.now.plusSeconds(60);
+        assertThat(overdue(model, longestSuccess).orElseThrow().message())
+                .startsWith("run " + model.jobs.getFirst().getMetadata().getName() + " is overdue");
+    }
+
+    @Test
+    void aRunWithADeadlineIsNeverOverdue() {
+        CronModel model = running("schedule: '* * * * *', activeDeadlineSeconds: 9000");
+        model.passMinutes(70);
+        assertThat(overdue(model, null)).isEmpty();
+    }
+
+    @Test
+    void aLostNodeIsReportedInsteadOfTheOverdueRunAndTheMissedTimes() {
+        CronModel model = running("schedule: '* * * * *'");
+        model.passMinutes(5);
+        model.pods.getFirst().getStatus().setConditions(List.of(
+                new PodConditionBuilder().withType("ContainersReady").withStatus("True").build(),
+                new PodConditionBuilder().withType("Ready").withStatus("False").build()));
+        assertThat(overdue(model, null)).isEmpty();
+        assertThat(fault(model).orElseThrow().message())
+                .startsWith("run " + model.jobs.getFirst().getMetadata().getName() + " is on node node-3");
+    }
+
+    @Test
+    void aPodWhoseEndIsNotConfirmedIsReportedAfterItsJobIsGone() {
+        CronModel model = running("schedule: '1 12 * * *'");
+        model.jobs.clear();
+        model.pods.getFirst().getMetadata().setDeletionTimestamp(model.now.plusSeconds(30).toString());
+        model.passMinutes(1);
+        assertThat(fault(model)).isEmpty();
+        model.passMinutes(1);
+        assertThat(fault(model)).map(Fault::reason).contains("NodeLost");
+    }
+
+    private static CronModel running(String fields) {
+        CronModel model = new CronModel("image: app, " + fields);
+        model.passMinutes(1);
+        model.start(model.jobs.getFirst());
+        return model;
+    }
+
+    private static Optional<Fault> overdue(CronModel model, @Nullable Duration longestSuccess) {
+        return CronHealth.overdue(model.state(), _ -> Optional.empty(), () -> Optional.ofNullable(longestSuccess));
+    }
+
+    private static Optional<Fault> fault(CronModel model) {
+        return CronHealth.fault(model.state(), _ -> Optional.empty());
+    }
+}
