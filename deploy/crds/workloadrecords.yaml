@@ -406,6 +406,12 @@ spec:
                               maxLength: 65536
                               description: Its last log lines with timestamps, if they are kept.
                         description: Its last attempts, oldest first, as far as they were observed and there is room.
+                      parameters:
+                        type: object
+                        additionalProperties:
+                          type: string
+                          maxLength: 65536
+                        description: The values of its cron job's parameters, as far as there is room.
                   description: A cron job's last 100 runs, oldest first. Only in a record whose name begins with runs.
       subresources:
         status: {}

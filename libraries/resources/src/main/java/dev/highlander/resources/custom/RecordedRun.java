@@ -5,7 +5,10 @@ import static java.util.Objects.requireNonNullElse;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.highlander.resources.schema.Field;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The attempts of a cron job for one scheduled time, or for one manual request. Times are RFC 3339 in UTC, or empty. */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -18,7 +21,13 @@ public record RecordedRun(
         @Field(doc = "Its outcome.") RunResult result,
         @Field(doc = "Why it did not succeed.") String message,
         @Field(doc = "How many attempts it made.") int attemptCount,
-        @Field(doc = "Its last attempts, oldest first, as far as they were observed and there is room.") List<Attempt> attempts) {
+        @Field(doc = "Its last attempts, oldest first, as far as they were observed and there is room.") List<Attempt> attempts,
+        @Field(doc = "The values of its cron job's parameters, as far as there is room.") Map<String, String> parameters) {
+    /** Without parameters. */
+    public RecordedRun(String name, String scheduledAt, String startedAt, String finishedAt, RunResult result,
+            String message, int attemptCount, List<Attempt> attempts) {
+        this(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, attempts, Map.of());
+    }
 
     /** Stored objects omit empty fields. */
     public RecordedRun {
@@ -29,15 +38,24 @@ public record RecordedRun(
         message = requireNonNullElse(message, "");
         result = requireNonNullElse(result, RunResult.Running);
         attempts = List.copyOf(requireNonNullElse(attempts, List.of()));
+        parameters = Collections.unmodifiableMap(new TreeMap<>(requireNonNullElse(parameters, Map.of())));
     }
 
     /** A copy with another outcome. */
     public RecordedRun with(RunResult outcome, String text, String endedAt) {
-        return new RecordedRun(name, scheduledAt, startedAt, endedAt, outcome, text, attemptCount, attempts);
+        return new RecordedRun(name, scheduledAt, startedAt, endedAt, outcome, text, attemptCount, attempts,
+                parameters);
     }
 
     /** A copy with other details of its attempts. */
     public RecordedRun withAttempts(List<Attempt> others) {
-        return new RecordedRun(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, others);
+        return new RecordedRun(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, others,
+                parameters);
+    }
+
+    /** A copy with other {@code parameters}. */
+    public RecordedRun withParameters(Map<String, String> others) {
+        return new RecordedRun(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, attempts,
+                others);
     }
 }
