@@ -61,7 +61,6 @@ import org.slf4j.LoggerFactory;
 public final class ProcessRuntime implements ContainerRuntime {
     private static final Logger log = LoggerFactory.getLogger(ProcessRuntime.class);
     private static final int KEPT_ATTEMPTS = 2;
-    private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(10);
     /**
      * The first attach within this time of the start gets all output, because {@code kubectl run --attach} cannot
      * connect sooner.
@@ -482,13 +481,9 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     private void adopt() throws IOException, InterruptedException {
         directories.folders().deleteDoomed();
+        Adoption adoption = new Adoption(machine, directories, supervision, watch);
         for (PodUid uid : directories.folders().list()) {
-            int adopted = 0;
-            for (List<AttemptDirectory> attempts : directories.attempts(uid).values()) {
-                for (AttemptDirectory directory : attempts) {
-                    adopted += directory.ended() ? 0 : adopt(directory);
-                }
-            }
+            int adopted = adoption.adopt(uid);
             directories.folders().record(uid).ifPresent(record -> records.put(uid, record));
             if (!records.containsKey(uid)) {
                 remove(uid); // no record was written, so nothing was started
@@ -496,23 +491,5 @@ public final class ProcessRuntime implements ContainerRuntime {
                 log.info("adopted pod {}: containers={}", uid, adopted);
             }
         }
-    }
-
-    private int adopt(AttemptDirectory directory) throws IOException, InterruptedException {
-        if (directory.voidClaim()) {
-            machine.cgroups().remove(directory.attempt());
-            FileTree.delete(directory.path());
-            return 0;
-        }
-        OutputCollector output = watch.watch(directory);
-        if (supervision.over(directory)) {
-            supervision.settle(directory, output);
-            return 0;
-        }
-        long end = System.nanoTime() + ADOPTION_TIMEOUT.toNanos();
-        while (directory.mainProcess().isEmpty() && !supervision.over(directory) && System.nanoTime() - end < 0) {
-            output.await(output.await(-1, Duration.ZERO), Duration.ofMillis(5)); // claimed a moment ago, still preparing
-        }
-        return 1;
     }
 }
