@@ -3686,6 +3686,11 @@ spec:
                   maxLength: 32
                   description: Delays each scheduled run by a fixed offset below this duration, which follows from the job's
                     name. It must be shorter than the schedule's shortest interval.
+                retryDelay:
+                  type: string
+                  pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
+                  maxLength: 32
+                  description: A fixed pause between the attempts of a run. By default the pause starts at 10 s and doubles.
               description: The desired state.
             status:
               type: object

@@ -21,9 +21,18 @@ public record CronJobSpec(@Inline PodTemplate template,
         @Inline RunLimits limits,
         @Field(doc = "Which times run after an outage or a long run: the Latest, by default, or All of them in order.") Optional<CatchUpPolicy> catchUpPolicy,
         @Field(doc = "Cron jobs of one namespace and tenant that name the same group never run at once. It needs concurrencyPolicy Forbid.", format = Format.NAME) Optional<String> concurrencyGroup,
-        @Field(doc = "Delays each scheduled run by a fixed offset below this duration, which follows from the job's name. It must be shorter than the schedule's shortest interval.") Optional<Duration> jitter)
+        @Field(doc = "Delays each scheduled run by a fixed offset below this duration, which follows from the job's name. It must be shorter than the schedule's shortest interval.") Optional<Duration> jitter,
+        @Field(doc = "A fixed pause between the attempts of a run. By default the pause starts at 10 s and doubles.") Optional<Duration> retryDelay)
         implements
             WorkloadSpec {
+    /** With the fields of version 0.6.0. */
+    public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
+            ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy,
+            Optional<String> concurrencyGroup, Optional<Duration> jitter) {
+        this(template, schedule, timeZone, concurrencyPolicy, limits, catchUpPolicy, concurrencyGroup, jitter,
+                Optional.empty());
+    }
+
     /** Without a group or jitter. */
     public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
             ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy) {
@@ -57,6 +66,6 @@ public record CronJobSpec(@Inline PodTemplate template,
 
     CronJobSpec with(PodTemplate otherTemplate, RunLimits otherLimits) {
         return new CronJobSpec(otherTemplate, schedule, timeZone, concurrencyPolicy, otherLimits, catchUpPolicy,
-                concurrencyGroup, jitter);
+                concurrencyGroup, jitter, retryDelay);
     }
 }

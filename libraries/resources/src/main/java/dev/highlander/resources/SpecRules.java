@@ -6,6 +6,7 @@ import dev.highlander.resources.document.NearestName;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
+import dev.highlander.resources.internal.Retries;
 import dev.highlander.resources.internal.SpecWarnings;
 import dev.highlander.resources.placement.Toleration;
 import dev.highlander.resources.schema.Format;
@@ -90,6 +91,11 @@ final class SpecRules {
         if (cron.concurrencyGroup().isPresent() && cron.concurrencyPolicy() != ConcurrencyPolicy.Forbid) {
             refuse("concurrencyPolicy", cron.concurrencyPolicy().name(),
                     "expected `Forbid` with a concurrencyGroup, whose runs wait for each other");
+        }
+        if (cron.retryDelay().isPresent() && Retries.areInPlace(cron)) {
+            refuse("retryDelay", Spans.format(cron.retryDelay().get()),
+                    "a pod with init containers, an emptyDir or an ephemeral volume restarts in place, with Kubernetes'"
+                            + " own delays; set `restartPolicy: Never` to give each attempt a new pod");
         }
         cron.jitter().ifPresent(jitter -> CrontabSyntax.shortestInterval(cron.schedule())
                 .filter(interval -> jitter.compareTo(interval) >= 0)

@@ -155,10 +155,9 @@ public final class WorkloadReader {
             String path,
             Problems problems) {
         boolean named = checkName(key, value, path, problems);
-        boolean consistent = new SpecRules(value, path, problems).check(key.name(), spec);
-        return named && consistent
-                ? Optional.of(Workload.of(key, origin, HostProgramRules.withDefaults(spec, value, origin)))
-                : Optional.empty();
+        WorkloadSpec effective = HostProgramRules.withDefaults(spec, value, origin);
+        boolean consistent = new SpecRules(value, path, problems).check(key.name(), effective);
+        return named && consistent ? Optional.of(Workload.of(key, origin, effective)) : Optional.empty();
     }
 
     private static WorkloadKey key(WorkloadKind kind, ConfigEntry.Identity identity, String namespace) {

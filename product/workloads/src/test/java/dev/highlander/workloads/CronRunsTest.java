@@ -451,6 +451,31 @@ class CronRunsTest {
         cluster.until("it is healthy", () -> cluster.status("c").healthy());
     }
 
+    @Test
+    void delayedRetriesOutlastALeaderAndTimeOutInAPauseWithoutAnotherStart() {
+        start("schedule: '1 12 * * *', retryDelay: 10m, activeDeadlineSeconds: 900");
+        cluster.pass(MINUTE);
+        cluster.kubelet.exit(running(), 3);
+        awaitError("main exited with code 3; the next starts at 2027-03-01T12:11:30Z");
+        cluster.stopLeader();
+        cluster.pass(Duration.ofMinutes(10));
+        cluster.lead();
+        cluster.kubelet.exit(running(), 4);
+        awaitError("the run times out at 2027-03-01T12:16:30Z");
+        cluster.pass(Duration.ofMinutes(5));
+        cluster.until("the last Job has started without a pod", () -> cluster.all(Job.class).stream()
+                .anyMatch(job -> job.getSpec().getParallelism() == 0 && job.getStatus().getStartTime() != null));
+        cluster.pass(MINUTE);
+        RecordedRun run = stored(RunResult.TimedOut);
+        assertThat(run.message()).contains("activeDeadlineSeconds (900)", "code 4");
+        assertThat(run.attempts()).map(Attempt::exitCode).containsExactly(3, 4);
+        assertThat(runs()).hasSize(2);
+    }
+
+    private void awaitError(String text) {
+        cluster.until("the status says: " + text, () -> cluster.status("c").lastError().contains(text));
+    }
+
     /** Waits until the history has exactly one run, with this result. */
     private RecordedRun stored(RunResult result) {
         cluster.until("the run is stored as " + result, () -> cluster.history("runs.").runs().stream()

@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -56,6 +57,31 @@ class GroupsAndJitterTest {
 
         assertThat(cluster.kubelet.started("work")).map(pod -> new PodFacts(pod).label(Marks.APP)).containsExactly("c",
                 "c", "c", "b", "a");
+    }
+
+    @Test
+    void aSuspendedBackfillKeepsTheGroupThroughItsPausesAndANewLeaderUntilItIsStopped() {
+        member("a", "schedule: '0 0 * * *', retryDelay: 10m");
+        member("b", "schedule: '0 0 * * *'");
+        cluster.lead();
+        awaitScheduled(2);
+        Instant midnight = Instant.parse("2027-03-01T00:00:00Z");
+        cluster.leader().orders().backfill(key("a"), midnight, midnight, false);
+        Pod first = started(1);
+        cluster.leader().orders().run(key("b"));
+        cluster.leader().orders().suspend(key("a"));
+        cluster.kubelet.exit(first, 1);
+        awaitPause(1);
+        cluster.stopLeader();
+        cluster.pass(Duration.ofMinutes(10));
+        cluster.lead();
+        cluster.kubelet.evict(started(2));
+        awaitPause(2);
+        awaitWaiting("b", "a");
+        cluster.leader().orders().stop(key("a"), Optional.empty());
+        started(3);
+        assertThat(cluster.kubelet.started("work")).map(pod -> new PodFacts(pod).label(Marks.APP)).containsExactly("a",
+                "a", "b");
     }
 
     @Test
@@ -134,6 +160,13 @@ class GroupsAndJitterTest {
     private void awaitWaiting(String name, String other) {
         cluster.until(name + " waits", () -> cluster.reason(name).equals("WaitingForGroup")
                 && cluster.status(name).lastError().endsWith("of cron job " + other));
+    }
+
+    private void awaitPause(int attempt) {
+        cluster.until("only the next attempt's Job and the other member's are left",
+                () -> cluster.leader().runs(key("a")).stream()
+                        .anyMatch(run -> run.message().startsWith("attempt " + attempt))
+                        && cluster.all(Job.class).size() == 2);
     }
 
     private Pod started(int number) {

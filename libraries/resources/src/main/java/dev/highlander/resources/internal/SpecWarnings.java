@@ -8,6 +8,7 @@ import dev.highlander.resources.PodTemplate;
 import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.resources.RestartPolicy;
+import dev.highlander.resources.RunLimits;
 import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.resources.schema.Format;
@@ -15,6 +16,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -92,10 +94,21 @@ public final class SpecWarnings {
         if (cron.template().restartOnChange().orElse(false)) {
             warn("restartOnChange", "has no effect on a cron job, as each run reads the current ConfigMaps; remove it");
         }
+        cron.retryDelay().ifPresent(delay -> checkRetryDelay(delay, cron.limits()));
         if (Retries.areInPlace(cron)) {
             warn("backoffLimit",
                     "the pod has init containers, an emptyDir or an ephemeral volume, so retries restart in place, and Kubernetes stops the last retry as it starts;"
                             + " set `restartPolicy: Never` to give each attempt a new pod");
+        }
+    }
+
+    private void checkRetryDelay(Duration delay, RunLimits limits) {
+        if (limits.backoffLimit().orElse(Retries.DEFAULT_BACKOFF_LIMIT) == 0) {
+            warn("retryDelay", "has no effect with `backoffLimit: 0`, which is also a host program's default;"
+                    + " set `backoffLimit` to the number of retries");
+        } else if (delay.toSeconds() >= limits.activeDeadlineSeconds().orElse(Long.MAX_VALUE)) {
+            warn("retryDelay", "leaves no time for a retry, because `activeDeadlineSeconds` includes the pauses;"
+                    + " shorten it, or raise the deadline");
         }
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.workloads.cron;
 
 import dev.highlander.reconcile.internal.HostProgram;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -48,11 +49,21 @@ final class AdmitStep {
 
     /** The oldest run is next, but a backfill lets every other go first. */
     private static @Nullable CronAction admit(CronState state) {
-        List<Run> waiting = CronState.waiting(state.cron(), state.runs());
+        List<Run> waiting = candidates(state);
         if (waiting.isEmpty() || (!state.policy().allowsOverlap() && state.busy()) || isAtRunLimit(state)) {
             return null;
         }
         Run next = Collections.min(waiting, Comparator.comparing(Run::isBackfill).thenComparing(Run::runStartedAt));
-        return new CronAction.Admit(next.job());
+        return new CronAction.Admit(RetryDelayRules.withRemainingTime(next, state.now()));
+    }
+
+    /** The Jobs whose turn it may be. A run that is between two attempts is still active, so others wait for it. */
+    private static List<Run> candidates(CronState state) {
+        List<Run> waiting = new ArrayList<>(CronState.waiting(state.cron(), state.runs()));
+        if (!state.policy().allowsOverlap() && waiting.stream().anyMatch(Run::isBetweenAttempts)) {
+            waiting.removeIf(run -> !run.isBetweenAttempts());
+        }
+        waiting.removeIf(run -> state.now().isBefore(RetryDelayRules.admissionTime(run)));
+        return waiting;
     }
 }

@@ -192,11 +192,11 @@ final class BacklogRules {
 
     /** A due time and a Job that waits go first, and backfills run one at a time. */
     private static boolean mayStart(CronState state, Owed next, List<Run> active) {
-        if (!state.due().isEmpty() || active.stream().anyMatch(Run::held)) {
+        if (!state.due().isEmpty() || active.stream().anyMatch(run -> run.held() && !run.isBetweenAttempts())) {
             return false;
         }
         if (!state.policy().allowsOverlap()) {
-            return !state.busy();
+            return active.isEmpty() && !state.busy();
         }
         return next.catchUp() ? active.size() < MAX_PARALLEL_CATCH_UP : active.stream().noneMatch(Run::isBackfill);
     }

@@ -16,7 +16,7 @@ public sealed interface CronAction {
     /** Create a Job, which waits for admission. */
     record Create(Job job, String cause) implements CronAction {}
 
-    /** Let a Job start. */
+    /** Let a Job start, with the deadline and parallelism that it has here. */
     record Admit(Job job) implements CronAction {}
 
     /** Mark a Job as succeeded and suspend it, which stops the sidecars that keep it open. */

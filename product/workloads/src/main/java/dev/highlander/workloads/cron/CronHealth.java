@@ -77,6 +77,9 @@ public final class CronHealth {
 
     private static @Nullable Fault notRunning(CronState state, Run run,
             Function<HasMetadata, Optional<Fault>> warnings) {
+        if (run.isBetweenAttempts()) {
+            return new Fault("RunFailing", "run " + run.runName() + ": " + RetryDelayRules.describePause(run));
+        }
         if (run.held() || run.deleting() || run.isStopRequested() || state.isRunningOrDone(run)) {
             return null;
         }

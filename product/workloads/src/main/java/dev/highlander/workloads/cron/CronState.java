@@ -288,9 +288,9 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
         return run.succeeded() && !wasInterrupted(run);
     }
 
-    /** Whether the Job has ended, but its run goes on in another. */
+    /** As {@link Run#needsNextJob}, also for the Jobs in {@link #interrupted}. */
     boolean needsNextJob(Run run) {
-        return wasInterrupted(run) && run.mayRetry();
+        return run.needsNextJob() || (wasInterrupted(run) && run.mayRetry());
     }
 
     /** Whether the Job's program is running, or has exited with 0. */

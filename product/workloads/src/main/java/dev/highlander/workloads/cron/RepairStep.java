@@ -57,11 +57,17 @@ final class RepairStep {
             return new CronAction.Delete(run.job(),
                     "Kubernetes scheduled it because the CronJob was resumed; resume the workload instead");
         }
-        if (state.isRepeated(run)) {
+        Run successor = CronState.successor(run, state.runs());
+        if (successor != null) {
+            // A request to stop the run can arrive just after its next Job was created.
+            if (run.isStopRequested() && !successor.isStopRequested()) {
+                return new CronAction.Stop(successor.job());
+            }
             return new CronAction.Delete(run.job(), "another Job repeats it");
         }
         if (state.needsNextJob(run)) {
-            return new CronAction.Create(RunJobs.successor(state, run), "Job " + run.name() + " was interrupted");
+            return new CronAction.Create(RunJobs.successor(state, run),
+                    "Job " + run.name() + (state.wasInterrupted(run) ? " was interrupted" : " failed"));
         }
         if (run.finished()) {
             return null;

@@ -7,6 +7,7 @@ import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.internal.Retries;
+import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.Timestamps;
@@ -78,7 +79,7 @@ public record Run(Job job) {
     /** Its run as the history has it, without output. A run goes on while another Job is about to repeat this one. */
     public RecordedRun recorded() {
         RunOutcome outcome = outcome();
-        RunResult result = needsRepeat() && mayRetry() ? RunResult.Running : outcome.result();
+        RunResult result = needsNextJob() ? RunResult.Running : outcome.result();
         RecordedRun run = new RecordedRun(runName(), Objects.toString(scheduledTime(), ""),
                 runStartedAt().toString(), "", result, outcome.waitsFor(), outcome.attemptCount(), outcome.attempts());
         if (!result.hasEnded()) {
@@ -98,6 +99,16 @@ public record Run(Job job) {
     /** Whether an operator has asked to stop it. */
     public boolean isStopRequested() {
         return !annotation(Marks.STOP_REQUESTED).isEmpty();
+    }
+
+    /** When the pause of {@code retryDelay} ends, if the Job is held for one. */
+    public Optional<Instant> pausedUntil() {
+        return isBetweenAttempts() ? Optional.of(RetryDelayRules.admissionTime(this)) : Optional.empty();
+    }
+
+    /** Whether it is the next attempt of a run with a {@code retryDelay}, and has yet to be admitted. */
+    boolean isBetweenAttempts() {
+        return !annotation(RetryDelayRules.NOT_BEFORE).isEmpty() && held() && !isStopRequested() && !deleting();
     }
 
     RunOutcome outcome() {
@@ -141,7 +152,7 @@ public record Run(Job job) {
 
     /** Whether a suspension or a cancellation of the backlog keeps it from starting. */
     boolean waitsInBacklog() {
-        return isOfBacklog() && held();
+        return isOfBacklog() && held() && !isBetweenAttempts();
     }
 
     /** The name by which the backlog knows it. */
@@ -207,8 +218,15 @@ public record Run(Job job) {
         return annotation(ATTEMPT).matches("[0-9]{1,9}") ? Integer.parseInt(annotation(ATTEMPT)) : 0;
     }
 
+    /** Whether it has ended, but its run goes on in another Job. */
+    boolean needsNextJob() {
+        return (needsRepeat() || RetryDelayRules.hasFailedAttempt(this)) && mayRetry();
+    }
+
     boolean mayRetry() {
-        return !isStopRequested() && outcome().attemptCount() - earlierAttempts() <= backoffLimit();
+        DelayedRetries delayed = DelayedRetries.of(job);
+        long retriesOfRun = delayed == null ? (long) earlierAttempts() + backoffLimit() : delayed.backoffLimit();
+        return !isStopRequested() && outcome().attemptCount() <= retriesOfRun;
     }
 
     /** Null for a manual run. */

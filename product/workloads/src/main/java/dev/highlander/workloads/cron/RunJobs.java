@@ -3,6 +3,7 @@ package dev.highlander.workloads.cron;
 import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
+import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -56,6 +57,7 @@ final class RunJobs {
     /** The Job that continues a run with its remaining attempts. It is named after the old uid, so there is only one. */
     static Job successor(CronState state, Run old) {
         Job job = create(state.cron(), "r" + Integer.toHexString(old.uid().hashCode()), inheritedAnnotations(old));
+        RetryDelayRules.passOn(old, job, state.now());
         int retries = Math.max(0, new Run(job).backoffLimit() - old.outcome().attemptCount());
         job.getSpec().setBackoffLimit(retries);
         if (retries == 0) {
@@ -67,6 +69,10 @@ final class RunJobs {
     /** The settings of the Job template that the digest of its pod leaves out. */
     static String limits(CronJob cron) {
         JobTemplateSpec template = cron.getSpec().getJobTemplate();
+        String delayed = template.getMetadata().getAnnotations().get(DelayedRetries.ANNOTATION);
+        if (delayed != null) {
+            return delayed;
+        }
         return "backoffLimit=" + Objects.toString(template.getSpec().getBackoffLimit(), "")
                 + ",activeDeadlineSeconds=" + Objects.toString(template.getSpec().getActiveDeadlineSeconds(), "");
     }

@@ -31,7 +31,7 @@ record RunOutcome(Run run, List<Attempt> attempts) {
         if (run.isStopRequested()) {
             return RunResult.Stopped;
         }
-        if (jobReason().equals("DeadlineExceeded")) {
+        if (exceededDeadline()) {
             return RunResult.TimedOut;
         }
         Attempt deciding = deciding();
@@ -53,8 +53,15 @@ record RunOutcome(Run run, List<Attempt> attempts) {
         };
     }
 
-    /** Names the background processes that a host program's active attempt waits for; otherwise empty. */
+    boolean exceededDeadline() {
+        return jobReason().equals("DeadlineExceeded");
+    }
+
+    /** What an active run waits for: its next attempt, or a host program's background processes. Otherwise empty. */
     String waitsFor() {
+        if (run.isBetweenAttempts()) {
+            return RetryDelayRules.describePause(run);
+        }
         return attempts.isEmpty() || attempts.getLast().result().hasEnded() ? "" : attempts.getLast().message();
     }
 

@@ -81,6 +81,7 @@ class EveryFieldTest {
         EXAMPLES.put("catchUpPolicy", "All");
         EXAMPLES.put("concurrencyGroup", "database");
         EXAMPLES.put("jitter", "30s");
+        EXAMPLES.put("retryDelay", "5m");
         EXAMPLES.put("maxRestarts", "7");
         EXAMPLES.put("nodeLossPolicy", "replace");
     }

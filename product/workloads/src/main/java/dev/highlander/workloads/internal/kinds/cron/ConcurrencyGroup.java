@@ -4,6 +4,7 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.kinds.cron.GroupState.Holder;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
@@ -16,6 +17,7 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,11 +39,19 @@ record ConcurrencyGroup(String name, Scope scope, LeaderApi leader, InformerCach
     private static final String HOLDER_RUN = "highlander.plexobject.io/holder-run";
 
     /** What the cache shows that a Job has to wait for, which saves requests while a long run has the group. */
-    Optional<String> cachedObstacle(Job candidate) {
+    Optional<String> cachedObstacle(Job candidate, Instant now) {
         List<CronJob> members = cache.cronJobs()
                 .filter(cron -> isOurs(cron) && new MarkedObject(cron).label(Marks.GROUP).equals(name)).toList();
         List<WorkloadKey> keys = members.stream().flatMap(cron -> new MarkedObject(cron).workload().stream()).toList();
-        return new GroupState(members, Holder.NONE, keys.stream().flatMap(key -> cache.jobsOf(key).stream()).toList(),
+        List<Job> jobs = keys.stream().flatMap(key -> cache.jobsOf(key).stream()).toList();
+        // The cache lacks the group's record, but a run in the pause of its retryDelay is the holder.
+        Holder holder = Holder.NONE;
+        for (Job job : jobs) {
+            if (new Run(job).pausedUntil().orElse(now).isAfter(now)) {
+                holder = Holder.of(job);
+            }
+        }
+        return new GroupState(members, holder, jobs,
                 keys.stream().flatMap(key -> cache.podsOf(key).stream()).toList()).active(candidate);
     }
 

@@ -88,7 +88,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     }
 
     private Supervision applyDueActions(CronState cached) {
-        Decision expected = decide(cached, ConcurrencyGroup::cachedObstacle);
+        Decision expected = decide(cached, (group, job) -> group.cachedObstacle(job, cached.now()));
         if (expected.action.isEmpty()) {
             return idle(cached, expected);
         }
@@ -223,7 +223,9 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
 
     private Job suspend(Job job, boolean suspended, String timeAnnotation, Instant now) {
         ObjectNode patch = JSON.createObjectNode();
-        patch.putObject("spec").put("suspend", suspended);
+        patch.putObject("spec").put("suspend", suspended)
+                .put("activeDeadlineSeconds", job.getSpec().getActiveDeadlineSeconds())
+                .put("parallelism", job.getSpec().getParallelism());
         patch.withObject("/metadata/annotations").put(timeAnnotation, now.toString());
         return leader.api().patch(job, patch);
     }
@@ -235,9 +237,14 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     }
 
     private Duration sleep(CronState state) {
-        Duration longest = state.unfinished().isEmpty() ? LONGEST_SLEEP : WHILE_ACTIVE;
-        return state.nextTime().map(next -> Duration.between(clock.instant(), next))
-                .filter(left -> left.compareTo(longest) < 0)
-                .orElse(longest);
+        Instant now = clock.instant();
+        List<Run> unfinished = state.unfinished();
+        List<Instant> wakeUps = new ArrayList<>();
+        wakeUps.add(now.plus(unfinished.isEmpty() ? LONGEST_SLEEP : WHILE_ACTIVE));
+        state.nextTime().ifPresent(wakeUps::add);
+        for (Run run : unfinished) {
+            run.pausedUntil().filter(state.now()::isBefore).ifPresent(wakeUps::add);
+        }
+        return Duration.between(now, Collections.min(wakeUps));
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Attempt.Cause;
 import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.Timestamps;
@@ -38,8 +39,10 @@ public final class Interruptions {
     }
 
     public static String deadlineMessage(Job job) {
-        return "DeadlineExceeded: it did not end within activeDeadlineSeconds ("
-                + job.getSpec().getActiveDeadlineSeconds() + ")";
+        // A retry after a retryDelay has only the remaining time in its spec.
+        DelayedRetries run = DelayedRetries.of(job);
+        Long seconds = run == null ? job.getSpec().getActiveDeadlineSeconds() : Long.valueOf(run.deadlineSeconds());
+        return "DeadlineExceeded: it did not end within activeDeadlineSeconds (" + seconds + ")";
     }
 
     /** Whether a pod is being evicted, preempted or shut down with its node. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings that decide a cron job's runs. They travel in its CronJob, so that runs go on while the workload's spec
  * is invalid or unknown to the leader. A new setting needs a line in {@link #write} and in {@link #of}.
+ * Settings that a run keeps to its end go into the Job template instead, which every Job copies.
  *
  * @param group the {@code concurrencyGroup}; empty if there is none
  * @param delay by how much {@code jitter} delays each scheduled run
@@ -53,6 +54,9 @@ public record RunPolicy(ConcurrencyPolicy concurrency, String group, Duration de
         JobTemplateSpec job = cron.getSpec().getJobTemplate();
         job.getSpec().setActiveDeadlineSeconds(limits.activeDeadlineSeconds().orElse(null));
         job.getSpec().setBackoffLimit(limits.backoffLimit().orElse(null));
+        if (spec.retryDelay().isPresent()) {
+            DelayedRetries.of(spec.retryDelay().get(), limits).applyTo(job.getMetadata(), job.getSpec());
+        }
     }
 
     /** Reads the settings, with Kubernetes' defaults. */

@@ -1,0 +1,94 @@
+package dev.highlander.workloads.cron;
+
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of {@code retryDelay}. When an attempt's Job fails, {@link RepairStep} creates the next one at once, and
+ * {@link AdmitStep} holds it until the pause is over. The run thus always has a Job, which keeps other runs out.
+ */
+final class RetryDelayRules {
+    /** Annotation: when the pause before this attempt ends. */
+    static final String NOT_BEFORE = "highlander.plexobject.io/not-before";
+    /** Annotation that begins with the result that the history has for the Job's run. */
+    private static final String RECORDED = "highlander.plexobject.io/recorded";
+
+    private RetryDelayRules() {}
+
+    /** Whether a Job's single attempt has failed before the run's deadline. */
+    static boolean hasFailedAttempt(Run run) {
+        if (run.annotation(DelayedRetries.ANNOTATION).isEmpty()) {
+            return false;
+        }
+        // A leader of version 0.6.0 ends the run here. It must not come back to life, perhaps days later.
+        String recorded = run.annotation(RECORDED);
+        boolean reportedAsEnded = Stream.of(RunResult.values())
+                .anyMatch(result -> result.isFailure() && recorded.startsWith(result.name()));
+        return !reportedAsEnded && run.outcome().result().isFailure() && !run.outcome().exceededDeadline();
+    }
+
+    /** Passes the run's limits and pause on to its next Job. Until its first attempt, the template's limits apply. */
+    static void passOn(Run old, Job next, Instant now) {
+        DelayedRetries retries = DelayedRetries.of(old.job());
+        int attempts = old.outcome().attemptCount();
+        if (retries == null || attempts == 0) {
+            return;
+        }
+        retries.applyTo(next.getMetadata(), next.getSpec());
+        String notBefore = old.annotation(NOT_BEFORE);
+        if (attempts > old.earlierAttempts()) {
+            // Kubernetes rounds the end down to a second.
+            Instant ended = old.finished() ? Collections.min(List.of(old.finishedAt().plusSeconds(1), now)) : now;
+            notBefore = ended.plusSeconds(retries.delaySeconds()).toString();
+        }
+        next.getMetadata().getAnnotations().put(NOT_BEFORE, notBefore);
+    }
+
+    /** When a held retry is admitted: after its pause, or at the run's deadline if that is earlier. */
+    static Instant admissionTime(Run run) {
+        Instant notBefore = Timestamps.orEpoch(run.annotation(NOT_BEFORE));
+        Instant deadline = deadline(run);
+        return deadline != null && deadline.isBefore(notBefore) ? deadline : notBefore;
+    }
+
+    /** The Job to admit, with the time that its run has left. With none left it gets no pod, and times out. */
+    static Job withRemainingTime(Run run, Instant now) {
+        Instant deadline = deadline(run);
+        if (deadline == null) {
+            return run.job();
+        }
+        long seconds = Math.ceilDiv(Duration.between(now, deadline).toMillis(), 1000);
+        return new JobBuilder(run.job()).editSpec().withActiveDeadlineSeconds(Math.max(1, seconds))
+                .withParallelism(seconds > 0 ? 1 : 0).endSpec().build();
+    }
+
+    /** What a held retry waits for, for the status and the list of runs. */
+    static String describePause(Run run) {
+        List<Attempt> attempts = run.outcome().attempts();
+        Instant time = admissionTime(run);
+        return "attempt " + run.earlierAttempts() + " did not succeed"
+                + (attempts.isEmpty() ? "" : ": " + attempts.getLast().message())
+                + (time.equals(deadline(run)) ? "; the run times out at " : "; the next starts at ")
+                + time.truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /** Null for a run's first Job, which has the whole deadline in its spec. */
+    private static @Nullable Instant deadline(Run run) {
+        DelayedRetries retries = DelayedRetries.of(run.job());
+        if (retries == null || retries.deadlineSeconds() == 0 || !run.isRetry()) {
+            return null;
+        }
+        return run.runStartedAt().plusSeconds(retries.deadlineSeconds());
+    }
+}
