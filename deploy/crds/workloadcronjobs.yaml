@@ -3691,6 +3691,13 @@ spec:
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
                   maxLength: 32
                   description: A fixed pause between the attempts of a run. By default the pause starts at 10 s and doubles.
+                parameters:
+                  type: object
+                  additionalProperties:
+                    type: string
+                    maxLength: 65536
+                  description: Variables of the main container that a manual run may set, with their defaults. Values are
+                    never expanded, and are not secret.
               description: The desired state.
             status:
               type: object

@@ -5,6 +5,7 @@ import dev.highlander.resources.schema.Format;
 import dev.highlander.resources.schema.Inline;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -22,7 +23,8 @@ public record CronJobSpec(@Inline PodTemplate template,
         @Field(doc = "Which times run after an outage or a long run: the Latest, by default, or All of them in order.") Optional<CatchUpPolicy> catchUpPolicy,
         @Field(doc = "Cron jobs of one namespace and tenant that name the same group never run at once. It needs concurrencyPolicy Forbid.", format = Format.NAME) Optional<String> concurrencyGroup,
         @Field(doc = "Delays each scheduled run by a fixed offset below this duration, which follows from the job's name. It must be shorter than the schedule's shortest interval.") Optional<Duration> jitter,
-        @Field(doc = "A fixed pause between the attempts of a run. By default the pause starts at 10 s and doubles.") Optional<Duration> retryDelay)
+        @Field(doc = "A fixed pause between the attempts of a run. By default the pause starts at 10 s and doubles.") Optional<Duration> retryDelay,
+        @Field(doc = "Variables of the main container that a manual run may set, with their defaults. Values are never expanded, and are not secret.", names = Format.VARIABLE) Map<String, String> parameters)
         implements
             WorkloadSpec {
     /** With the fields of version 0.6.0. */
@@ -30,7 +32,7 @@ public record CronJobSpec(@Inline PodTemplate template,
             ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy,
             Optional<String> concurrencyGroup, Optional<Duration> jitter) {
         this(template, schedule, timeZone, concurrencyPolicy, limits, catchUpPolicy, concurrencyGroup, jitter,
-                Optional.empty());
+                Optional.empty(), Map.of());
     }
 
     /** Without a group or jitter. */
@@ -66,6 +68,6 @@ public record CronJobSpec(@Inline PodTemplate template,
 
     CronJobSpec with(PodTemplate otherTemplate, RunLimits otherLimits) {
         return new CronJobSpec(otherTemplate, schedule, timeZone, concurrencyPolicy, otherLimits, catchUpPolicy,
-                concurrencyGroup, jitter, retryDelay);
+                concurrencyGroup, jitter, retryDelay, parameters);
     }
 }

@@ -83,6 +83,7 @@ final class SpecRules {
     }
 
     private void checkRuns(CronJobSpec cron) {
+        ParameterRules.check(cron, this::refuse);
         if (cron.catchUpPolicy().equals(Optional.of(CatchUpPolicy.All))
                 && cron.concurrencyPolicy() == ConcurrencyPolicy.Replace) {
             refuse("catchUpPolicy", "All",

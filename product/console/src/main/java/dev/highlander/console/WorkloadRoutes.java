@@ -205,10 +205,14 @@ final class WorkloadRoutes {
     Map<String, Object> orderWorkload(String path, Fields query) {
         String order = order(path).toUpperCase(Locale.ROOT);
         WorkloadControl.Name name = order.equals("UNPAUSE") ? findOrPaused(path, query) : find(ORDER, path, query);
+        Map<String, String> parameters = runParameters(query);
+        if (!parameters.isEmpty() && !order.equals("RUN")) {
+            throw new Unanswerable(400, "only /run takes set.NAME=VALUE");
+        }
         Map<String, Object> done = new LinkedHashMap<>();
         String said = switch (order) {
             case "RUN" -> {
-                WorkloadControl.StartedRun run = control.startRun(name);
+                WorkloadControl.StartedRun run = control.startRun(name, parameters);
                 if (!run.name().isEmpty()) {
                     done.put("run", run.name());
                 }
@@ -292,6 +296,22 @@ final class WorkloadRoutes {
                 .map(w -> w.fullName().toString())
                 .collect(Collectors.joining(", "));
         return others.isEmpty() ? "no workload is called " + name : "no such workload; there is " + others;
+    }
+
+    /** The fields {@code set.NAME=VALUE}. */
+    private static Map<String, String> runParameters(Fields query) {
+        Map<String, String> parameters = new LinkedHashMap<>();
+        for (Fields.Field field : query) {
+            String[] parts = field.getName().split("\\.", 2);
+            if (!parts[0].equals("set")) {
+                continue;
+            }
+            if (parts.length < 2 || field.getValues().size() != 1) {
+                throw new Unanswerable(400, field.getName() + ": expected set.NAME=VALUE, once for each name");
+            }
+            parameters.put(parts[1], field.getValue());
+        }
+        return parameters;
     }
 
     private static WorkloadControl.LogPart part(Fields query) {

@@ -133,6 +133,16 @@ class PagesTest {
     }
 
     @Test
+    void theRunDialogSendsTheParametersThatWereChanged() {
+        open("/workloads/cronjob/default/daily-report");
+        browser.find("button[data-parameters]").click();
+        browser.find("input[name='set.REGION']").sendKeys(" &a=$(B)+");
+        browser.find("#confirm-yes").click();
+        eventually(() -> assertThat(source.orders).containsExactly("RUN cronjob default/daily-report",
+                "REGION=all &a=$(B)+"));
+    }
+
+    @Test
     void aGuardedWorkloadNamesItsContainersAndWarnings() {
         open(GUARDED);
         assertThat(browser.texts(".facts dd")).contains("main, migrate", "mesh");

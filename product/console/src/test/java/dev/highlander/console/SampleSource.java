@@ -73,6 +73,13 @@ class SampleSource implements StatusSource, LeaderControl, WorkloadControl {
     }
 
     @Override
+    public StartedRun startRun(Name workload, Map<String, String> parameters) {
+        StartedRun run = startRun(workload);
+        parameters.forEach((name, value) -> orders.add(name + "=" + value));
+        return run;
+    }
+
+    @Override
     public String pause(Optional<Name> workload, String reason) {
         PauseView pause = new PauseView(Optional.of(now), reason);
         workload.ifPresentOrElse(name -> workloadPauses.put(name, pause), () -> tenantPause = Optional.of(pause));
@@ -150,6 +157,9 @@ class SampleSource implements StatusSource, LeaderControl, WorkloadControl {
             int restarted, long secondsAgo, String error) {
         Map<String, Object> details = new HashMap<>(
                 Map.of("podPhase", active ? "Running" : "", "podIP", "10.0.0.7", "hostIP", "127.0.0.1"));
+        if (kind == Kind.CRON_JOB) {
+            details.put("parameters", Map.of("REGION", "all", "DRY_RUN", "false"));
+        }
         if (tenantPause.isPresent() || workloadPauses.containsKey(new Name(kind, namespace, name))) {
             details.putAll(Map.of("paused", true, "pauseMessage", "nothing is moved"));
         }

@@ -30,6 +30,7 @@ import dev.highlander.workloads.internal.pipeline.desired.LeasePauses;
 import dev.highlander.workloads.internal.pipeline.desired.Overrides;
 import dev.highlander.workloads.internal.pipeline.observe.SnapshotReader;
 import dev.highlander.workloads.internal.pipeline.plan.Planner;
+import dev.highlander.workloads.internal.pipeline.policy.RunParameters;
 import dev.highlander.workloads.internal.pipeline.snapshot.Scope;
 import dev.highlander.workloads.internal.pipeline.status.StatusCache;
 import dev.highlander.workloads.render.MarkedObject;
@@ -228,14 +229,25 @@ public final class WorkloadOrders {
 
     /** The same, but it returns the run's name. After a run that is being stopped, the new one waits for its end. */
     public String startRun(WorkloadKey key) {
+        return startRun(key, Map.of());
+    }
+
+    /** The same, with values for some of the cron job's {@code parameters}. */
+    public String startRun(WorkloadKey key, Map<String, String> parameters) {
         CronState state = runs(key, records.history(key));
+        String problem = RunParameters.problem(state.cron(), parameters);
+        if (problem != null) {
+            throw new OrderRefusedException(key + " was not started: " + problem);
+        }
         String policy = state.cron().getSpec().getConcurrencyPolicy();
         List<Run> active = state.unfinished().stream().filter(run -> !run.isStopRequested()).toList();
         if (!ConcurrencyPolicy.Allow.name().equals(policy) && !active.isEmpty()) {
             throw new OrderRefusedException(key + " still runs: job " + active.getFirst().name()
                     + " has not ended, and concurrencyPolicy is " + policy);
         }
-        return client.resource(Run.manual(state.cron())).create().getMetadata().getName();
+        Job job = Run.manual(state.cron());
+        RunParameters.override(job, parameters);
+        return client.resource(job).create().getMetadata().getName();
     }
 
     /** Has the leader stop the active runs of a cron job, or the named one. A stopped run is not retried, and is no failure. */

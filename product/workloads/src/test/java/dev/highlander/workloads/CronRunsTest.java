@@ -12,6 +12,7 @@ import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -23,6 +24,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -470,6 +472,24 @@ class CronRunsTest {
         assertThat(run.message()).contains("activeDeadlineSeconds (900)", "code 4");
         assertThat(run.attempts()).map(Attempt::exitCode).containsExactly(3, 4);
         assertThat(runs()).hasSize(2);
+    }
+
+    @Test
+    void aRetryAndTheHistoryKeepTheParametersAndNoOtherVariableCanBeSet() {
+        start("schedule: '@yearly', env: {E: e}, parameters: {A: a, B: $b}");
+        WorkloadOrders orders = cluster.leader().orders();
+        assertThatThrownBy(() -> orders.startRun(KEY, Map.of("E", "x"))).hasMessageContaining("expected one of A, B");
+        assertThatThrownBy(() -> orders.startRun(KEY, Map.of("A", "x".repeat(1024)))).hasMessageContaining("1024");
+        orders.startRun(KEY, Map.of("A", "$(E)"));
+        Pod first = running();
+        write("schedule: '@yearly', env: {E: e}, parameters: {A: a, B: new}");
+        cluster.until("the edit is applied", () -> Map.of("A", "a", "B", "new")
+                .equals(cluster.leader().reports().getFirst().details().get("parameters")));
+        cluster.kubelet.evict(first);
+        complete(2);
+        assertThat(runs()).allSatisfy(pod -> assertThat(pod.getSpec().getContainers().getFirst().getEnv())
+                .map(EnvVar::getValue).containsExactlyInAnyOrder("e", "$$(E)", "$$b"));
+        assertThat(stored(RunResult.Succeeded).parameters()).isEqualTo(Map.of("A", "$(E)", "B", "$b"));
     }
 
     private void awaitError(String text) {

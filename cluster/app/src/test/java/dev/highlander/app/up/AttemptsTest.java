@@ -59,7 +59,8 @@ class AttemptsTest {
                   backoffLimit: 0
                   successfulJobsHistoryLimit: 0
                   failedJobsHistoryLimit: 0
-                  script: {strict: true, commands: ['cat FOLDER/dump && echo packed', 'echo pruned']}
+                  parameters: {NOTE: ''}
+                  script: {strict: true, commands: ['cat FOLDER/dump && echo packed', 'echo "pruned$NOTE"']}
             """;
 
     private Path folder;
@@ -115,9 +116,10 @@ class AttemptsTest {
                 .until(() -> cli("workloads", "backup").out.contains("main exited with code 1"));
 
         Files.writeString(folder.resolve("dump"), "rows\n");
-        Printed succeeded = cli("run", "backup", "--wait");
+        assertThat(cli("run", "forgotten", "--set", "NOTE=a").err).contains("has no parameters");
+        Printed succeeded = cli("run", "backup", "--wait", "--set", "NOTE= a=$(HOME) $$ &");
         assertThat(succeeded.code).isZero();
-        assertThat(succeeded.out).isEqualTo("rows\npacked\npruned\n");
+        assertThat(succeeded.out).isEqualTo("rows\npacked\npruned a=$(HOME) $$ &\n");
 
         await().atMost(ChildUp.TIMEOUT)
                 .until(() -> world.kubectl().pods().withLabel("app", "backup").list().getItems().isEmpty());

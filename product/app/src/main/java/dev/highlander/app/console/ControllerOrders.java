@@ -91,7 +91,12 @@ public final class ControllerOrders implements WorkloadControl {
 
     @Override
     public StartedRun startRun(Name workload) {
-        String run = refusing(() -> workloads.orders().startRun(key(workload)));
+        return startRun(workload, Map.of());
+    }
+
+    @Override
+    public StartedRun startRun(Name workload, Map<String, String> parameters) {
+        String run = refusing(() -> workloads.orders().startRun(key(workload), parameters));
         return new StartedRun(run, key(workload) + " runs now, as job " + run);
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.UserError;
+import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.report.Timestamps;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,6 +33,9 @@ public abstract class OrderCommand extends ConsoleCommand {
         return Map.of();
     }
 
+    /** Runs before the command is sent for a workload, and throws if it must not be. */
+    void check(ConsoleClient console, String name) throws IOException, InterruptedException {}
+
     /** Prints the response to the order for one workload, and returns the exit code. */
     int report(ConsoleClient console, String name, JsonNode response) throws IOException, InterruptedException {
         out().println(response.path("message").asText());
@@ -51,6 +55,7 @@ public abstract class OrderCommand extends ConsoleCommand {
             Map<String, String> query = new LinkedHashMap<>(choice.query(name));
             query.putAll(parameters);
             try {
+                check(console, name);
                 int code = report(console, name,
                         console.order("api/workloads/" + name + "/" + order(), order(), query));
                 if (code != ExitCode.OK) {
@@ -132,6 +137,7 @@ public abstract class OrderCommand extends ConsoleCommand {
         "A backfill starts its runs one by one, oldest first. It skips those that are queued, active or successful, so it can be repeated."}, footer = {
             "",
             "Examples:", "  highlander run nightly-report",
+            "  highlander run nightly-report --set REGION=eu",
             "  highlander run nightly-report --for 2027-03-01T02:00:00Z",
             "  highlander run nightly-report --from 2027-03-01T00:00:00+01:00 --to 2027-03-08T00:00:00+01:00",
             "  highlander run nightly-report --cancel", "  highlander run nightly-report --wait", "",
@@ -155,6 +161,22 @@ public abstract class OrderCommand extends ConsoleCommand {
         @Option(names = "--wait", description = "Print the run's output until it ends, and exit with its result. Ctrl-C leaves it running. Several cron jobs run one by one, until one fails.")
         boolean wait;
 
+        @Option(names = "--set", paramLabel = "NAME=VALUE", description = "Set one of the cron job's parameters for this run. Can be repeated.")
+        List<String> values = new ArrayList<>();
+
+        /** An older controller would ignore the values and start the run. It reports no parameters. */
+        @Override
+        void check(ConsoleClient console, String name) throws IOException, InterruptedException {
+            if (values.isEmpty()) {
+                return;
+            }
+            JsonNode workload = console.get("api/workloads/" + name + "/detail", choice.query(name));
+            if (!workload.path("details").has("parameters")) {
+                throw new UserError(name + " has no parameters to --set; declare them under `parameters` in a cron job,"
+                        + " which needs controllers of version 0.7.0 or later");
+            }
+        }
+
         /** A backfill is stored in the record, which only controllers write. */
         @Override
         Optional<WorkloadSelection> selection() {
@@ -177,7 +199,7 @@ public abstract class OrderCommand extends ConsoleCommand {
 
         @Override
         String order() {
-            return cancel ? "cancel" : parameters().isEmpty() ? "run" : "backfill";
+            return cancel ? "cancel" : parameters().containsKey("from") ? "backfill" : "run";
         }
 
         @Override
@@ -185,6 +207,10 @@ public abstract class OrderCommand extends ConsoleCommand {
             if (wait && (cancel || time != null || from != null || to != null)) {
                 throw new UserError(
                         "--wait follows a run that starts now, so it takes no --for, --from, --to or --cancel; `highlander runs` shows a backfill's runs");
+            }
+            if (!values.isEmpty() && (cancel || time != null || from != null || to != null)) {
+                throw new UserError(
+                        "--set is for a run that starts now, so it takes no --for, --from, --to or --cancel");
             }
             if (cancel && (time != null || from != null || to != null || force)) {
                 throw new UserError(
@@ -199,7 +225,21 @@ public abstract class OrderCommand extends ConsoleCommand {
             if (time != null || from != null || to != null || force) {
                 throw new UserError("a backfill needs either --for TIME, or both --from TIME and --to TIME");
             }
-            return Map.of();
+            return assignments();
+        }
+
+        private Map<String, String> assignments() {
+            Map<String, String> query = new LinkedHashMap<>();
+            for (String assignment : values) {
+                String[] parts = assignment.split("=", 2);
+                if (parts.length < 2 || !Format.VARIABLE.accepts(parts[0])) {
+                    throw new UserError("--set is `" + assignment + "`; expected NAME=VALUE, such as REGION=eu");
+                }
+                if (query.put("set." + parts[0], parts[1]) != null) {
+                    throw new UserError("--set has " + parts[0] + " twice; give each parameter once");
+                }
+            }
+            return query;
         }
 
         private Map<String, String> range(String first, String last) {

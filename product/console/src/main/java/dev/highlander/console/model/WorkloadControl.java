@@ -45,6 +45,18 @@ public interface WorkloadControl {
         return new StartedRun("", carryOut(Order.RUN, workload));
     }
 
+    /**
+     * The same, with values for some of the cron job's {@code parameters}.
+     *
+     * @throws RefusedException as {@link #carryOut}
+     */
+    default StartedRun startRun(Name workload, Map<String, String> parameters) {
+        if (!parameters.isEmpty()) {
+            throw new RefusedException("this controller cannot set parameters");
+        }
+        return startRun(workload);
+    }
+
     /** The name of a run that was started, if it is known, and a sentence for the operator. */
     record StartedRun(String name, String message) {}
 

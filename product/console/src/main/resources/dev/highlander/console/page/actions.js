@@ -5,11 +5,11 @@ import { h, kindOf } from './view.js';
 
 const ACTION_TIMEOUT = 60000;
 
-/** A button for an action: { label, title and effect for the dialog, path to POST to }; nothing for a user who may only read. */
-function button({ label, title, effect, path }) {
+/** A button for an action: { label, title and effect for the dialog, path to POST to, parameters to ask for }; nothing for a user who may only read. */
+function button({ label, title, effect, path, parameters }) {
   if (session.role !== 'operate') return '';
   return h('button', { class: 'act', type: 'button', 'data-key': path, 'data-post': path, 'data-title': title, 'data-effect': effect,
-    'aria-haspopup': 'dialog', 'aria-label': title.startsWith(label) ? title : `${label}: ${title}` }, label);
+    'data-parameters': parameters && JSON.stringify(parameters), 'aria-haspopup': 'dialog', 'aria-label': title.startsWith(label) ? title : `${label}: ${title}` }, label);
 }
 
 function workloadPath(w, action, more = {}) {
@@ -20,7 +20,7 @@ const describe = (w) => `${kindOf(w)} ${w.namespace}/${w.name}`;
 
 /** The actions that apply to a workload in its present state. */
 export function workloadActions(w) {
-  const act = (action, label, effect) => button({ label, title: `${label}${label.includes(' ') ? ' of' : ''} ${describe(w)}`, effect, path: workloadPath(w, action) });
+  const act = (action, label, effect, parameters) => button({ label, title: `${label}${label.includes(' ') ? ' of' : ''} ${describe(w)}`, effect, parameters, path: workloadPath(w, action) });
   const pause = w.details?.paused ? unpause(w)
     : act('pause', 'Hold failover', 'It is paused: it keeps running, but is not failed over, replaced or rolled out.');
   // Its object is Helm's or kubectl's to change.
@@ -29,7 +29,7 @@ export function workloadActions(w) {
   const suspended = w.phase === 'Suspended' || w.details?.suspend;
   return h('span', { class: 'acts' },
     w.details?.standbys > 0 && !suspended ? switchover(w) : '',
-    cron ? act('run', 'Run', 'A run starts now, outside the schedule.') : '',
+    cron ? act('run', 'Run', 'A run starts now, outside the schedule.', w.details?.parameters) : '',
     cron && w.details?.activeJobs > 0 ? stopRun(w) : '',
     w.cron?.backlog?.waiting ? act('cancel', 'Drop backlog', 'The past times that wait do not run. A run that has started may finish.') : '',
     cron || suspended || w.details?.paused ? '' : act('restart', 'Restart', 'Its pods are replaced. It is down until the new ones have started.'),
@@ -86,7 +86,15 @@ function ask(target) {
   $('confirm-title').textContent = `${pending.title}?`;
   $('confirm-effect').textContent = pending.effect;
   $('confirm-yes').textContent = target.textContent;
+  $('confirm-fields').replaceChildren(...Object.entries(JSON.parse(pending.parameters ?? '{}')).map(([name, value]) =>
+    h('label', {}, name, h('input', { name: `set.${name}`, value, autocomplete: 'off', spellcheck: 'false' }))));
   $('confirm').showModal();
+}
+
+/** The parameters that the user has changed, to append to the action's query. */
+function changedParameters() {
+  return [...$('confirm-fields').querySelectorAll('input')].filter((input) => input.value !== input.defaultValue)
+    .map((input) => `&${new URLSearchParams({ [input.name]: input.value })}`).join('');
 }
 
 async function perform({ post, title }) {
@@ -103,7 +111,7 @@ async function perform({ post, title }) {
 
 $('confirm-yes').addEventListener('click', () => {
   $('confirm').close();
-  perform(pending);
+  perform({ ...pending, post: pending.post + changedParameters() });
 });
 $('confirm-no').addEventListener('click', () => $('confirm').close());
 $('main').addEventListener('click', (event) => {

@@ -8,6 +8,7 @@ import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.internal.Retries;
 import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
+import dev.highlander.workloads.internal.pipeline.policy.RunParameters;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.Timestamps;
@@ -81,7 +82,8 @@ public record Run(Job job) {
         RunOutcome outcome = outcome();
         RunResult result = needsNextJob() ? RunResult.Running : outcome.result();
         RecordedRun run = new RecordedRun(runName(), Objects.toString(scheduledTime(), ""),
-                runStartedAt().toString(), "", result, outcome.waitsFor(), outcome.attemptCount(), outcome.attempts());
+                runStartedAt().toString(), "", result, outcome.waitsFor(), outcome.attemptCount(), outcome.attempts(),
+                RunParameters.values(job));
         if (!result.hasEnded()) {
             return run;
         }

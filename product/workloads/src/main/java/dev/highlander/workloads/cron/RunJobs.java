@@ -4,6 +4,7 @@ import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
+import dev.highlander.workloads.internal.pipeline.policy.RunParameters;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -57,8 +58,12 @@ final class RunJobs {
     /** The Job that continues a run with its remaining attempts. It is named after the old uid, so there is only one. */
     static Job successor(CronState state, Run old) {
         Job job = create(state.cron(), "r" + Integer.toHexString(old.uid().hashCode()), inheritedAnnotations(old));
+        // Changed defaults apply until the run's first attempt.
+        int attempts = old.outcome().attemptCount();
+        RunParameters.override(job,
+                attempts == 0 ? RunParameters.overrides(old.job()) : RunParameters.values(old.job()));
         RetryDelayRules.passOn(old, job, state.now());
-        int retries = Math.max(0, new Run(job).backoffLimit() - old.outcome().attemptCount());
+        int retries = Math.max(0, new Run(job).backoffLimit() - attempts);
         job.getSpec().setBackoffLimit(retries);
         if (retries == 0) {
             job.getSpec().getTemplate().getSpec().setRestartPolicy(RestartPolicy.Never.name());

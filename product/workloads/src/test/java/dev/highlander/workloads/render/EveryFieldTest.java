@@ -82,6 +82,7 @@ class EveryFieldTest {
         EXAMPLES.put("concurrencyGroup", "database");
         EXAMPLES.put("jitter", "30s");
         EXAMPLES.put("retryDelay", "5m");
+        EXAMPLES.put("parameters", "{REGION: eu}");
         EXAMPLES.put("maxRestarts", "7");
         EXAMPLES.put("nodeLossPolicy", "replace");
     }

@@ -15,6 +15,7 @@ import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.pipeline.plan.KindStrategy;
 import dev.highlander.workloads.internal.pipeline.plan.ObjectPlanner;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.internal.pipeline.policy.RunParameters;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.internal.pipeline.status.ObjectStatus;
@@ -75,6 +76,10 @@ public final class CronStrategy implements KindStrategy {
         state(snapshot).ifPresent(state -> {
             addTimes(state, details);
             addResults(state, details);
+            Map<String, String> parameters = RunParameters.defaults(state.cron());
+            if (!parameters.isEmpty()) {
+                details.put("parameters", parameters);
+            }
         });
         return details;
     }

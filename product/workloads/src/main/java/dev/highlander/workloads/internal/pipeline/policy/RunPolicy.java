@@ -54,6 +54,7 @@ public record RunPolicy(ConcurrencyPolicy concurrency, String group, Duration de
         JobTemplateSpec job = cron.getSpec().getJobTemplate();
         job.getSpec().setActiveDeadlineSeconds(limits.activeDeadlineSeconds().orElse(null));
         job.getSpec().setBackoffLimit(limits.backoffLimit().orElse(null));
+        RunParameters.declare(job, spec.parameters());
         if (spec.retryDelay().isPresent()) {
             DelayedRetries.of(spec.retryDelay().get(), limits).applyTo(job.getMetadata(), job.getSpec());
         }
