@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Job's pod failure backoff: the delay before the next pod starts at 10 s and doubles up to 6 min, as in Kubernetes.
+ * A Job's pod failure backoff: the delay before the next pod starts at 10 s and doubles up to 10 min, as in Kubernetes.
  *
  * @param failures the number of failed pods since the last success
  * @param last when the latest of them finished
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 record FailureStreak(int failures, Instant last) {
     static final FailureStreak NONE = new FailureStreak(0, Instant.EPOCH);
 
-    private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(10), 2, Duration.ofMinutes(6), 0);
+    private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(10), 2, Duration.ofMinutes(10), 0);
 
     /** The streak after more pods have ended. */
     FailureStreak after(Collection<Pod> succeeded, Collection<Pod> failed) {

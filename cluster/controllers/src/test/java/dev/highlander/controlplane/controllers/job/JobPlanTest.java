@@ -95,6 +95,12 @@ class JobPlanTest {
     }
 
     @Test
+    void theRetryDelayDoublesUpToTenMinutes() {
+        assertThat(new FailureStreak(6, NOW).left(NOW)).hasSeconds(320);
+        assertThat(new FailureStreak(7, NOW).left(NOW)).hasMinutes(10);
+    }
+
+    @Test
     void aNodeWhoseClockIsAheadPausesAJobNoLonger() {
         assertThat(plan(job(1, 1).build(), ended("a", "Failed", NOW.plusSeconds(900)).build()).again())
                 .isEqualTo(Duration.ofSeconds(10));
