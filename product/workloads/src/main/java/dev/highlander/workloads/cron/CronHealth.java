@@ -115,7 +115,13 @@ public final class CronHealth {
                 || state.backlog().failures().stream().anyMatch(failure -> failure.job().equals(last.job()))) {
             return null;
         }
-        return Reason.LastRunFailed.fault("its last run, Job " + last.job() + ", did not succeed: " + last.error());
+        String name = "Job " + last.job();
+        for (Run run : state.runs()) {
+            if (run.name().equals(last.job()) && !run.runName().equals(last.job())) {
+                name = run.runName(); // the name that `runs` and `logs --run` use
+            }
+        }
+        return Reason.LastRunFailed.fault("its last run, " + name + ", did not succeed: " + last.error());
     }
 
     private static @Nullable Fault missedTime(CronState state) {
