@@ -54,6 +54,6 @@ record RunLogs(RunStore store, WorkloadKey key) {
                         + " is gone, and its output is unavailable: "
                         + (store.isBehind(key)
                                 ? "no leader has stored it yet"
-                                : "the history keeps that of the last five failed attempts and the last success")));
+                                : "the history keeps that of the last five failures and the last success")));
     }
 }

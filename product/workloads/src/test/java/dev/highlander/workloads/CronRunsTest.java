@@ -22,6 +22,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -408,6 +409,33 @@ class CronRunsTest {
         assertThat(stored(RunResult.Interrupted).message()).contains("its Job was deleted");
         assertThat(cluster.leader().context().cache.records()).allMatch(record -> record.getSpec().runs().isEmpty());
 
+        cluster.delete(WorkloadKind.CRON_JOB, "c");
+        cluster.until("no record is left", () -> cluster.all(WorkloadRecord.class).isEmpty());
+    }
+
+    @Test
+    void aFullHistoryOfVersion060IsArchivedAndLaterRunsDoNotRewriteIt() {
+        start("schedule: '* * * * *'");
+        List<RecordedRun> old = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            String time = Instant.ofEpochSecond(i).toString();
+            old.add(new RecordedRun("c-" + i, time, time, time, i == 0 ? RunResult.Failed : RunResult.Succeeded, "", 1, List.of()));
+        }
+        WorkloadRecord record = new WorkloadRecord();
+        record.setMetadata(new ObjectMetaBuilder().withNamespace("default").withName("runs.cronjob.c.default").build());
+        record.setSpec(RunHistory.EMPTY.withRuns(old));
+        cluster.client.resource(record).create();
+        cluster.until("it is read whole", () -> cluster.leader().runs(KEY).equals(old.reversed()));
+
+        cluster.pass(MINUTE);
+        complete(1);
+        stored(RunResult.Succeeded);
+        cluster.pass(MINUTE);
+        complete(2);
+        cluster.until("the second run is stored", () -> cluster.history("runs.").runs().size() == 2);
+
+        assertThat(cluster.history("runs-archive.").runs()).isEqualTo(old);
+        assertThat(cluster.leader().runs(KEY)).hasSize(101).endsWith(old.get(2), old.getFirst());
         cluster.delete(WorkloadKind.CRON_JOB, "c");
         cluster.until("no record is left", () -> cluster.all(WorkloadRecord.class).isEmpty());
     }

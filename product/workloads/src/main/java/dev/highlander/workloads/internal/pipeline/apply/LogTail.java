@@ -14,31 +14,34 @@ import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Reads the end of an attempt's log on a thread of its own, because its node may not respond. Thread-safe. */
+/** Reads the head and the tail of an attempt's log on a thread of its own, because its node may not respond. Thread-safe. */
 public final class LogTail implements AutoCloseable {
     /** How long the deletion of a pod waits for its log. */
     public static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private static final int MAX_LINES = 100;
+    /** Of a longer log, only the last lines are read after this much. */
+    private static final int FIRST_BYTES = 64 * 1024;
+    private static final int LAST_LINES = 200;
     private static final int MAX_LENGTH = 8192;
 
     private final Attempt attempt;
+    private final String terminationMessage;
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Thread reader;
     /** Guarded by this. */
-    private final StringBuilder text = new StringBuilder();
+    private final LogExcerpt excerpt = new LogExcerpt(MAX_LENGTH);
     private volatile String problem = "";
 
     /** Starts to read. The log of an attempt that still runs is followed until it ends. */
     public LogTail(KubernetesClient client, Pod pod, Attempt attempt) {
         this.attempt = attempt;
+        this.terminationMessage = Attempts.terminationMessage(pod, attempt);
         this.reader = Thread.ofVirtual().name("workloads-log-tail").start(() -> read(client, pod));
     }
 
@@ -58,20 +61,16 @@ public final class LogTail implements AutoCloseable {
         await(attempt.result().hasEnded() ? ended : opened);
     }
 
-    /** Waits for the log's end, and returns its last lines with timestamps. If something is missing, the last line says why. */
+    /** Waits for the log's end, and returns its excerpt with timestamps. If something is missing, the last line says why. */
     public String finish() {
         await(ended);
         close();
         synchronized (this) {
-            List<String> lines = List.of(text.toString().split("\n", 0));
-            String tail = text.isEmpty()
-                    ? ""
-                    : String.join("\n", lines.subList(Math.max(0, lines.size() - MAX_LINES), lines.size())) + "\n";
+            String output = withTerminationMessage(excerpt.text());
             if (!problem.isEmpty()) {
-                return tail + note(attempt,
-                        "the output is " + (tail.isEmpty() ? "unavailable: " : "incomplete: ") + problem);
+                return output + note(attempt, "the output is " + (output.isEmpty() ? "unavailable: " : "incomplete: ") + problem);
             }
-            return tail.isEmpty() ? note(attempt, "the program wrote no output") : tail;
+            return output.isEmpty() ? note(attempt, "the program wrote no output") : output;
         }
     }
 
@@ -81,47 +80,76 @@ public final class LogTail implements AutoCloseable {
         reader.interrupt();
     }
 
+    /** Under {@code FallbackToLogsOnError} the message only repeats the log's end. */
+    private String withTerminationMessage(String log) {
+        StringBuilder output = new StringBuilder(log);
+        if (!terminationMessage.lines().allMatch(log::contains)) {
+            terminationMessage.lines().forEach(line -> output.append(note(attempt, "termination message: " + line)));
+        }
+        return output.toString();
+    }
+
     private void read(KubernetesClient client, Pod pod) {
-        HttpClient http = client.getHttpClient();
-        String query = "/log?timestamps=true&tailLines=" + MAX_LINES + "&container=" + attempt.container()
-                + "&previous=" + isPrevious(pod, attempt) + "&follow=" + !attempt.result().hasEnded();
-        CompletableFuture<HttpResponse<InputStream>> request = http.sendAsync(http.newHttpRequestBuilder()
-                .uri(client.getMasterUrl().toString().replaceFirst("/$", "") + ObjectName.of(pod).path() + query)
-                .forStreaming().build(), InputStream.class);
-        try (Reader body = new InputStreamReader(request.get().body(), StandardCharsets.UTF_8)) {
-            opened.complete(null);
-            if (!request.get().isSuccessful()) {
-                throw new IOException("the request for the log got HTTP " + request.get().code());
-            }
-            char[] buffer = new char[MAX_LENGTH];
-            for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
-                append(buffer, count);
+        try {
+            boolean isLong = readStart(client, pod);
+            boolean follow = !attempt.result().hasEnded();
+            if (isLong || follow) {
+                readEnd(open(client, pod, "follow=" + follow + (isLong ? "&tailLines=" + LAST_LINES : "")));
             }
             end("");
         } catch (IOException | ExecutionException | KubernetesClientException e) {
             end(String.valueOf(e.getMessage()));
         } catch (InterruptedException _) {
-            request.cancel(true); // closed, which has recorded why
+            // Closed, which has recorded why.
         }
     }
 
-    private synchronized void append(char[] buffer, int count) {
-        text.append(buffer, 0, count);
-        text.replace(0, text.length(), shorten(text.toString(), MAX_LENGTH));
+    /** Returns whether the log is longer than what was read. */
+    private boolean readStart(KubernetesClient client, Pod pod) throws IOException, ExecutionException, InterruptedException {
+        // A kubelet may send a little less than the limit.
+        try (InputStream body = open(client, pod, "limitBytes=" + 2 * FIRST_BYTES)) {
+            byte[] start = body.readNBytes(FIRST_BYTES);
+            append(new String(start, StandardCharsets.UTF_8), false);
+            return start.length == FIRST_BYTES;
+        }
     }
 
-    /** About the last {@code length} characters of a log. A line that is cut keeps its timestamp. */
-    public static String shorten(String log, int length) {
-        int cut = log.length() - length;
-        if (cut <= 0) {
-            return log;
+    private void readEnd(InputStream log) throws IOException {
+        opened.complete(null);
+        try (Reader body = new InputStreamReader(log, StandardCharsets.UTF_8)) {
+            char[] buffer = new char[MAX_LENGTH];
+            boolean first = true;
+            for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
+                append(new String(buffer, 0, count), first);
+                first = false;
+            }
         }
-        int line = log.lastIndexOf('\n', cut - 1) + 1;
-        int afterTime = Math.max(line, log.indexOf(' ', line) + 1);
-        return cut <= afterTime
-                ? log.substring(line)
-                : log.substring(line, afterTime) + "..."
-                        + log.substring(Character.isLowSurrogate(log.charAt(cut)) ? cut + 1 : cut);
+    }
+
+    private InputStream open(KubernetesClient client, Pod pod, String part) throws IOException, ExecutionException, InterruptedException {
+        HttpClient http = client.getHttpClient();
+        String query = "/log?timestamps=true&container=" + attempt.container() + "&previous=" + isPrevious(pod, attempt) + "&" + part;
+        CompletableFuture<HttpResponse<InputStream>> request = http.sendAsync(http.newHttpRequestBuilder()
+                .uri(client.getMasterUrl().toString().replaceFirst("/$", "") + ObjectName.of(pod).path() + query)
+                .forStreaming().build(), InputStream.class);
+        try {
+            HttpResponse<InputStream> response = request.get();
+            if (!response.isSuccessful()) {
+                response.body().close();
+                throw new IOException("the request for the log got HTTP " + response.code());
+            }
+            return response.body();
+        } catch (InterruptedException e) {
+            request.cancel(true);
+            throw e;
+        }
+    }
+
+    private synchronized void append(String text, boolean replacesTail) {
+        if (replacesTail) {
+            excerpt.discardTail();
+        }
+        excerpt.append(text);
     }
 
     private synchronized void end(String why) {

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.pipeline.attempt;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
+import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.reconcile.internal.HostProgram;
@@ -90,6 +91,18 @@ public final class Attempts {
         return of(pod, Optional.empty()).reversed().stream().filter(attempt -> attempt.result().hasEnded()).findFirst();
     }
 
+    /** What an attempt's program has left as its termination message. That is output, so the attempt's cause omits it. */
+    public static String terminationMessage(Pod pod, Attempt attempt) {
+        Attempts attempts = new Attempts(pod, Optional.empty());
+        ContainerStatus status = attempts.containerStatus.orElse(null);
+        if (status == null) {
+            return "";
+        }
+        boolean isCurrent = attempts.current().filter(current -> current.id().equals(attempt.id())).isPresent();
+        String message = exit(isCurrent ? status.getState() : status.getLastState()).map(end -> text(end.getMessage())).orElse("");
+        return attempt.message().endsWith(detail(message)) ? "" : message;
+    }
+
     /** The outcome of an attempt whose pod is gone. */
     public static Attempt afterRemoval(Attempt attempt) {
         return attempt.result().hasEnded()
@@ -100,7 +113,7 @@ public final class Attempts {
 
     /** What is wrong with a container in this state: a failure, or why it cannot start. */
     public static Optional<String> problem(@Nullable ContainerState state) {
-        return exit(state).filter(end -> code(end) != 0).map(Attempts::describe)
+        return exit(state).filter(end -> code(end) != 0).map(end -> describe(end, false))
                 .or(() -> Optional.ofNullable(state).map(ContainerState::getWaiting)
                         .filter(waiting -> !Set.of("", "ContainerCreating", "PodInitializing")
                                 .contains(text(waiting.getReason())))
@@ -147,8 +160,9 @@ public final class Attempts {
     private Attempt exited(ContainerStateTerminated end, int index) {
         Attempt attempt = attempt(index, end.getStartedAt(), end.getFinishedAt(), code(end));
         String reason = text(end.getReason());
-        String message = subject() + " " + describe(end);
-        if (isByGate(pod.pod(), container, end) || text(end.getMessage()).contains(HAND_OVER)) {
+        boolean lostLease = isByGate(pod.pod(), container, end) || text(end.getMessage()).contains(HAND_OVER);
+        String message = subject() + " " + describe(end, lostLease || container.equals(PodLayout.INSTALLER));
+        if (lostLease) {
             return attempt.with(RunResult.Interrupted, Cause.LeaseLost, "its guard gave up the lease; " + message);
         }
         if (reason.equals("ContainerStatusUnknown") || reason.equals("Unknown")) {
@@ -187,11 +201,13 @@ public final class Attempts {
         if (!container.equals(pod.mainName())) {
             return Cause.InitContainer;
         }
-        return switch (text(end.getReason())) {
-            case "OOMKilled" -> Cause.OOMKilled;
-            case "StartError", "ContainerCannotRun" -> Cause.StartFailed;
-            default -> signal(end) != 0 || SIGNALS.containsKey(code(end) - SIGNAL_BASE) ? Cause.Signal : Cause.ExitCode;
-        };
+        if (text(end.getReason()).equals("OOMKilled")) {
+            return Cause.OOMKilled;
+        }
+        if (hasNotStarted(end)) {
+            return Cause.StartFailed;
+        }
+        return signal(end) != 0 || SIGNALS.containsKey(code(end) - SIGNAL_BASE) ? Cause.Signal : Cause.ExitCode;
     }
 
     /** A container that could not start has no start time, or that of 1970. */
@@ -207,12 +223,17 @@ public final class Attempts {
         return container.equals(pod.mainName()) ? "main" : "init container " + container;
     }
 
-    private static String describe(ContainerStateTerminated end) {
+    /** Quotes the exit's message only if the runtime or the guard has written it. */
+    private static String describe(ContainerStateTerminated end, boolean byGuard) {
         String label = Set.of("", "Error", "Completed").contains(text(end.getReason()))
                 ? SIGNALS.getOrDefault(code(end) - SIGNAL_BASE, "")
                 : end.getReason();
         return (signal(end) != 0 ? "was ended by signal " + signal(end) : "exited with code " + code(end))
-                + (label.isEmpty() ? "" : " (" + label + ")") + detail(end.getMessage());
+                + (label.isEmpty() ? "" : " (" + label + ")") + (byGuard || hasNotStarted(end) ? detail(end.getMessage()) : "");
+    }
+
+    private static boolean hasNotStarted(ContainerStateTerminated end) {
+        return Set.of("StartError", "ContainerCannotRun").contains(text(end.getReason()));
     }
 
     private static boolean isByGate(Pod pod, String container, ContainerStateTerminated end) {

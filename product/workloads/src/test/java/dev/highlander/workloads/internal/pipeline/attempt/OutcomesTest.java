@@ -126,6 +126,18 @@ class OutcomesTest {
         assertThat(Attempts.current(pod)).map(Attempt::result).contains(RunResult.Interrupted);
     }
 
+    @ParameterizedTest
+    @CsvSource({"Error,main exited with code 3,a text", "OOMKilled,main exited with code 3 (OOMKilled),a text", "StartError,main exited with code 3 (StartError): a text,''"})
+    void aTerminationMessageIsOutputUnlessTheProgramHasNotStarted(String reason, String cause, String output) {
+        Pod pod = exited("a", 10, 3, 20).build();
+        new PodFacts(pod).exit().orElseThrow().setReason(reason);
+        new PodFacts(pod).exit().orElseThrow().setMessage("a text");
+        Attempt attempt = Attempts.current(pod).orElseThrow();
+
+        assertThat(attempt.message()).isEqualTo(cause);
+        assertThat(Attempts.terminationMessage(pod, attempt)).isEqualTo(output);
+    }
+
     private static PodBuilder exited(String name, int started, int code, int exited) {
         return new PodBuilder().withNewMetadata().withName(name).withUid(name).withCreationTimestamp(at(10))
                 .endMetadata()

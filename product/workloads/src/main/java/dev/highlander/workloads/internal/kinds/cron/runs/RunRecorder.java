@@ -143,8 +143,9 @@ public final class RunRecorder implements AutoCloseable {
                         attempt -> attempt.result().hasEnded() ? attempt.withOutput(runs.output(attempt)) : attempt))
                 .toList();
         boolean stored = false;
+        boolean full;
         try {
-            store.update(leader.api(), key, history -> RunRetention.merge(history, entries).stream()
+            full = store.update(leader.api(), key, history -> RunRetention.merge(history, entries).stream()
                     .map(run -> endIfDeleted(run, existing)).toList());
             stored = true;
         } finally {
@@ -154,6 +155,9 @@ public final class RunRecorder implements AutoCloseable {
         }
         due.stream().filter(job -> endIfDeleted(new Run(job).recorded(), existing).result().hasEnded())
                 .forEach(runs::remove);
+        if (full) {
+            store.archive(leader.api(), key);
+        }
     }
 
     /** The attempts are written even if the history was not, because retries and results depend on them. */

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
-import dev.highlander.workloads.internal.pipeline.apply.LogTail;
+import dev.highlander.workloads.internal.pipeline.apply.LogExcerpt;
 import dev.highlander.workloads.report.Timestamps;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,8 +14,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,10 +24,11 @@ import java.util.stream.Stream;
 final class RunRetention {
     static final int MAX_RUNS = 100;
 
-    private static final int FAILED_OUTPUTS = 5;
+    private static final int FAILURES = 5;
     /** Leaves room for the object's metadata within 128 KiB. */
     private static final int MAX_BYTES = 124 * 1024;
     private static final int MAX_OUTPUT_BYTES = 9 * 1024;
+    private static final int ALL_OUTPUT_BYTES = 6 * MAX_OUTPUT_BYTES;
     private static final int SHORT_MESSAGE = 60;
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -49,34 +50,71 @@ final class RunRetention {
                 .toList();
     }
 
-    /** The part of a history that is stored. The last success stays, however many failures follow it. */
+    /** The last runs, and any older one whose outcome or output an investigation needs. */
+    static List<RecordedRun> retain(List<RecordedRun> all) {
+        List<RecordedRun> notable = notable(all);
+        Set<String> withOutput = withOutput(all, notable);
+        List<RecordedRun> kept = new ArrayList<>();
+        for (int i = 0; i < all.size(); i++) {
+            RecordedRun run = map(all.get(i), attempt -> withOutput.contains(attempt.id()) ? attempt : attempt.withOutput(""));
+            if (i >= all.size() - MAX_RUNS || notable.contains(all.get(i)) || hasOutput(run)) {
+                kept.add(run);
+            }
+        }
+        return kept;
+    }
+
+    /** What is {@linkplain #retain retained}, cut to the size of one record. The oldest runs lose their details first. */
     static List<RecordedRun> trim(List<RecordedRun> all) {
-        List<RecordedRun> runs = new ArrayList<>(all);
-        Optional<RecordedRun> success = all.reversed().stream().filter(run -> run.result() == RunResult.Succeeded)
-                .findFirst();
-        runs.subList(0, Math.max(0, runs.size() - MAX_RUNS)).removeIf(run -> !success.equals(Optional.of(run)));
-        Set<String> withOutput = withOutput(runs);
-        runs.replaceAll(run -> map(run,
-                attempt -> attempt.withOutput(withOutput.contains(attempt.id()) ? fit(attempt.output()) : "")));
+        List<RecordedRun> runs = new ArrayList<>(retain(all));
+        long outputs = runs.stream().flatMap(run -> run.attempts().stream()).filter(attempt -> !attempt.output().isEmpty()).count();
+        long share = Math.min(MAX_OUTPUT_BYTES, ALL_OUTPUT_BYTES / Math.max(1, outputs));
+        runs.replaceAll(run -> map(run, attempt -> attempt.withOutput(fit(attempt.output(), share))));
         int size = bytes(runs);
         for (int i = 0; i < runs.size() && size > MAX_BYTES; i++) {
             RecordedRun brief = brief(runs.get(i));
             size += bytes(brief) - bytes(runs.set(i, brief));
         }
-        return List.copyOf(runs);
+        List<RecordedRun> notable = notable(runs);
+        List<RecordedRun> kept = new ArrayList<>();
+        for (RecordedRun run : runs) {
+            if (size > MAX_BYTES && !notable.contains(run) && !hasOutput(run)) {
+                size -= bytes(run);
+            } else {
+                kept.add(run);
+            }
+        }
+        return kept;
     }
 
     static RecordedRun map(RecordedRun run, UnaryOperator<Attempt> change) {
         return run.withAttempts(run.attempts().stream().map(change).toList());
     }
 
-    /** The ids of the last success, and of the last attempts that ended otherwise. */
-    private static Set<String> withOutput(List<RecordedRun> runs) {
-        List<Attempt> newestFirst = runs.stream().flatMap(run -> run.attempts().stream())
-                .filter(attempt -> attempt.result().hasEnded()).toList().reversed();
-        return Stream.concat(newestFirst.stream().filter(attempt -> attempt.result() == RunResult.Succeeded).limit(1),
-                newestFirst.stream().filter(attempt -> attempt.result() != RunResult.Succeeded).limit(FAILED_OUTPUTS))
-                .map(Attempt::id).collect(Collectors.toSet());
+    /** The last success and the last failed runs, however many others follow them. */
+    private static List<RecordedRun> notable(List<RecordedRun> runs) {
+        List<RecordedRun> notable = new ArrayList<>(last(FAILURES, runs, run -> run.result().isFailure()));
+        notable.addAll(last(1, runs, run -> run.result() == RunResult.Succeeded));
+        return notable;
+    }
+
+    /** The ids of the last successful attempt, of the last ones that ended otherwise, and of the last one of each notable run. */
+    private static Set<String> withOutput(List<RecordedRun> runs, List<RecordedRun> notable) {
+        List<Attempt> ended = runs.stream().flatMap(run -> run.attempts().stream()).filter(attempt -> attempt.result().hasEnded()).toList();
+        List<Attempt> chosen = new ArrayList<>(last(1, ended, attempt -> attempt.result() == RunResult.Succeeded));
+        chosen.addAll(last(FAILURES, ended, attempt -> attempt.result() != RunResult.Succeeded));
+        for (RecordedRun run : notable) {
+            chosen.addAll(last(1, run.attempts(), attempt -> attempt.result() == run.result()));
+        }
+        return chosen.stream().map(Attempt::id).collect(Collectors.toSet());
+    }
+
+    private static <T> List<T> last(int count, List<T> oldestFirst, Predicate<T> filter) {
+        return oldestFirst.reversed().stream().filter(filter).limit(count).toList();
+    }
+
+    private static boolean hasOutput(RecordedRun run) {
+        return run.attempts().stream().anyMatch(attempt -> !attempt.output().isEmpty());
     }
 
     /** With short messages, and without the attempts before the first that has output. */
@@ -93,13 +131,12 @@ final class RunRetention {
                 : message.substring(0, message.offsetByCodePoints(0, SHORT_MESSAGE)) + "...";
     }
 
-    private static String fit(String output) {
-        String tail = output;
-        for (int length = output.length() * 3 / 4; length > 0
-                && bytes(tail) > MAX_OUTPUT_BYTES; length = length * 3 / 4) {
-            tail = LogTail.shorten(output, length);
+    private static String fit(String output, long maxBytes) {
+        String excerpt = output;
+        for (int length = output.length() * 3 / 4; length > 0 && bytes(excerpt) > maxBytes; length = length * 3 / 4) {
+            excerpt = LogExcerpt.of(output, length);
         }
-        return tail;
+        return excerpt;
     }
 
     /** As Kubernetes stores it, which escapes HTML's characters in JSON. */

@@ -23,15 +23,28 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a cron job's runs in the WorkloadRecord {@code runs.cronjob.NAME.TENANT}. That lacks the label {@code managed-by}, so no informer caches it, and
- * it is read on demand. The workload's own record owns it, so the garbage collector deletes it with the workload. Thread-safe.
+ * Keeps a cron job's runs in two WorkloadRecords. Each run is written to the small {@code runs.cronjob.NAME.TENANT}, and moves from there to
+ * {@code runs-archive.cronjob.NAME.TENANT} in a batch, so that most runs do not rewrite the whole history. Version 0.6.0 kept all runs in the first.
+ *
+ * <p>Both lack the label {@code managed-by}, so no informer caches them, and they are read on demand. The workload's own record owns them, so the
+ * garbage collector deletes them with the workload. Thread-safe.
  */
 public record RunStore(ApiReader reader, InformerCache cache, RecordStore records) {
+    private static final String RECENT = "runs.";
+    private static final String ARCHIVE = "runs-archive.";
+    private static final int BATCH = 10;
+
     /** The stored runs and those of the present Jobs, oldest first. */
     public List<RecordedRun> list(WorkloadKey key) {
         List<RecordedRun> current = current(key);
-        return RunRetention.merge(records.record(key).map(owner -> runs(read(owner), owner)).orElse(List.of()),
-                current);
+        WorkloadRecord owner = records.record(key).orElse(null);
+        if (owner == null) {
+            return current;
+        }
+        // In the order in which a run moves, so that none is missed.
+        List<RecordedRun> recent = runs(read(RECENT, owner), owner);
+        List<RecordedRun> archived = runs(read(ARCHIVE, owner), owner);
+        return RunRetention.merge(RunRetention.retain(RunRetention.merge(archived, recent)), current);
     }
 
     /** The runs of the present Jobs, from memory and without output, oldest first. */
@@ -52,18 +65,43 @@ public record RunStore(ApiReader reader, InformerCache cache, RecordStore record
         return jobs.stream().filter(job -> !repeated.contains(job.getMetadata().getUid())).toList();
     }
 
-    /** Changes the stored runs by compare-and-swap, unless the workload is gone. */
-    void update(ApiWriter api, WorkloadKey key, UnaryOperator<List<RecordedRun>> change) {
+    /** Changes the recent runs by compare-and-swap, unless the workload is gone. Returns whether there are enough to {@link #archive}. */
+    boolean update(ApiWriter api, WorkloadKey key, UnaryOperator<List<RecordedRun>> change) {
+        WorkloadRecord owner = records.record(key).orElse(null);
+        if (owner == null) {
+            return false;
+        }
+        Optional<WorkloadRecord> recent = read(RECENT, owner);
+        List<RecordedRun> runs = change.apply(runs(recent, owner));
+        write(api, RECENT, owner, recent, runs);
+        return toArchive(runs).size() >= BATCH;
+    }
+
+    /** Copies recent runs to the archive, and then removes them. After a failure in between, readers merge the two copies. */
+    void archive(ApiWriter api, WorkloadKey key) {
         WorkloadRecord owner = records.record(key).orElse(null);
         if (owner == null) {
             return;
         }
-        Optional<WorkloadRecord> stored = read(owner);
+        Optional<WorkloadRecord> recent = read(RECENT, owner);
+        Optional<WorkloadRecord> archive = read(ARCHIVE, owner);
+        List<RecordedRun> runs = runs(recent, owner);
+        List<RecordedRun> moved = toArchive(runs);
+        write(api, ARCHIVE, owner, archive, RunRetention.merge(runs(archive, owner), moved));
+        write(api, RECENT, owner, recent, runs.stream().filter(run -> !moved.contains(run)).toList());
+    }
+
+    /** Active runs stay, and so does the newest, whose cause a late event may still correct. */
+    private static List<RecordedRun> toArchive(List<RecordedRun> recent) {
+        return recent.stream().limit(Math.max(0, recent.size() - 1)).filter(run -> run.result().hasEnded()).toList();
+    }
+
+    private static void write(ApiWriter api, String prefix, WorkloadRecord owner, Optional<WorkloadRecord> stored, List<RecordedRun> runs) {
         WorkloadRecord next = new WorkloadRecord();
         next.setMetadata(stored.map(WorkloadRecord::getMetadata)
-                .orElseGet(() -> new ObjectMetaBuilder().withNamespace(key.namespace()).withName(name(owner))
+                .orElseGet(() -> new ObjectMetaBuilder().withNamespace(owner.getMetadata().getNamespace()).withName(prefix + owner.getMetadata().getName())
                         .addToLabels(Marks.TENANT, new MarkedObject(owner).label(Marks.TENANT)).build()));
-        next.setSpec(RunHistory.EMPTY.withRuns(RunRetention.trim(change.apply(runs(stored, owner)))));
+        next.setSpec(RunHistory.EMPTY.withRuns(RunRetention.trim(runs)));
         next.getMetadata().setOwnerReferences(List.of(ObjectName.referenceTo(owner)));
         WorkloadRecord written = stored.isPresent() ? api.replace(next, next) : api.create(next);
         if (written.getSpec().runs().size() < next.getSpec().runs().size()) {
@@ -72,8 +110,8 @@ public record RunStore(ApiReader reader, InformerCache cache, RecordStore record
         }
     }
 
-    private Optional<WorkloadRecord> read(WorkloadRecord owner) {
-        return reader.get(WorkloadRecord.class, owner.getMetadata().getNamespace(), name(owner));
+    private Optional<WorkloadRecord> read(String prefix, WorkloadRecord owner) {
+        return reader.get(WorkloadRecord.class, owner.getMetadata().getNamespace(), prefix + owner.getMetadata().getName());
     }
 
     /** A record with another owner is of a deleted workload of the same name. One without an owner comes from a backup. */
@@ -82,9 +120,5 @@ public record RunStore(ApiReader reader, InformerCache cache, RecordStore record
                 .filter(record -> record.getMetadata().getOwnerReferences().isEmpty()
                         || record.hasOwnerReferenceFor(owner.getMetadata().getUid()))
                 .map(WorkloadRecord::getSpec).map(RunHistory::runs).orElse(List.of());
-    }
-
-    private static String name(WorkloadRecord owner) {
-        return "runs." + owner.getMetadata().getName();
     }
 }
