@@ -75,6 +75,7 @@
     <javadocExecutable>${jdk.directory}/bin/javadoc</javadocExecutable>
 
     <archunit.version>1.5.0</archunit.version>
+    <angus-mail.version>2.0.5</angus-mail.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -92,6 +93,7 @@
     <helm.version>0.0.19</helm.version>
     <hikari.version>7.1.0</hikari.version>
     <jackson.version>2.23.0</jackson.version>
+    <jakarta-mail.version>2.1.5</jakarta-mail.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jetty.version>12.1.12</jetty.version>
     <jib.version>0.28.1</jib.version>
@@ -117,6 +119,7 @@
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.14</postgresql.version>
     <prometheus.version>1.9.0</prometheus.version>
+    <subethasmtp.version>7.2.2</subethasmtp.version>
     <re2j.version>1.8</re2j.version>
     <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -417,6 +420,21 @@
         <groupId>com.zaxxer</groupId>
         <artifactId>HikariCP</artifactId>
         <version>${hikari.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.angus</groupId>
+        <artifactId>angus-mail</artifactId>
+        <version>${angus-mail.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>jakarta.mail</groupId>
+        <artifactId>jakarta.mail-api</artifactId>
+        <version>${jakarta-mail.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.davidmoten</groupId>
+        <artifactId>subethasmtp</artifactId>
+        <version>${subethasmtp.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>

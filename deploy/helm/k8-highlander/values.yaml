@@ -138,7 +138,7 @@ log:
 notifications:
   # -- The receivers of notifications (docs/controller/notifications.md), such as {name: ops, format: slack}.
   receivers: []
-  # -- A Secret with each receiver's URL under the receiver's name.
+  # -- A Secret with each receiver's URL or mail password under the receiver's name.
   existingSecret: ""
   # -- The console's address in links.
   consoleUrl: ""

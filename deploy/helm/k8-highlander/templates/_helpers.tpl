@@ -183,7 +183,13 @@ cluster:
 {{- if and (eq .format "ping") (not (hasKey . "workloads")) }}
 {{- fail (printf "the ping receiver %s needs workloads: its cron job, or [] if an annotation chooses it" .name) }}
 {{- end }}
-{{- if not .urlEnv }}
+{{- if eq .format "mail" }}
+{{- $_ := required (printf "the receiver %s needs mail, with host, from and to" .name) .mail }}
+{{- if .mail.username }}
+{{- $_ := required (printf "the receiver %s needs notifications.existingSecret, with its password under the key %s" .name .name) $values.notifications.existingSecret }}
+{{- $_ := set .mail "passwordFile" (printf "/etc/highlander/notifications/%s" .name) }}
+{{- end }}
+{{- else if not .urlEnv }}
 {{- $_ := required (printf "the receiver %s needs notifications.existingSecret, with its URL under the key %s" .name .name) $values.notifications.existingSecret }}
 {{- $_ := set . "urlFile" (printf "/etc/highlander/notifications/%s" .name) }}
 {{- end }}

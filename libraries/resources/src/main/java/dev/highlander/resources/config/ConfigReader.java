@@ -67,6 +67,7 @@ public final class ConfigReader {
         if (config.isEmpty() || problems.hasErrors()) {
             throw new InvalidConfigException(problems.list());
         }
+        name.ifPresent(source -> NotificationSection.checkNames(config.get(), Location.of(source), problems));
         // A file of settings only is usual where all workloads are custom resources.
         truncation.map(Truncation::problem).filter(sign -> !sign.path().isEmpty()).ifPresent(sign -> problems.add(
                 Problem.warning(sign.at(), sign.path(), sign.expected() + ". Until then no workload is removed")));

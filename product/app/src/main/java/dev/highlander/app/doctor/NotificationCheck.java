@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether the URLs of {@code receivers} can be read, and what a tenant's leader has failed to deliver. Sends nothing, and finds nothing without notifications. */
+/** Whether the URLs and passwords of {@code receivers} can be read, and what a tenant's leader has failed to deliver. Sends nothing, and finds nothing without notifications. */
 record NotificationCheck(KubernetesClient client, String namespace, String tenant, List<Receiver> receivers) {
-    private static final String TEST = "repair the receiver or its URL, and run `highlander notify --test`";
+    private static final String TEST = "repair the receiver or its settings, and run `highlander notify --test`";
 
     List<Finding> findings() {
         List<Finding> problems = new ArrayList<>();
@@ -43,6 +43,7 @@ record NotificationCheck(KubernetesClient client, String namespace, String tenan
         });
         state.get().misrouted().forEach(workload -> problems.add(Finding.warn(workload + " names an unknown receiver",
                 "correct its annotation highlander.plexobject.io/notify")));
+        state.get().unmatched().forEach((name, entry) -> problems.add(Finding.warn("receiver " + name + " lists " + entry + ", which matches no workload", "correct its `workloads`")));
         return Finding.orOk(problems, "no notification is overdue");
     }
 }

@@ -54,7 +54,7 @@ public final class Notifications implements AutoCloseable {
     /** Applies the settings of the first or a reloaded config file. */
     public synchronized void configure(NotificationConfig settings) {
         settings.receivers().forEach(receiver -> Sender.check(receiver, System.getenv())
-                .ifPresent(error -> LOG.warn("receiver has no usable URL receiver={} error=\"{}\"", receiver.name(),
+                .ifPresent(error -> LOG.warn("receiver is not usable receiver={} error=\"{}\"", receiver.name(),
                         error)));
         if (!settings.receivers().isEmpty()) {
             if (sender == null) {

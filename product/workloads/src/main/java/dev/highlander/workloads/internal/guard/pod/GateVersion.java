@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 /** Tells pods with the guard of an earlier version from those with the current one. */
 public final class GateVersion {
     private static final String SCRIPT = "/.highlander/bin/gate.sh";
-    private static final String INSTALLER = "highlander-gate";
+    /** The name of the init container that installs the gate. */
+    public static final String INSTALLER = "highlander-gate";
     /** How the termination message of the native gate's installer starts. */
     private static final String NATIVE = "native gate";
 

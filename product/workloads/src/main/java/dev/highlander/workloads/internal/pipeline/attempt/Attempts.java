@@ -3,7 +3,6 @@ package dev.highlander.workloads.internal.pipeline.attempt;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
-import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.reconcile.internal.HostProgram;
@@ -11,6 +10,7 @@ import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Attempt.Cause;
 import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.internal.guard.pod.GateVersion;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
@@ -161,7 +161,7 @@ public final class Attempts {
         Attempt attempt = attempt(index, end.getStartedAt(), end.getFinishedAt(), code(end));
         String reason = text(end.getReason());
         boolean lostLease = isByGate(pod.pod(), container, end) || text(end.getMessage()).contains(HAND_OVER);
-        String message = subject() + " " + describe(end, lostLease || container.equals(PodLayout.INSTALLER));
+        String message = subject() + " " + describe(end, lostLease || container.equals(GateVersion.INSTALLER));
         if (lostLease) {
             return attempt.with(RunResult.Interrupted, Cause.LeaseLost, "its guard gave up the lease; " + message);
         }

@@ -61,6 +61,15 @@ record Message(String cluster, String tenant, String consoleUrl, List<Notice> no
         return text.toString();
     }
 
+    /** The same with the footer, for readers that turn a URL in plain text into a link. */
+    String plainText(int limit) {
+        return text(limit - footer().length(), text -> text.replace("://", "[:]//")) + footer();
+    }
+
+    String footer() {
+        return "\n" + link() + " id " + id();
+    }
+
     private String details(Notice notice, int limit, UnaryOperator<String> escape) {
         String line = PlainText.head(Instant.ofEpochSecond(notice.time()) + " "
                 + (notices.size() == 1 ? "" : notice.title() + ": ") + escape.apply(notice.cause()), limit);
@@ -68,6 +77,6 @@ record Message(String cluster, String tenant, String consoleUrl, List<Notice> no
         int room = limit - PlainText.size(heading);
         return notice.output().isEmpty() || room < ROOM_FOR_COUNT
                 ? line
-                : heading + PlainText.tail(escape.apply(notice.output()), room);
+                : heading + PlainText.headAndTail(escape.apply(notice.output()), room);
     }
 }

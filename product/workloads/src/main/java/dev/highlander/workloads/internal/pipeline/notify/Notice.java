@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.HexFormat;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * One thing that has happened to a workload, or to the leader itself.
@@ -14,15 +16,32 @@ import java.util.UUID;
 record Notice(String id, NoticeType type, String workload, long time, String cause, String output) {
     private static final int MAX_CAUSE = 400;
     private static final int MAX_OUTPUT = 1000;
+    /** Where a cause goes on with output: that of a probe or a hook, or a termination message that version 0.6.0 has stored. */
+    private static final Pattern QUOTED_OUTPUT = Pattern.compile(
+            "(probe failed|Hook failed|exited with (?:code )?\\d+|ended by signal \\d+)( \\((?!StartError|ContainerCannotRun)\\w+\\))?: (?<output>.*)", Pattern.DOTALL);
+    private static final Pattern TIMESTAMP = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT[\\d:.]+(Z|[-+][\\d:]+) ", Pattern.MULTILINE);
 
-    static Notice of(NoticeType type, String workload, long time, String cause, String output) {
+    /** The lines of {@code log} begin with timestamps. */
+    static Notice of(NoticeType type, String workload, long time, String cause, String log) {
+        String bareCause = cause;
+        String output = TIMESTAMP.matcher(log).replaceAll("");
+        Matcher quoted = QUOTED_OUTPUT.matcher(cause);
+        if (quoted.find()) {
+            bareCause = cause.substring(0, quoted.start("output") - ": ".length());
+            output = output.stripTrailing() + "\n" + quoted.group("output");
+        }
         return new Notice(digest(type + workload + time + cause), type, workload, time,
-                PlainText.head(PlainText.clean(cause).replace('\n', ' '), MAX_CAUSE),
-                PlainText.tail(PlainText.clean(output), MAX_OUTPUT));
+                PlainText.head(PlainText.clean(bareCause).replace('\n', ' '), MAX_CAUSE),
+                PlainText.headAndTail(PlainText.clean(output), MAX_OUTPUT));
     }
 
     static String digest(String text) {
         return HexFormat.of().toHexDigits(UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).getLeastSignificantBits());
+    }
+
+    /** Keeps the id, since another leader may not know the remark. */
+    Notice withRemark(String remark) {
+        return new Notice(id, type, workload, time, cause + "; " + remark, output);
     }
 
     Notice withoutOutput() {

@@ -1,5 +1,7 @@
 package dev.highlander.workloads.internal.pipeline.notify;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.RecordedRun;
@@ -22,9 +24,13 @@ final class NoticeRules {
     private static final long GROUP_WAIT = Duration.ofHours(1).toSeconds();
     /** How long a recovery or a blocked failover must last to count. */
     private static final long SETTLE = 30;
-    private static final int LOOP_CRASHES = 3;
-    /** Crashes that are further apart on average are no loop. */
-    private static final long LOOP_INTERVAL = Duration.ofMinutes(5).toSeconds();
+    /** So many crashes within the window are a loop, as for the alert HighlanderWorkloadCrashing. */
+    private static final int LOOP_CRASHES = 4;
+    private static final long LOOP_WINDOW = Duration.ofHours(1).toSeconds();
+    /** A loop has not ended before the longest restart delay has passed. */
+    private static final long LOOP_QUIET = Duration.ofMinutes(5).toSeconds();
+    /** A job that fails so soon after its recovery is flapping, until it has not failed for as long. */
+    private static final long FLAP_WINDOW = Duration.ofHours(1).toSeconds();
     private static final Set<String> PLANNED_HANDOVERS = Set.of(FailoverCause.RELEASED.text(),
             FailoverCause.SWITCHOVER.text(), FailoverCause.DRILL.text());
 
@@ -35,6 +41,8 @@ final class NoticeRules {
     private final List<Notice> open;
     private final List<Notice> changes = new ArrayList<>();
     private final List<Notice> pings = new ArrayList<>();
+    private long recovered;
+    private long flapped;
 
     record Result(WorkloadMark mark, List<Notice> changes, List<Notice> pings) {}
 
@@ -44,6 +52,8 @@ final class NoticeRules {
         this.horizon = Math.max(enabled, now - DAY);
         this.now = now;
         this.open = new ArrayList<>(mark.open());
+        this.recovered = mark.recovered();
+        this.flapped = mark.flapped();
     }
 
     /** Problems that had ended before notifications were {@code enabled}, or over a day ago, are not reported. */
@@ -53,8 +63,8 @@ final class NoticeRules {
 
     /** The same for a problem of the server. {@code cause} is null while there is none. */
     static Result apply(WorkloadMark mark, ServerProblem problem, @Nullable String cause, long now) {
-        Observation seen = new Observation("", cause == null ? Health.HEALTHY : Health.UNHEALTHY, "", List.of(),
-                new Observation.Missed(0, false), Observation.Crashes.NONE, GuardStatus.NONE);
+        Observation seen = new Observation("", cause == null ? Health.HEALTHY : Health.UNHEALTHY, requireNonNullElse(cause, ""), List.of(),
+                Observation.Missed.NONE, Observation.Crashes.NONE, GuardStatus.NONE);
         NoticeRules rules = new NoticeRules(mark, seen, now, now);
         long since = rules.healthSince();
         if (cause != null) {
@@ -69,11 +79,12 @@ final class NoticeRules {
     private Result evaluate(long unhealthyAfter) {
         long since = healthSince();
         List<Long> crashes = Stream.concat(mark.crashes().stream(), seen.crashes().times().stream()).distinct()
-                .filter(time -> now - time <= (LOOP_CRASHES - 1) * LOOP_INTERVAL).sorted(Comparator.reverseOrder())
+                .filter(time -> now - time <= LOOP_WINDOW || isOpen(NoticeType.CrashLoop)).sorted(Comparator.reverseOrder())
                 .limit(LOOP_CRASHES).toList();
         long failover = seconds(seen.guard().lastFailoverTime());
         checkSchedule();
         checkRuns();
+        checkFlapping();
         if (seen.health() != Health.SUSPENDED) {
             checkCrashes(crashes, since);
             checkFailover(failover);
@@ -91,14 +102,16 @@ final class NoticeRules {
         long reported = changes.isEmpty() ? mark.reported() : now;
         return new Result(new WorkloadMark(List.copyOf(open), open.isEmpty() ? 0 : reported, seen.health(),
                 open.isEmpty() && seen.health() == Health.HEALTHY ? 0 : since, mark.runs().after(seen.runs()),
-                Math.max(mark.missed(), seen.missed().time()), Math.max(mark.failover(), failover), crashes), changes,
+                Math.max(mark.missed(), seen.missed().time()), Math.max(mark.failover(), failover), crashes, recovered, flapped), changes,
                 pings);
     }
 
     private void checkSchedule() {
         long time = seen.missed().time();
         if (time > mark.missed() && (time >= horizon || seen.missed().current())) {
-            raise(NoticeType.RunMissed, time, "no run started for the scheduled time " + Instant.ofEpochSecond(time));
+            Notice missed = Notice.of(NoticeType.RunMissed, seen.workload(), time, "no run started for the scheduled time " + Instant.ofEpochSecond(time), "");
+            String activeRun = seen.missed().activeRun();
+            raise(activeRun.isEmpty() ? missed : missed.withRemark("run " + activeRun + " had not ended"));
         }
     }
 
@@ -113,13 +126,43 @@ final class NoticeRules {
                 pings.add(notice);
             }
             if (run.result() == RunResult.Succeeded) {
-                resolve(notice.time(), notice.cause(), NoticeType.RunFailed, NoticeType.RunTimedOut);
+                runSucceeded(notice);
                 if (!seen.missed().current() && seconds(run.startedAt()) > seen.missed().time()) {
                     resolve(notice.time(), notice.cause(), NoticeType.RunMissed);
                 }
             } else if (notice.time() >= horizon || run.equals(ended.getLast())) {
-                raise(notice);
+                runFailed(notice);
             }
+        }
+    }
+
+    private void runSucceeded(Notice success) {
+        if (isOpen(NoticeType.RunFailed) || isOpen(NoticeType.RunTimedOut)) {
+            recovered = success.time();
+        }
+        if (flapped == 0) {
+            resolve(success.time(), success.cause(), NoticeType.RunFailed, NoticeType.RunTimedOut);
+        }
+    }
+
+    private void runFailed(Notice failure) {
+        if (flapped > 0) {
+            flapped = failure.time();
+            remember(failure);
+        } else if (recovered > 0 && failure.time() - recovered < FLAP_WINDOW) {
+            flapped = failure.time();
+            raise(failure.withRemark("the job is flapping, so its recovery is reported only after an hour without a failure"));
+        } else {
+            raise(failure);
+        }
+        recovered = 0;
+    }
+
+    private void checkFlapping() {
+        if (flapped > 0 && recovered > 0 && now - flapped >= FLAP_WINDOW) {
+            recovered = Math.max(recovered, flapped + FLAP_WINDOW);
+            flapped = 0;
+            resolve(recovered, "its last run succeeded, and none has failed for an hour", NoticeType.RunFailed, NoticeType.RunTimedOut);
         }
     }
 
@@ -133,16 +176,22 @@ final class NoticeRules {
     }
 
     private void checkCrashes(List<Long> newestFirst, long since) {
-        boolean recent = !newestFirst.isEmpty() && now - newestFirst.getFirst() < LOOP_INTERVAL;
+        boolean recent = !newestFirst.isEmpty() && now - newestFirst.getFirst() < quietTime(newestFirst);
         if (seen.health() == Health.COMPLETED) {
             resolve(since, "it has completed", NoticeType.values());
         } else if (recent && seen.health() != Health.GAVE_UP && !mark.crashes().contains(newestFirst.getFirst())
                 && Math.max(newestFirst.size(), seen.crashes().inRow()) >= LOOP_CRASHES) {
             raiseWithOutput(NoticeType.CrashLoop, newestFirst.getFirst(),
                     seen.crashes().cause().isEmpty() ? seen.cause() : seen.crashes().cause());
-        } else if (!recent && seen.health() == Health.HEALTHY && now - since >= LOOP_INTERVAL) {
+        } else if (!recent && seen.health() == Health.HEALTHY && now - since >= LOOP_QUIET) {
             resolve(since, "it has stopped crashing", NoticeType.CrashLoop);
         }
+    }
+
+    /** Twice the mean time between the crashes, so that a slow loop does not recover after each. */
+    private static long quietTime(List<Long> newestFirst) {
+        long mean = (newestFirst.getFirst() - newestFirst.getLast()) / Math.max(1, newestFirst.size() - 1);
+        return Math.clamp(2 * mean, LOOP_QUIET, LOOP_WINDOW);
     }
 
     private void checkFailover(long time) {
@@ -163,6 +212,11 @@ final class NoticeRules {
                     raise(NoticeType.FailoverBlocked, since, seen.cause());
                 }
             }
+            case RUN_STUCK -> {
+                if (lasted >= Math.min(SETTLE, unhealthyAfter)) {
+                    raise(NoticeType.RunStuck, since, seen.cause());
+                }
+            }
             case UNHEALTHY, WAITING_FOR_GROUP -> {
                 long limit = seen.health() == Health.UNHEALTHY ? unhealthyAfter : Math.max(unhealthyAfter, GROUP_WAIT);
                 // Any other open problem has already said that the workload does not work.
@@ -173,8 +227,7 @@ final class NoticeRules {
             case HEALTHY -> {
                 if (lasted >= SETTLE) {
                     resolve(since, "it is healthy again", NoticeType.Unhealthy, NoticeType.GaveUp,
-                            NoticeType.FailoverBlocked,
-                            NoticeType.Failover);
+                            NoticeType.RunStuck, NoticeType.FailoverBlocked, NoticeType.Failover);
                 }
             }
             case COMPLETED, SUSPENDED -> {
@@ -185,15 +238,14 @@ final class NoticeRules {
     private void remind() {
         if (!open.isEmpty() && changes.isEmpty() && now - mark.reported() >= DAY) {
             Notice last = open.getLast();
+            String cause = last.type().isIncident() || seen.health() == Health.HEALTHY ? last.cause() : seen.cause();
             changes.add(Notice.of(NoticeType.Reminder, seen.workload(), now,
-                    last.type().label + " at " + Instant.ofEpochSecond(last.time()) + ": " + last.cause(), ""));
+                    last.type().label + " at " + Instant.ofEpochSecond(last.time()) + ": " + cause, ""));
         }
     }
 
     private void raiseWithOutput(NoticeType type, long time, String cause) {
-        if (!isOpen(type)) {
-            raise(Notice.of(type, seen.workload(), time, cause, seen.crashes().output().get()));
-        }
+        raise(Notice.of(type, seen.workload(), time, cause, isOpen(type) ? "" : seen.crashes().output().get()));
     }
 
     private void raise(NoticeType type, long time, String cause) {
@@ -202,9 +254,17 @@ final class NoticeRules {
 
     private void raise(Notice problem) {
         if (!isOpen(problem.type())) {
-            open.add(problem.withoutOutput());
             changes.add(problem);
+            remember(problem);
+        } else if (problem.type().isIncident()) {
+            remember(problem);
         }
+    }
+
+    /** Replaces an earlier problem of its type, so that a reminder has the latest. */
+    private void remember(Notice problem) {
+        open.removeIf(earlier -> earlier.type() == problem.type());
+        open.add(problem.withoutOutput());
     }
 
     private void resolve(long time, String cause, NoticeType... types) {

@@ -3,7 +3,7 @@ package dev.highlander.workloads.internal.pipeline.notify;
 /** What a notice reports. The names are stored, and are the event types of the JSON format. */
 enum NoticeType {
     RunFailed("failed"), RunTimedOut("timed out"), RunMissed("missed a run"), CrashLoop("crash-looping"),
-    GaveUp("gave up"),
+    GaveUp("gave up"), RunStuck("stuck"),
     Unhealthy("unhealthy"), FailoverBlocked("failover blocked"), Failover("failed over"), Reminder("not recovered"),
     Recovered("recovered"), RunSucceeded("succeeded"), Test("test"),
     ConfigRejected("config file rejected"), LowDisk("low on disk space"), LowMemory("low on memory");
@@ -12,6 +12,11 @@ enum NoticeType {
 
     NoticeType(String label) {
         this.label = label;
+    }
+
+    /** Whether it reports something that happened at one time, as opposed to a state that lasts. */
+    boolean isIncident() {
+        return this == RunFailed || this == RunTimedOut || this == RunMissed || this == CrashLoop || this == Failover;
     }
 
     boolean isProblem() {

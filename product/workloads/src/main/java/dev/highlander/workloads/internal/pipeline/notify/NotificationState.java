@@ -1,5 +1,7 @@
 package dev.highlander.workloads.internal.pipeline.notify;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 import java.util.Map;
 
@@ -10,6 +12,7 @@ import java.util.Map;
  * @param marks by workload or {@link ServerProblem}
  * @param outboxes by receiver
  * @param misrouted some workloads whose annotation names an unknown receiver
+ * @param unmatched by receiver, an entry of its {@code workloads} that matches no workload
  */
 public record NotificationState(long enabled, Map<String, WorkloadMark> marks, Map<String, Outbox> outboxes,
-        List<String> misrouted) {}
+        List<String> misrouted, @JsonSetter(nulls = Nulls.AS_EMPTY) Map<String, String> unmatched) {}

@@ -50,6 +50,7 @@ public final class Notifier {
     private final Map<String, Outbox> outboxes = new TreeMap<>();
     private final Map<String, Future<Delivery>> inFlight = new HashMap<>();
     private final List<String> misrouted = new ArrayList<>();
+    private Map<String, String> unmatched = Map.of();
     private Optional<NotificationState> stored = Optional.empty();
     private long enabled;
     private long scanned;
@@ -111,6 +112,7 @@ public final class Notifier {
         Set<WorkloadKey> keys = observer.keys();
         marks.keySet().removeIf(observer.deleted(keys).and(name -> !ServerProblem.isMarkName(name)));
         misrouted.clear();
+        unmatched = Routing.unmatched(settings.receivers(), keys);
         for (WorkloadKey key : keys) {
             try {
                 scan(key, settings, now);
@@ -171,7 +173,7 @@ public final class Notifier {
 
     private void save(long now) {
         NotificationState state = new NotificationState(enabled, new TreeMap<>(marks), new TreeMap<>(outboxes),
-                List.copyOf(misrouted));
+                List.copyOf(misrouted), unmatched);
         if (now < saveNotBefore || (saveNotBefore == 0 && stored.equals(Optional.of(state)))) {
             return;
         }

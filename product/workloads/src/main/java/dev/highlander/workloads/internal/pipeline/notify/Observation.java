@@ -14,11 +14,17 @@ import java.util.function.Supplier;
 record Observation(String workload, Health health, String cause, List<RecordedRun> runs, Missed missed, Crashes crashes,
         GuardStatus guard) {
     enum Health {
-        HEALTHY, COMPLETED, SUSPENDED, UNHEALTHY, WAITING_FOR_GROUP, FAILOVER_BLOCKED, GAVE_UP
+        HEALTHY, COMPLETED, SUSPENDED, UNHEALTHY, WAITING_FOR_GROUP, FAILOVER_BLOCKED, GAVE_UP, RUN_STUCK
     }
 
-    /** The last scheduled time that was missed. It is {@code current} until a run starts on time. */
-    record Missed(long time, boolean current) {}
+    /**
+     * The last scheduled time that was missed. It is {@code current} until a run starts on time.
+     *
+     * @param activeRun a run that had not ended at that time; empty if there is none
+     */
+    record Missed(long time, boolean current, String activeRun) {
+        static final Missed NONE = new Missed(0, false, "");
+    }
 
     /**
      * The failed attempts of a workload that is no cron job.

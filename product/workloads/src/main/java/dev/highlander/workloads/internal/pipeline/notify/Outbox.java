@@ -3,7 +3,9 @@ package dev.highlander.workloads.internal.pipeline.notify;
 import dev.highlander.resources.config.NotificationConfig.Receiver;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -54,6 +56,10 @@ public record Outbox(List<Entry> entries, int batch, long notBefore, int failure
 
     /** Drops what is too old or too much, and forms a message if one is due. Not while a request is in flight. */
     Outbox prepare(Receiver receiver, long now) {
+        List<Entry> current = receiver.isPing() ? newestOfEachWorkload() : entries;
+        if (current.size() < entries.size()) {
+            return new Outbox(current, 0, notBefore, failures, error, dropped).prepare(receiver, now);
+        }
         int expired = (int) entries.stream().takeWhile(entry -> now - entry.queued > RETENTION).count();
         if (expired > 0) {
             return drop(expired, "not delivered within a day: " + error, now);
@@ -82,6 +88,15 @@ public record Outbox(List<Entry> entries, int batch, long notBefore, int failure
                     now + Math.max(delivery.retryAfter(), FIRST_RETRY << Math.min(failures, MAX_DOUBLINGS)),
                     failures + 1, delivery.error(), dropped);
         };
+    }
+
+    /** A dead-man service takes a ping as the present state. The newest takes over the oldest's place and age, so that an outage still shows as overdue. */
+    private List<Entry> newestOfEachWorkload() {
+        Map<String, Entry> newest = new LinkedHashMap<>();
+        for (Entry entry : entries) {
+            newest.merge(entry.notice.workload(), entry, (older, newer) -> new Entry(newer.notice, older.queued));
+        }
+        return List.copyOf(newest.values());
     }
 
     private Outbox drop(int count, String reason, long now) {

@@ -7,7 +7,7 @@ import dev.highlander.resources.config.NotificationConfig.MessageFormat;
 import java.time.Instant;
 import java.util.Map;
 
-/** A message in a receiver's format. {@code path} and {@code query} are appended to those of the receiver's URL. Pure. */
+/** A message in a webhook's format. {@code path} and {@code query} are appended to those of the receiver's URL. Pure. */
 record Payload(String path, String query, Map<String, String> headers, String body) {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -23,9 +23,10 @@ record Payload(String path, String query, Map<String, String> headers, String bo
             case slack -> json("", slack(message));
             // Without wait, Discord reports no error for a message that it loses.
             case discord -> json("wait=true", discord(message));
-            case ntfy -> new Payload("", "", Map.of("Content-Type", TEXT, "Title", "Highlander", "Click",
-                    message.link(), "Priority", message.hasProblem() ? "high" : "default"), plain(message));
-            case ping -> new Payload(pingPath(message), "", Map.of("Content-Type", TEXT), plain(message));
+            case ntfy -> new Payload("", "", Map.of("Content-Type", TEXT, "Title", message.title(), "Click",
+                    message.link(), "Priority", message.hasProblem() ? "high" : "default"), message.plainText(PLAIN_BODY));
+            case ping -> new Payload(pingPath(message), "", Map.of("Content-Type", TEXT), message.plainText(PLAIN_BODY));
+            case mail -> throw new IllegalArgumentException("mail is not sent over HTTP");
         };
     }
 
@@ -67,23 +68,13 @@ record Payload(String path, String query, Map<String, String> headers, String bo
     /** Nothing takes effect in a code block, and without backticks nothing can end it. */
     private static ObjectNode discord(Message message) {
         String start = "```\n";
-        String end = "\n```" + footer(message);
+        String end = "\n```" + message.footer();
         ObjectNode body = JSON.objectNode().put("flags", DISCORD_SUPPRESS_EMBEDS)
                 .put("content", start
                         + message.text(DISCORD_CONTENT - start.length() - end.length(), text -> text.replace('`', '\''))
                         + end);
         body.putObject("allowed_mentions").putArray("parse");
         return body;
-    }
-
-    /** Apps turn a URL in plain text into a link. */
-    private static String plain(Message message) {
-        return message.text(PLAIN_BODY - footer(message).length(), text -> text.replace("://", "[:]//"))
-                + footer(message);
-    }
-
-    private static String footer(Message message) {
-        return "\n" + message.link() + " id " + message.id();
     }
 
     /** A test must not count as a run. */

@@ -32,8 +32,13 @@ final class PlainText {
         return text.substring(0, characters.position()) + CUT;
     }
 
-    static String tail(String text, int limit) {
-        return reverse(head(reverse(text), limit));
+    /** A third from the start, where many programs put the error, and the rest from the end. */
+    static String headAndTail(String text, int limit) {
+        if (size(text) <= limit) {
+            return text;
+        }
+        String start = head(text, limit / 3) + "\n";
+        return start + reverse(head(reverse(text), limit - size(start)));
     }
 
     private static String reverse(String text) {

@@ -4,6 +4,10 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.config.NotificationConfig.Receiver;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Chooses a workload's receivers. {@code chosen} has the names in its annotation. Pure. */
@@ -20,7 +24,7 @@ record Routing(List<Receiver> all, List<String> chosen) {
     List<Receiver> receivers(WorkloadKey key) {
         boolean defaults = !chosen.contains(NONE)
                 && all.stream().noneMatch(receiver -> !receiver.isPing() && chosen.contains(receiver.name()));
-        List<String> names = List.of(key.name(), key.namespace() + "/" + key.name(), key.namespace() + "/*");
+        List<String> names = names(key);
         return all.stream().filter(receiver -> chosen.contains(receiver.name())
                 || receiver.workloads().map(listed -> !Collections.disjoint(listed, names)).orElse(defaults)).toList();
     }
@@ -28,5 +32,23 @@ record Routing(List<Receiver> all, List<String> chosen) {
     boolean namesUnknownReceiver() {
         return chosen.stream()
                 .anyMatch(name -> !name.equals(NONE) && all.stream().map(Receiver::name).noneMatch(name::equals));
+    }
+
+    /** By receiver, the first entry of its {@code workloads} that matches none of these. */
+    static Map<String, String> unmatched(List<Receiver> receivers, Set<WorkloadKey> workloads) {
+        Set<String> known = workloads.stream().flatMap(key -> names(key).stream()).collect(Collectors.toSet());
+        Map<String, String> unmatched = new TreeMap<>();
+        for (Receiver receiver : receivers) {
+            for (String entry : receiver.workloads().orElse(List.of())) {
+                if (!known.contains(entry)) {
+                    unmatched.putIfAbsent(receiver.name(), entry);
+                }
+            }
+        }
+        return unmatched;
+    }
+
+    private static List<String> names(WorkloadKey key) {
+        return List.of(key.name(), key.namespace() + "/" + key.name(), key.namespace() + "/*");
     }
 }

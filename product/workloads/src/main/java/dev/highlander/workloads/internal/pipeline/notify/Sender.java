@@ -8,7 +8,6 @@ import dev.highlander.resources.config.NotificationConfig.Receiver;
 import dev.highlander.resources.schema.Spans;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.ProxySelector;
 import java.net.URI;
@@ -16,7 +15,6 @@ import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,9 +31,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Posts messages. Only this class reads a receiver's URL, and none of its errors quotes one. Thread-safe. */
+/** Posts messages, or passes them to a {@link Mailer}. Only this class reads a receiver's URL, and none of its errors quotes one. Thread-safe. */
 public final class Sender implements AutoCloseable {
-    private static final int MAX_URL = 8192;
+    private static final int MAX_URL = SecretFile.MAX_BYTES;
     private static final int MAX_RESPONSE = 1024;
 
     private final HighlanderConfig config;
@@ -57,10 +55,14 @@ public final class Sender implements AutoCloseable {
                 .followRedirects(HttpClient.Redirect.NEVER).proxy(proxy).build();
     }
 
-    /** Why a receiver's URL cannot be used, if it cannot. Sends nothing. */
+    /** Why a receiver's URL or files cannot be used, if it cannot. Sends nothing. */
     public static Optional<String> check(Receiver receiver, Map<String, String> environment) {
         try {
-            var _ = url(receiver, environment);
+            if (receiver.mail().isPresent()) {
+                new Mailer(receiver.mail().get()).checkFiles();
+            } else {
+                var _ = url(receiver, environment);
+            }
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -92,6 +94,9 @@ public final class Sender implements AutoCloseable {
         String consoleUrl = settings.consoleUrl().orElse(ownConsole).replaceFirst("/+$", "");
         Message message = new Message(config.cluster().name(), config.tenant(), consoleUrl, notices);
         try {
+            if (receiver.mail().isPresent()) {
+                return new Mailer(receiver.mail().get()).send(message, timeout);
+            }
             return exchange(receiver,
                     request(url(receiver, environment), Payload.of(receiver.format(), message), message.id()));
         } catch (IOException e) {
@@ -149,12 +154,11 @@ public final class Sender implements AutoCloseable {
         return request.build();
     }
 
-    /** Read for each request, so that a changed Secret needs no restart. */
     private static URI url(Receiver receiver, Map<String, String> environment) throws IOException {
         String variable = receiver.urlEnv().orElse("");
         String source = receiver.urlFile().map("the file "::concat).orElse("the variable " + variable);
         String text = receiver.urlFile().isPresent()
-                ? read(Path.of(receiver.urlFile().get()))
+                ? SecretFile.read(Path.of(receiver.urlFile().get()), "the receiver's URL")
                 : environment.getOrDefault(variable, "");
         if (text.isBlank()) {
             throw new IOException(source + " has no value; put the receiver's URL into it");
@@ -169,15 +173,6 @@ public final class Sender implements AutoCloseable {
             return url;
         } catch (URISyntaxException _) {
             throw new IOException(invalid); // the cause would quote the URL
-        }
-    }
-
-    private static String read(Path file) throws IOException {
-        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw new IOException("the file " + file + " is missing or unreadable; put the receiver's URL into it");
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(MAX_URL + 1), UTF_8);
         }
     }
 }

@@ -11,11 +11,13 @@ import java.util.List;
  * @param reported when the last problem or reminder was queued
  * @param healthSince 0 where no rule needs it, so that most workloads need no mark
  * @param crashes the times of its last failed attempts
+ * @param recovered when a cron job last recovered from a failed run; 0 if a run has failed since
+ * @param flapped when a flapping cron job last failed; 0 if it is not flapping
  */
 record WorkloadMark(List<Notice> open, long reported, Observation.Health health, long healthSince, RunCursor runs,
-        long missed, long failover, List<Long> crashes) {
+        long missed, long failover, List<Long> crashes, long recovered, long flapped) {
     static final WorkloadMark NONE = new WorkloadMark(List.of(), 0, Observation.Health.HEALTHY, 0,
-            new RunCursor(0, List.of()), 0, 0, List.of());
+            new RunCursor(0, List.of()), 0, 0, List.of(), 0, 0);
 
     /** Runs can end in any order. Those that started before {@code start} are handled, and of the others those in {@code ended}. */
     record RunCursor(long start, List<String> ended) {

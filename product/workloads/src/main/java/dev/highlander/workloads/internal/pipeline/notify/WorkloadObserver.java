@@ -91,9 +91,21 @@ public final class WorkloadObserver {
             changed = runs.declared(key, history.lastRun(), now);
         }
         return new Observation(name(key), health(status, pods), cause(status), changed,
-                new Observation.Missed(seconds(store.records().lastMissed(key)),
-                        !history.schedule().missed().isEmpty()),
+                missed(key, mark, history),
                 cron ? Observation.Crashes.NONE : crashes(pods, history, logs), status.guard());
+    }
+
+    private Observation.Missed missed(WorkloadKey key, WorkloadMark mark, RunHistory history) {
+        long time = seconds(store.records().lastMissed(key));
+        boolean current = !history.schedule().missed().isEmpty();
+        if (time > mark.missed()) {
+            for (RecordedRun run : store.current(key)) {
+                if (seconds(run.startedAt()) < time && (run.result() == RunResult.Running || seconds(run.finishedAt()) > time)) {
+                    return new Observation.Missed(time, current, run.name());
+                }
+            }
+        }
+        return new Observation.Missed(time, current, "");
     }
 
     private static Health health(WorkloadStatus status, List<Pod> pods) {
@@ -112,6 +124,7 @@ public final class WorkloadObserver {
         return switch (status.condition(Condition.HEALTHY).map(Condition::reason).orElse("")) {
             case "InactiveCluster" -> Health.SUSPENDED;
             case "WaitingForGroup" -> Health.WAITING_FOR_GROUP;
+            case "RunOverdue", "NodeLost" -> Health.RUN_STUCK;
             // A run that waits for a retry is reported after its last attempt. One whose pod cannot start never gets there.
             case "RunFailing" -> pods.stream().anyMatch(pod -> new PodFacts(pod).phase().equals("Pending"))
                     ? Health.UNHEALTHY
@@ -124,6 +137,9 @@ public final class WorkloadObserver {
         String cause = status.condition(Condition.FAILOVER_BLOCKED).or(() -> status.condition(Condition.HEALTHY))
                 .map(condition -> condition.message().isEmpty() ? condition.reason() : condition.message())
                 .orElse(status.phase().name());
+        if (status.lastError().contains(cause)) {
+            return status.lastError();
+        }
         return cause.contains(status.lastError()) ? cause : cause + "; " + status.lastError();
     }
 

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,11 +56,11 @@ public final class LoopbackReceiver implements AutoCloseable {
         server.start();
     }
 
-    /** Has one receiver of each format, named after it. The ping is for the workload {@code backup}. */
+    /** Has one webhook of each format, named after it. The ping is for the workload {@code backup}. */
     public Sender sender(Duration timeout) throws InvalidConfigException {
         StringBuilder yaml = new StringBuilder("notifications:\n  receivers:\n");
         Map<String, String> urls = new HashMap<>();
-        for (MessageFormat format : MessageFormat.values()) {
+        for (MessageFormat format : EnumSet.complementOf(EnumSet.of(MessageFormat.mail))) {
             yaml.append("    - {name: %1$s, format: %1$s, urlEnv: %1$s%2$s}\n".formatted(format,
                     format == MessageFormat.ping ? ", workloads: [backup]" : ""));
             urls.put(format.name(),

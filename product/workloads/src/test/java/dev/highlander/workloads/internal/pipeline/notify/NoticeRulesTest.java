@@ -19,6 +19,8 @@ class NoticeRulesTest {
 
     private final List<RecordedRun> runs = new ArrayList<>();
     private final List<Notice> pings = new ArrayList<>();
+    private final List<Notice> changes = new ArrayList<>();
+    private Observation.Missed missed = Observation.Missed.NONE;
     private long now = ENABLED;
     private WorkloadMark mark = WorkloadMark.NONE;
     private Observation.Crashes crashes = Observation.Crashes.NONE;
@@ -34,6 +36,7 @@ class NoticeRulesTest {
         }
         assertThat(sent).containsExactly(NoticeType.RunFailed, NoticeType.Reminder);
         assertThat(pings).hasSize(1500);
+        assertThat(changes.getLast().cause()).as("the latest failure").contains("run a-" + (ENABLED + 86_400));
         runs.add(run(now, RunResult.Stopped));
         assertThat(after(200_000, Health.SUSPENDED)).isEmpty();
         runs.add(run(now, RunResult.Succeeded));
@@ -59,7 +62,7 @@ class NoticeRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UNHEALTHY,300,Unhealthy", "WAITING_FOR_GROUP,3600,Unhealthy", "FAILOVER_BLOCKED,30,FailoverBlocked"})
+    @CsvSource({"UNHEALTHY,300,Unhealthy", "WAITING_FOR_GROUP,3600,Unhealthy", "FAILOVER_BLOCKED,30,FailoverBlocked", "RUN_STUCK,30,RunStuck"})
     void aStateIsReportedOnceItHasLasted(Health health, long seconds, NoticeType type) {
         assertThat(after(1, health)).isEmpty();
         assertThat(after(seconds - 1, health)).isEmpty();
@@ -79,7 +82,7 @@ class NoticeRulesTest {
             sent.addAll(after(40, Health.HEALTHY));
         }
         assertThat(sent).containsExactly(NoticeType.CrashLoop);
-        assertThat(after(300, Health.HEALTHY)).containsExactly(NoticeType.Recovered);
+        assertThat(after(400, Health.HEALTHY)).containsExactly(NoticeType.Recovered);
     }
 
     @ParameterizedTest
@@ -91,11 +94,59 @@ class NoticeRulesTest {
         assertThat(after(30, Health.HEALTHY)).isEmpty();
     }
 
+    @Test
+    void aFlappingJobSaysSoOnceAndRecoversAfterAnHourWithoutAFailure() {
+        for (int minute = 0; minute < 400; minute++) {
+            boolean fails = minute <= 200 && minute % 2 == 0;
+            runs.clear();
+            runs.add(run(now, fails ? RunResult.Failed : RunResult.Succeeded));
+            after(60, fails ? Health.UNHEALTHY : Health.HEALTHY);
+        }
+
+        assertThat(changes).map(notice -> notice.type() + " " + (notice.time() - ENABLED) / 60).containsExactly("RunFailed 0", "Recovered 1", "RunFailed 2", "Recovered 260");
+        assertThat(changes.get(2).cause()).contains("flapping");
+        assertThat(pings).hasSize(400);
+        runs.addAll(List.of(run(now, RunResult.Failed), run(now + 1, RunResult.Succeeded)));
+        assertThat(after(5, Health.HEALTHY)).containsExactly(NoticeType.RunFailed, NoticeType.Recovered);
+    }
+
+    @Test
+    void aFlappingJobDoesNotRecoverWithoutASuccess() {
+        runs.addAll(List.of(run(now, RunResult.Failed), run(now + 1, RunResult.Succeeded), run(now + 2, RunResult.Failed)));
+        assertThat(after(5, Health.UNHEALTHY)).hasSize(3);
+        assertThat(after(7200, Health.UNHEALTHY)).isEmpty();
+        runs.add(run(now, RunResult.Succeeded));
+        assertThat(after(5, Health.HEALTHY)).containsExactly(NoticeType.Recovered);
+    }
+
+    @Test
+    void aStuckRunIsReportedBesideOtherProblemsAndItsReminderHasThePresentCause() {
+        missed = new Observation.Missed(now, true, "a-1");
+        assertThat(after(5, Health.RUN_STUCK)).containsExactly(NoticeType.RunMissed);
+        assertThat(changes.getLast().cause()).endsWith("run a-1 had not ended");
+        assertThat(after(30, Health.RUN_STUCK)).containsExactly(NoticeType.RunStuck);
+        assertThat(after(86_400, Health.RUN_STUCK)).containsExactly(NoticeType.Reminder);
+        assertThat(changes.getLast().cause()).endsWith("cause at " + now);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6,1", "17,1", "25,0"})
+    void fourCrashesWithinAnHourAreOneCrashLoop(int minutesApart, int messages) {
+        for (int minute = 0; minute < 300; minute++) {
+            if (minute % minutesApart == 0) {
+                crashes = new Observation.Crashes(List.of(now), 0, "code 1", () -> "");
+            }
+            after(60, Health.HEALTHY);
+        }
+        assertThat(changes).hasSize(messages).allMatch(notice -> notice.type() == NoticeType.CrashLoop);
+    }
+
     private List<NoticeType> after(long seconds, Health health) {
         now += seconds;
-        NoticeRules.Result result = NoticeRules.apply(mark, new Observation("cronjob/default/a", health, "why", runs,
-                new Observation.Missed(0, false), crashes, guard), Duration.ofMinutes(5), ENABLED, now);
+        NoticeRules.Result result = NoticeRules.apply(mark, new Observation("cronjob/default/a", health, "cause at " + now, runs,
+                missed, crashes, guard), Duration.ofMinutes(5), ENABLED, now);
         mark = result.mark();
+        changes.addAll(result.changes());
         pings.addAll(result.pings());
         return result.changes().stream().map(Notice::type).toList();
     }
