@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** The dashboard's pages and their files, read once from this build. */
 final class Page {
     private static final String SCRIPT = "text/javascript; charset=utf-8";
-    private static final List<String> SCRIPTS = List.of("actions.js", "console.js", "controllers.js", "cron.js",
+    private static final List<String> SCRIPTS = List.of("actions.js", "all-runs.js", "console.js", "controllers.js", "cron.js",
             "health.js", "leader.js",
             "link.js", "logs.js", "morph.js", "nodes.js", "ring.js", "runs.js", "shards.js", "table.js", "timeline.js",
             "view.js",
@@ -33,6 +33,7 @@ final class Page {
         // The Go controller's address of the dashboard.
         files.put("/dashboard", overview);
         files.put("/dashboard/", overview);
+        files.put("/runs", page("all-runs.html", "all-runs.js", "/runs"));
         files.put("/nodes", page("nodes.html", "nodes.js", "/nodes"));
         files.put("/controllers", page("controllers.html", "controllers.js", "/controllers"));
         files.put("/shards", page("shards.html", "shards.js", "/shards"));

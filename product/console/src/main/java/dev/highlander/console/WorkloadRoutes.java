@@ -97,7 +97,7 @@ final class WorkloadRoutes {
     }
 
     static boolean isRuns(String path) {
-        return RUNS.matcher(path).matches();
+        return path.equals(RunSearch.PATH) || RUNS.matcher(path).matches();
     }
 
     static boolean isTimeline(String path) {
@@ -146,8 +146,28 @@ final class WorkloadRoutes {
         return show(path, () -> Answer.success(readRuns(path, query)));
     }
 
-    List<Object> readRuns(String path, Fields query) {
-        return control.runs(find(RUNS, path, query), text(query, "run"));
+    Object readRuns(String path, Fields query) {
+        if (!path.equals(RunSearch.PATH)) {
+            return control.runs(find(RUNS, path, query), text(query, "run"));
+        }
+        Set<String> results = read(query, "result", "some of " + String.join(",", RunSearch.RESULTS) + ", not \"" + query.getValue("result") + "\"", RunSearch::parseResults).orElse(Set.of());
+        int limit = Math.min(number(query, "limit").orElse(RunSearch.DEFAULT_LIMIT), RunSearch.MAX_LIMIT);
+        return new RunSearch(time(query, "since").orElse(Instant.MIN), time(query, "until").orElse(Instant.MAX), results, limit).search(searchedJobs(query), control);
+    }
+
+    /** The workload with the query's {@code name}, or else the declared cron jobs that match its {@code namespace} and {@code filter}. */
+    private List<WorkloadControl.Name> searchedJobs(Fields query) {
+        Optional<String> name = read(query, "name", "a name", text -> text.matches(NAME) ? Optional.of(text) : Optional.empty());
+        if (name.isPresent()) {
+            return List.of(find(RUNS, RunSearch.PATH + "/" + name.get(), query));
+        }
+        Optional<String> namespace = text(query, "namespace");
+        String filter = Objects.requireNonNullElse(query.getValue("filter"), "").toLowerCase(Locale.ROOT);
+        return source.workloads().stream()
+                .filter(job -> job.kind() == WorkloadStatusView.Kind.CRON_JOB && !job.details().containsKey("injected"))
+                .filter(job -> namespace.isEmpty() || namespace.get().equals(job.namespace()))
+                .filter(job -> (job.namespace() + "/" + job.name()).contains(filter))
+                .map(WorkloadStatusView::fullName).toList();
     }
 
     Answer nodeLoss(Fields query) {

@@ -233,7 +233,7 @@ class PagesTest {
     void aCronRowShowsItsRunsAndReadsThemAgainOnlyAfterAChange() {
         source.addBackup("Running");
         open("/");
-        shows("tr[data-key$=backup]", "Failed 1 h ago", "next\u00a0in 2 h");
+        shows("tr[data-key$=backup]", "Running for", "Failed 1 h ago", "next\u00a0in 2 h");
         shows("tr[data-key$=backup] + tr td[colspan]", "disk full");
         shows("#summary", "3 of them failed", "8 unguarded");
         browser.find(".strip[aria-label$='Succeeded, Failed, Running']");
@@ -246,6 +246,24 @@ class PagesTest {
         source.addBackup("Stopped");
         browser.find(".strip[aria-label$=Stopped]");
         assertThat(source.backupHistoryReads).hasValue(2);
+    }
+
+    @Test
+    void thePageOfRunsFiltersByTimeAndResultAndLinksToARunsOutput() {
+        source.addBackup("Running");
+        open("/runs?hours=soon");
+        shows("#summary", "3 runs in the last 24 hours; 1 failed", "cannot be read", "default/daily-report");
+        assertThat(browser.texts("#runs .state")).containsExactly("Running", "Failed", "Succeeded");
+        audit();
+
+        browser.find(".count[data-value=failed]").click();
+        eventually(() -> assertThat(browser.texts("#runs .state")).containsExactly("Failed"));
+        assertThat(browser.address()).endsWith("/runs?result=failed");
+        browser.find("#runs a").click();
+        shows("#cron pre", "backup-2/2");
+
+        open("/runs?hours=1");
+        shows("h1", "1 run in the last hour");
     }
 
     @Test

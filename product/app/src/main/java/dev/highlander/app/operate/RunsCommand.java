@@ -2,33 +2,41 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.highlander.app.UserError;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.report.Timestamps;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Lists the runs of a cron job. */
-@Command(name = "runs", mixinStandardHelpOptions = true, description = "Lists the last 100 runs of a cron job with their attempts, duration and cause, the newest first.", footer = {
-    "", "Examples:", "  highlander runs backup",
+/** Lists the runs of one cron job, or of all. */
+@Command(name = "runs", mixinStandardHelpOptions = true, description = "Lists the runs of all cron jobs, or of one, with their attempts, duration and cause, the newest first.", footer = {
+    "", "Examples:", "  highlander runs                              all jobs, in the last 24 hours", "  highlander runs --since 7d --result failed", "  highlander runs backup                       its whole history",
     "  highlander runs backup -o wide               with a row for each attempt",
     "  highlander logs backup --run backup-29979480", "",
-    "Exit code 0, 1 if it is no cron job, 2 for a usage error or an unreachable controller."})
+    "Exit code 0, 1 if it is no cron job or a history cannot be read, 2 for a usage error or an unreachable controller."})
 public final class RunsCommand extends ConsoleCommand {
     private static final JsonMapper JSON = new JsonMapper();
+    private static final Duration DEFAULT_PERIOD = Duration.ofHours(24);
 
-    @Parameters(paramLabel = "NAME", description = "The cron job, as backup or default/backup.")
+    @Parameters(paramLabel = "NAME", arity = "0..1", description = "The cron job, as backup or default/backup. Default: all.")
     String name = "";
 
     @Mixin
     WorkloadChoice choice = new WorkloadChoice();
+
+    @Mixin
+    RunFilterOptions filter = new RunFilterOptions();
 
     @Mixin
     OutputOptions output = new OutputOptions();
@@ -37,23 +45,54 @@ public final class RunsCommand extends ConsoleCommand {
 
     @Override
     Optional<WorkloadSelection> selection() {
-        return Optional.of(new WorkloadSelection(List.of(name), choice.namespace));
+        return Optional.of(new WorkloadSelection(name.isEmpty() ? List.of() : List.of(name), choice.namespace));
     }
 
     @Override
     int ask(ConsoleClient console) throws IOException, InterruptedException {
-        JsonNode runs;
-        try {
-            runs = console.get("api/runs/" + WorkloadChoice.checked(name), choice.query(name));
-        } catch (ConsoleClient.RefusedException e) {
-            throw e.code() == 404 ? WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage())) : e;
+        Map<String, String> filters = filter.query(clock.instant());
+        if (name.isEmpty() || !filters.isEmpty()) {
+            return search(console, filters);
         }
-        if (output.form == OutputOptions.Form.name) {
-            parse(runs).forEach(run -> out().println(run.name()));
-        } else if (!output.printed(runs, out())) {
-            print(parse(runs));
-        }
+        print(get(console, "api/runs/" + WorkloadChoice.checked(name), choice.query(name)),
+                name + " has not run yet; `highlander run " + name + " --wait` starts a run");
         return ExitCode.OK;
+    }
+
+    private int search(ConsoleClient console, Map<String, String> filters) throws IOException, InterruptedException {
+        Map<String, String> query = new LinkedHashMap<>(filters);
+        query.putAll(choice.query(name));
+        String none = filters.isEmpty() ? "no runs" : "no such runs";
+        none += choice.namespaceOf(name).map(" in namespace "::concat).orElse("");
+        if (!name.isEmpty()) {
+            query.put("name", WorkloadChoice.checked(name));
+        } else if (!filter.hasTime()) {
+            query.put("since", clock.instant().minus(DEFAULT_PERIOD).toString());
+            none += " in the last 24 hours; --since 7d looks further back";
+        }
+        JsonNode found = get(console, "api/runs", query);
+        JsonNode runs = found.path("runs");
+        print(runs, none);
+        if (found.path("matches").asInt() > runs.size()) {
+            err().println("these are the newest " + runs.size() + " of " + found.path("matches") + " runs; --until, --result or --limit list others");
+        }
+        found.path("problems").forEach(problem -> err().println("highlander: cannot list the runs of " + problem.asText()));
+        return found.path("problems").isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private JsonNode get(ConsoleClient console, String path, Map<String, String> query) throws IOException, InterruptedException {
+        try {
+            return console.get(path, query);
+        } catch (ConsoleClient.RefusedException e) {
+            String error = String.valueOf(e.getMessage());
+            if (e.code() != 404) {
+                throw e;
+            }
+            if (name.isEmpty() || error.contains("/api/runs")) {
+                throw new UserError("the controller is too old for this; upgrade it, or name one cron job and no filter");
+            }
+            throw WorkloadChoice.unknown(console, name, error);
+        }
     }
 
     static List<RecordedRun> parse(JsonNode runs) throws IOException {
@@ -65,25 +104,41 @@ public final class RunsCommand extends ConsoleCommand {
         return run.attemptCount() - run.attempts().size() + index + 1;
     }
 
-    private void print(List<RecordedRun> runs) {
-        if (runs.isEmpty()) {
-            err().println(name + " has not run yet; `highlander run " + name + " --wait` starts a run");
+    private void print(JsonNode runs, String none) throws IOException {
+        if (output.printed(runs, out())) {
             return;
         }
-        Table table = new Table(List.of("RUN", "SCHEDULED", "STARTED", "DURATION", "ATTEMPTS", "RESULT", "CAUSE"));
-        for (RecordedRun run : runs) {
+        if (output.form == OutputOptions.Form.name) {
+            parse(runs).forEach(run -> out().println(run.name()));
+        } else if (runs.isEmpty()) {
+            err().println(none);
+        } else {
+            printTable(runs);
+        }
+    }
+
+    private void printTable(JsonNode runs) throws IOException {
+        Table table = new Table(row("JOB", "RUN", "SCHEDULED", "STARTED", "DURATION", "ATTEMPTS", "RESULT", "CAUSE"));
+        for (JsonNode listed : runs) {
+            RecordedRun run = JSON.treeToValue(listed, RecordedRun.class);
+            String job = listed.path("namespace").asText() + "/" + listed.path("workload").asText();
             String started = run.result() == RunResult.Waiting ? "" : run.startedAt();
-            table.row(List.of(run.name(), time(run.scheduledAt(), "manual"), time(started, "-"),
+            table.row(row(job, run.name(), time(run.scheduledAt(), "manual"), time(started, "-"),
                     duration(started, run.finishedAt(), run.result()),
                     Integer.toString(run.attemptCount()), run.result().name(), cause(run)));
             for (int i = 0; output.form == OutputOptions.Form.wide && i < run.attempts().size(); i++) {
                 Attempt attempt = run.attempts().get(i);
-                table.row(List.of("  attempt " + number(run, i), "", time(attempt.startedAt(), "-"),
+                table.row(row("", "  attempt " + number(run, i), "", time(attempt.startedAt(), "-"),
                         duration(attempt.startedAt(), attempt.finishedAt(), attempt.result()),
                         "", attempt.result().name(), attempt.message()));
             }
         }
         table.print(out());
+    }
+
+    /** The first column is the job, which is left out if the command names it. */
+    private List<String> row(String... cells) {
+        return List.of(cells).subList(name.isEmpty() ? 0 : 1, cells.length);
     }
 
     private static String cause(RecordedRun run) {

@@ -19,10 +19,10 @@ function workloadPath(w, action, more = {}) {
 const describe = (w) => `${kindOf(w)} ${w.namespace}/${w.name}`;
 
 /** The actions that apply to a workload in its present state. */
-export function workloadActions(w) {
+export function workloadActions(w, offersPause = true) {
   const act = (action, label, effect) => button({ label, title: `${label}${label.includes(' ') ? ' of' : ''} ${describe(w)}`, effect, path: workloadPath(w, action) });
   const pause = w.details?.paused ? unpause(w)
-    : act('pause', 'Hold failover', 'It is paused: it keeps running, but is not failed over, replaced or rolled out.');
+    : !offersPause ? '' : act('pause', 'Hold failover', 'It is paused: it keeps running, but is not failed over, replaced or rolled out.');
   // Its object is Helm's or kubectl's to change.
   if (w.details?.injected) return h('span', { class: 'acts' }, w.details.standbys > 0 ? switchover(w) : '', pause);
   const cron = w.type === 'cronjob';
@@ -38,9 +38,9 @@ export function workloadActions(w) {
     pause);
 }
 
-/** The same behind one button, for a row of a list. */
+/** The same behind one button, for a row of a list. Only a guarded workload has a failover to hold there. */
 export function workloadMenu(w) {
-  return h('details', { class: 'menu' }, h('summary', { class: 'act', 'aria-label': `Actions for ${describe(w)}` }, 'Actions'), workloadActions(w));
+  return h('details', { class: 'menu' }, h('summary', { class: 'act', 'aria-label': `Actions for ${describe(w)}` }, 'Actions'), workloadActions(w, Boolean(w.details.guarded || w.details.injected)));
 }
 
 /** Stops this run of a cron job, or all that are active. */

@@ -18,6 +18,7 @@ const WORKLOAD_COLUMNS = [
   { title: 'Name', sort: 'name', cell: (w) => [h('a', { class: 'open', href: workloadAddress(w) }, fullName(w)), reason(w)] },
   { title: 'State', sort: 'state', style: 'badge', cell: (w) => [workloadState(w), w.details.paused ? [' ', badge('care', 'Paused')] : ''] },
   { title: 'Kind', sort: 'kind', cell: (w) => [kindOf(w), w.details.injected ? h('span', { class: 'note' }, ' injected') : ''] },
+  { title: 'Schedule', style: 'full', applies: (w) => w.type === 'cronjob', cell: (w) => (w.type === 'cronjob' ? schedule(w.details) : '') },
   { title: 'Runs', style: 'full', applies: (w) => w.type === 'cronjob', cell: (w) => (w.type === 'cronjob' ? recentRuns(w) : '') },
   { title: 'Guard and node loss', style: 'full', applies: (w) => w.details.guarded, cell: (w) => [guard(w), h('span', { class: 'note' }, verdict(w.details.verdict))] },
   { title: 'Restarts', sort: '-restarts', style: 'num', cell: (w) => String(w.restarts) },
@@ -30,6 +31,11 @@ const POD_COLUMNS = [
   { title: 'Age', sort: 'age', style: 'num', cell: (p) => sinceText(p.createdAt, 'span') }];
 
 const reason = (w) => (!w.lastError && w.details.reason && w.details.reason !== w.phase ? h('span', { class: 'note' }, w.details.reason) : '');
+
+function schedule({ schedule: text, suspend, nextScheduleTime }) {
+  const next = nextScheduleTime ? ['next\u00a0', sinceText(nextScheduleTime, 'in')] : '';
+  return [text ? h('code', { class: 'name' }, text) : 'not scheduled', ' ', h('span', { class: 'note' }, suspend ? 'suspended' : next)];
+}
 
 /** The texts that are too long for a column. */
 function messages({ lastError, healthy, details: { verdict: risk } }) {
@@ -78,6 +84,7 @@ function draw({ counts, namespaces, workloads, pods, events, orphanedPauses }, s
   children($('namespace'), [h('option', { value: '' }, 'All namespaces'),
     ...[...new Set([...namespaces, query.get('namespace')].filter(Boolean))].map((name) => h('option', { value: name, 'data-key': name }, name))]);
   for (const name of MENUS) if ($(name).value !== (query.get(name) ?? '')) $(name).value = query.get(name) ?? '';
+  $('guard').hidden = !counts.guarded && !query.get('guard');
   $('clear').hidden = !filtered;
   $('tally').textContent = `${filtered ? `${workloads.matches.toLocaleString('en')} of ` : ''}${counts.workloads.toLocaleString('en')}`;
   children($('workloads'), [

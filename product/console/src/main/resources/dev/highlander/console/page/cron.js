@@ -4,7 +4,7 @@ import { stopRun } from './actions.js';
 import { $, ages, now, request } from './link.js';
 import { plainLog } from './logs.js';
 import { children } from './morph.js';
-import { followRuns, historyOf, isActive, runBadge, runLength, runSummary, runTone } from './runs.js';
+import { followRuns, historyOf, isActive, runBadge, runDuration, runLength, runStart, runSummary, runTone } from './runs.js';
 import { pager, table } from './table.js';
 import { duration, fact, h, problem, sinceText, svg, timestamp } from './view.js';
 
@@ -19,12 +19,23 @@ let workload = null;
 let page = 1;
 /** The opened run: { name, attempt: the number that was chosen, if any, and the state of its output }. */
 let opened = null;
+/** The run that the address names, until the history has been read. */
+let linked = new URLSearchParams(location.search).get('run');
 
 /** Called after each poll of the page, with the workload's detail. */
 export function followCron(w) {
   workload = w;
   followRuns([w], HISTORY_INTERVAL);
+  if (linked && historyOf(w).runs) {
+    toggleRun(linked);
+    linked = null;
+  }
   draw();
+}
+
+function toggleRun(name) {
+  opened = opened?.name === name ? null : { name };
+  page = Math.floor(allRuns().findIndex((run) => run.name === name) / PAGE_SIZE) + 1;
 }
 
 /** Without a history, the Jobs that still exist. */
@@ -45,9 +56,9 @@ function draw() {
         : name(run), problem(run.message)] },
       { title: 'Result', style: 'badge', cell: runBadge },
       { title: 'Scheduled', cell: (run) => (run.scheduledAt ? timestamp(run.scheduledAt) : 'manually') },
-      { title: 'Started', cell: started },
+      { title: 'Started', cell: runStart },
       { title: 'Attempts', style: 'num', cell: (run) => String(run.attemptCount ?? 0) },
-      { title: 'Duration', style: 'num', cell: took },
+      { title: 'Duration', style: 'num', cell: runDuration },
       { title: 'Actions', style: 'end', cell: (run) => (isActive(run) && !workload.details.injected ? stopRun(workload, run.name) : '') }],
     runs.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE),
     { caption: 'Runs, newest first', empty: 'No runs yet.', key: (run) => run.name, below: (run) => (opened?.name === run.name ? attempts(run) : '') }),
@@ -56,9 +67,6 @@ function draw() {
   const run = runs.find((each) => each.name === opened?.name);
   if (run) loadOutput(run, opened);
 }
-
-const started = (run) => (run.startedAt && run.result !== 'Waiting' ? timestamp(run.startedAt) : '–');
-const took = (run) => (run.result === 'Running' ? sinceText(run.startedAt, 'span') : runLength(run) >= 0 ? duration(runLength(run)) : '–');
 
 function schedule({ schedule: text, timeZone, suspended, next, backlog }) {
   return [
@@ -99,7 +107,7 @@ function attempts(run) {
   return h('div', { class: 'exit' },
     h('ol', { class: 'attempts' }, numbered(run).map((attempt) => h('li', {},
       h('button', { class: 'act', type: 'button', 'data-attempt': attempt.number, 'aria-pressed': String(attempt.number === chosen) }, `Attempt ${attempt.number}`),
-      runBadge(attempt), h('span', { class: 'note' }, started(attempt), ' · ', took(attempt), attempt.message ? ` · ${attempt.message}` : '')))),
+      runBadge(attempt), h('span', { class: 'note' }, runStart(attempt), ' · ', runDuration(attempt), attempt.message ? ` · ${attempt.message}` : '')))),
     opened.text ? h('pre', { class: 'text', tabindex: 0, role: 'group', 'aria-label': 'Output of the attempt' }, opened.text) : h('p', { class: 'note' }, opened.note ?? 'Loading…'));
 }
 
@@ -124,9 +132,6 @@ $('cron').addEventListener('click', (event) => {
   if (!clicked) return;
   if (clicked.page) page = Number(clicked.page);
   if (clicked.attempt) opened = { name: opened.name, attempt: Number(clicked.attempt) };
-  if (clicked.run) {
-    opened = opened?.name === clicked.run ? null : { name: clicked.run };
-    page = Math.floor(allRuns().findIndex((run) => run.name === clicked.run) / PAGE_SIZE) + 1;
-  }
+  if (clicked.run) toggleRun(clicked.run);
   draw();
 });

@@ -1,7 +1,7 @@
 // The card that opens the overview: how the workloads stand, with counts that filter them, and who leads.
 
 import { tenantPauseAction, unpause } from './actions.js';
-import { h } from './view.js';
+import { h, trouble } from './view.js';
 
 const number = (n) => n.toLocaleString('en');
 
@@ -18,7 +18,7 @@ export function healthCard(counts, { controller: c, ready, tenantPause }, query,
   const count = (label, n, tone, name, value) => h('button', { class: `count ${n ? tone : ''}`, type: 'button', 'data-name': name, 'data-value': value,
     'aria-pressed': String(query.get(name) === value) }, h('b', {}, number(n)), ' ', label);
   const problems = [c.state === 'Normal' ? '' : 'This controller is degraded.', c.lastError,
-    c.state === 'Normal' && !ready.ready ? `This controller is not ready: ${ready.reason}.` : ''].filter(Boolean).join(' ');
+    c.state === 'Normal' && !ready.ready ? `This controller is not ready: ${ready.reason}.` : ''].filter(Boolean).join('\n');
   return h('section', { class: `leader health ${counts.failed ? 'bad' : unhealthy || counts.atRisk ? 'care' : ''}`, 'aria-labelledby': 'health-title' },
     h('h1', { id: 'health-title', 'aria-live': 'polite' }, headline(counts), counts.atRisk ? `; ${number(counts.atRisk)} at risk` : ''),
     h('p', { class: 'leader-line' }, h('a', { href: '/controllers' }, c.isLeader || c.leader ? 'Leader' : 'No leader'),
@@ -27,12 +27,13 @@ export function healthCard(counts, { controller: c, ready, tenantPause }, query,
       count('healthy', counts.healthy, 'good', 'health', 'healthy'),
       count('unhealthy', unhealthy, 'care', 'health', 'unhealthy'),
       count('of them failed', counts.failed, 'bad', 'health', 'failed'),
-      count('unguarded', counts.workloads - counts.guarded, '', 'guard', 'unguarded'),
-      count('guarded', counts.guarded, '', 'guard', 'guarded'),
-      counts.guarded ? count('of them at risk', counts.atRisk, 'care', 'guard', 'at-risk') : '',
-      count('failed over in the last hour', counts.failedOver, 'care', 'guard', 'failed-over'),
-      tenantPauseAction(c.tenant, tenantPause)),
+      counts.guarded ? [
+        count('unguarded', counts.workloads - counts.guarded, '', 'guard', 'unguarded'),
+        count('guarded', counts.guarded, '', 'guard', 'guarded'),
+        count('of them at risk', counts.atRisk, 'care', 'guard', 'at-risk')] : '',
+      counts.failedOver ? count('failed over in the last hour', counts.failedOver, 'care', 'guard', 'failed-over') : '',
+      counts.guarded || tenantPause ? tenantPauseAction(c.tenant, tenantPause) : ''),
     orphanedPauses.map((w) => h('p', { class: 'cause care' },
       `The ${w.type} ${w.namespace}/${w.name} no longer exists. Its pause would apply to a new one of that name. `, unpause(w))),
-    problems ? h('p', { class: 'trouble', role: 'alert' }, problems) : '');
+    problems ? trouble(problems) : '');
 }

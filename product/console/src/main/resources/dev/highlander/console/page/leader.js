@@ -1,6 +1,6 @@
 // The card that says who leads and how this controller stands.
 
-import { fact, h, sinceText, svg } from './view.js';
+import { fact, h, sinceText, svg, trouble } from './view.js';
 
 export function leaderCard({ controller: c, ready, remaining }, actions = '') {
   const problems = [c.state === 'Normal' ? '' : 'Degraded.', c.lastError].filter(Boolean).join(' ');
@@ -16,7 +16,7 @@ export function leaderCard({ controller: c, ready, remaining }, actions = '') {
       fact('Cluster', c.cluster, { bad: !c.clusterHealthy, more: c.clusterHealthy ? '' : 'unhealthy' }),
       fact('Ready', ready.ready ? 'yes' : 'no', { bad: !ready.ready, more: ready.reason }),
       fact('Uptime', sinceText(c.startedAt, 'span'))),
-    problems ? h('p', { class: 'trouble', role: 'alert' }, problems) : '');
+    problems ? trouble(problems) : '');
 }
 
 /** A Raft group's addresses are too long for the card; its members have a table. */

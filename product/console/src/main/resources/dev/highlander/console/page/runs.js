@@ -1,7 +1,7 @@
 // The histories of cron jobs. The controller reads each from the API server, so a page asks only after the job has changed, and for one at a time.
 
 import { RequestError, api, refresh } from './link.js';
-import { badge, duration, h, sinceText, workloadAddress } from './view.js';
+import { badge, duration, h, sinceText, timestamp, workloadAddress } from './view.js';
 
 const STRIP_LENGTH = 12;
 /** The least time between two reads for a row of the overview, and after a failed read. */
@@ -15,8 +15,10 @@ let reading = false;
 export const runTone = ({ result }) => TONES[result] ?? '';
 export const runBadge = (run) => badge(runTone(run), run.result);
 export const isActive = ({ result }) => result === 'Running' || result === 'Waiting';
-/** Milliseconds; NaN unless both ends are known. */
-export const runLength = (run) => Date.parse(run.finishedAt) - Date.parse(run.startedAt);
+/** Milliseconds; NaN unless both ends are known. The end has whole seconds, so it can precede the start of a quick run. */
+export const runLength = (run) => Math.max(0, Date.parse(run.finishedAt) - Date.parse(run.startedAt));
+export const runStart = (run) => (run.startedAt && run.result !== 'Waiting' ? timestamp(run.startedAt) : '–');
+export const runDuration = (run) => (run.result === 'Running' ? sinceText(run.startedAt, 'span') : runLength(run) >= 0 ? duration(runLength(run)) : '–');
 export const runSummary = (run) => [run.result, run.startedAt && new Date(run.startedAt).toLocaleString(),
   runLength(run) >= 0 && duration(runLength(run)), run.message].filter(Boolean).join(' · ');
 
@@ -49,18 +51,19 @@ async function read(w) {
   }
 }
 
-/** For a cron job's row: a strip of recent runs with the newest on the right, the last result and the next run. */
+/** For a cron job's row: a strip of recent runs with the newest on the right, how long the oldest active run has lasted, and the last result. */
 export function recentRuns(w) {
   const { runs, problem } = historyOf(w);
   const recent = runs?.slice(0, STRIP_LENGTH).reverse() ?? [];
   const last = runs?.find((run) => !isActive(run));
-  const { suspend, nextScheduleTime, lastScheduleTime, injected, schedule } = w.details;
+  const running = runs?.findLast((run) => run.result === 'Running');
+  const { lastScheduleTime, injected } = w.details;
   return [
     recent.length ? h('span', { class: 'strip', role: 'img', 'aria-label': `Recent runs, oldest first: ${recent.map((run) => run.result).join(', ')}` },
       recent.map((run) => h('span', { class: `run ${runTone(run)}`, title: runSummary(run) }))) : '',
+    running ? h('span', { class: 'note' }, h('b', { class: 'run care' }, 'Running'), ' for ', runDuration(running), ' ') : '',
     h('span', { class: 'note', title: problem },
-      last ? [h('b', { class: `run ${runTone(last)}` }, last.result), ' ', sinceText(last.finishedAt ?? last.startedAt, 'ago'), ' · '] : '',
-      problem ? 'history unavailable · ' : runs?.length === 0 ? 'no run yet · ' : '',
-      injected && lastScheduleTime ? ['started ', sinceText(lastScheduleTime, 'ago'), ' · '] : '',
-      suspend ? 'suspended' : nextScheduleTime ? ['next\u00a0', sinceText(nextScheduleTime, 'in')] : schedule ? h('code', {}, schedule) : 'not scheduled')];
+      last ? [h('b', { class: `run ${runTone(last)}` }, last.result), ' ', sinceText(last.finishedAt ?? last.startedAt, 'ago')] : '',
+      problem ? 'history unavailable' : runs?.length === 0 ? 'no run yet' : '',
+      injected && lastScheduleTime ? ['started ', sinceText(lastScheduleTime, 'ago')] : '')];
 }

@@ -78,6 +78,9 @@ export const withCode = (text) => text.split(/`([^`]+)`/).map((part, i) => (i % 
 
 export const problem = (text) => (text ? h('span', { class: 'error' }, text) : '');
 
+/** An alert with a paragraph for each line of the text, such as each problem of a rejected config file. */
+export const trouble = (text) => h('div', { class: 'trouble', role: 'alert' }, text.split('\n').map((line) => h('p', {}, withCode(line), ' ')));
+
 export const badge = (tone, text) => h('span', { class: `state ${tone}` }, text);
 
 /** "good", "care", "bad", or "" for a workload that is not meant to run. */

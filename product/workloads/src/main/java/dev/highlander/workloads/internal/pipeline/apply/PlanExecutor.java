@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.cache.PendingWrites;
 import dev.highlander.workloads.internal.pipeline.plan.Action;
@@ -21,6 +22,8 @@ import dev.highlander.workloads.render.Rendered;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.HashMap;
 import java.util.List;
@@ -133,6 +136,19 @@ public final class PlanExecutor {
         deleted(snapshot.key(), stop.object(), api.deleteWithPods(api.markStopping(stop.object())));
         metrics.stopping(snapshot.key());
         event(snapshot, stop.object(), Reason.Stopping, "stopping", ": " + stop.reason().message());
+        if (stop.object() instanceof CronJob && stop.reason() == Action.StopReason.UNWANTED) {
+            warnOfStoppedRuns(snapshot);
+        }
+    }
+
+    /** The history goes with the cron job, so this is the only trace of such a run. */
+    private void warnOfStoppedRuns(Snapshot snapshot) {
+        for (Job job : snapshot.observed().jobs()) {
+            Run run = new Run(job);
+            if (!run.finished()) {
+                events.warning(snapshot, Reason.Stopping, "run " + run.recorded().name() + " is stopped, because its cron job was removed, renamed or moved");
+            }
+        }
     }
 
     /** Under another field manager, so that our next apply keeps the annotations. The write before it has the fence check our epoch. */
