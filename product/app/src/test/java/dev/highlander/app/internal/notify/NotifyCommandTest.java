@@ -48,16 +48,32 @@ class NotifyCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"format: slack|exactly one of", "format: teams, urlEnv: A|discord",
+        "format: mail, urlEnv: A|expected `mail` with", "format: mail, mail: {host: h, from: a@b, to: []}|at least one",
+        "format: mail, mail: {host: \"h:25\", from: a@b, to: [a@b]}|goes into `port`",
+        "format: mail, mail: {host: h, from: \"a@b\\nBcc: c@d\", to: [a@b]}|one ASCII address",
+        "format: mail, mail: {host: h, from: a@b, to: [a@b], username: u, password: hunter2}|password",
+        "format: mail, mail: {host: h, from: a@b, to: [a@b], username: u, passwordFile: hunter2}|absolute path",
+        "format: mail, mail: {host: h, from: a@b, to: [a@b], username: u, passwordFile: /p, encryption: none}|`starttls` or `tls`",
         "format: ping, urlEnv: A|required for a ping",
         "format: json, urlEnv: \"http://localhost/hunter2\"|urlEnv",
         "format: json, urlFile: \"http://localhost/hunter2\"|urlFile",
         "format: json, url: \"http://localhost/hunter2\"|url",
         "format: json, urlEnv: A, workloads: [a/b/c]|NAMESPACE/NAME"})
-    void anInvalidReceiverIsRefusedWithoutQuotingAUrl(String fields, String expected, @TempDir Path folder)
+    void anInvalidReceiverIsRefusedWithoutQuotingASecret(String fields, String expected, @TempDir Path folder)
             throws IOException {
         Path config = config(folder, "{name: ops, " + fields + "}");
         assertThatThrownBy(() -> Configuration.load(config, Map.of()))
                 .hasMessageContainingAll("notifications.receivers[0]", expected).hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void aMisspelledWorkloadAndASharedPingGetWarnings(@TempDir Path folder) throws IOException {
+        Path config = Files.writeString(folder.resolve("config.yaml"), """
+                notifications: {receivers: [{name: check, format: ping, urlEnv: A, workloads: [backup, bakup]}]}
+                workloads: {cronJobs: [{name: backup, image: app, schedule: "@daily"}]}
+                """);
+
+        assertThat(Configuration.load(config, Map.of()).warnings().toString()).contains("no workload `bakup`", "its own receiver").doesNotContain("no workload `backup`");
     }
 
     private static Path config(Path folder, String receivers) throws IOException {

@@ -7,7 +7,10 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.NotificationConfig.MessageFormat;
 import dev.highlander.resources.config.NotificationConfig.Receiver;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,6 +29,12 @@ class RoutingTest {
         assertThat(routing.receivers(new WorkloadKey(WorkloadKind.CRON_JOB, namespace, "backup"))).map(Receiver::name)
                 .containsExactly(expected.split(" "));
         assertThat(routing.namesUnknownReceiver()).isEqualTo(unknown);
+    }
+
+    @Test
+    void aListedWorkloadThatDoesNotExistIsNamed() {
+        assertThat(Routing.unmatched(ALL, Set.of(new WorkloadKey(WorkloadKind.CRON_JOB, "shops", "backup")))).isEqualTo(Map.of("team", "shop/*"));
+        assertThat(Routing.unmatched(ALL, Set.of(new WorkloadKey(WorkloadKind.CRON_JOB, "shop", "backup")))).isEmpty();
     }
 
     private static Receiver receiver(String name, MessageFormat format, Optional<List<String>> workloads) {
