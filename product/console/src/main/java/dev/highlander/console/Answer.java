@@ -2,7 +2,7 @@ package dev.highlander.console;
 
 import java.nio.charset.StandardCharsets;
 
-/** What is answered to a request. */
+/** An HTTP response with its whole body in memory. */
 final class Answer {
     static final String JSON = "application/json";
     static final String TEXT = "text/plain; charset=utf-8";
@@ -13,9 +13,9 @@ final class Answer {
     private final boolean cacheable;
 
     /**
-     * An answer.
+     * Creates a response.
      *
-     * @param cacheable whether a browser may keep it if its {@code ETag} still fits
+     * @param cacheable whether a browser may cache it, and revalidate it by its {@code ETag}
      */
     Answer(int status, String contentType, byte[] body, boolean cacheable) {
         this.status = status;
@@ -32,7 +32,7 @@ final class Answer {
         return contentType;
     }
 
-    /** The bytes themselves, shared by all who get this answer: to be read only. */
+    /** The body. The array is shared between requests, so do not modify it. */
     byte[] body() {
         return body;
     }

@@ -19,22 +19,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows every open page the newest state by server-sent events.
+ * Streams the latest state to all clients as server-sent events.
  *
- * <p>The state is written once and shared. Each page has one place for what it has not read yet, so a slow one misses states in between
- * and holds up nobody; one that reads nothing for the connection's idle time is cut off. Without an open page nothing is computed.
+ * <p>The state is serialized once for all. Each client buffers only the latest event, so a slow one skips states and
+ * blocks no other. One that reads nothing is disconnected at the idle timeout. Without clients, nothing is computed.
  */
 final class Broadcast implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Broadcast.class);
-    static final int MOST_PAGES = 64;
-    /** Changes come in bursts; a page need not see each. */
-    private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(150);
+    static final int MAX_STREAMS = 64;
+    /** The minimum time between two events, which coalesces bursts of changes. */
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(150);
     private static final Duration PULSE = Duration.ofSeconds(1);
 
     private final Supplier<byte[]> state;
     private final Supplier<byte[]> pulse;
     private final Set<PageStream> pages = ConcurrentHashMap.newKeySet();
-    private final Semaphore seats = new Semaphore(MOST_PAGES);
+    private final Semaphore permits = new Semaphore(MAX_STREAMS);
     private final Semaphore changed = new Semaphore(0);
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Thread thread;
@@ -51,7 +51,7 @@ final class Broadcast implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("console-broadcast").start(this::run);
     }
 
-    /** Something has changed: pages will see it soon. Never blocks. */
+    /** Schedules an event with the new state. Never blocks. */
     void changed() {
         if (changed.availablePermits() == 0) {
             changed.release();
@@ -59,12 +59,12 @@ final class Broadcast implements AutoCloseable {
     }
 
     /**
-     * Lets a page take part; false if there are too many.
+     * Adds a client. Returns false if there are too many.
      *
-     * @param admitted whether it still may; asked before each event
+     * @param admitted whether the client is still authorized; checked before each event
      */
     boolean join(Response response, Callback callback, BooleanSupplier admitted) {
-        if (closed.get() || !seats.tryAcquire()) {
+        if (closed.get() || !permits.tryAcquire()) {
             return false;
         }
         response.setStatus(200);
@@ -88,7 +88,7 @@ final class Broadcast implements AutoCloseable {
 
     private void leave(PageStream page) {
         if (pages.remove(page)) {
-            seats.release();
+            permits.release();
         }
     }
 
@@ -103,7 +103,7 @@ final class Broadcast implements AutoCloseable {
                 }
                 last = send(last);
                 if (woken) {
-                    Thread.sleep(SHORTEST_INTERVAL); // not to wait for anything: to let a burst of changes pass as one
+                    Thread.sleep(MIN_INTERVAL); // coalesces a burst of changes into one event
                 }
             }
         } catch (InterruptedException e) {
@@ -149,7 +149,7 @@ final class Broadcast implements AutoCloseable {
         }
     }
 
-    /** One open page. */
+    /** The stream of one client. */
     private static final class PageStream implements Callback {
         private final Response response;
         private final Callback done;
@@ -232,7 +232,7 @@ final class Broadcast implements AutoCloseable {
             synchronized (this) {
                 over = true;
             }
-            // The reader has gone or reads nothing: the usual end of a page.
+            // The client has disconnected or timed out, which is how a stream normally ends.
             leave.accept(this);
             done.failed(failure);
         }

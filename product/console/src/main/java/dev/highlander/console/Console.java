@@ -23,12 +23,12 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The console's server. */
+/** The console's HTTP server. */
 public final class Console implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Console.class);
-    /** A reader that takes nothing for this long is gone. Open pages get a pulse every second. */
+    /** The idle timeout of a connection. Event streams get a heartbeat every second. */
     private static final long IDLE_MILLIS = 20_000;
-    private static final int LARGEST_HEADER = 8192;
+    private static final int MAX_HEADER_BYTES = 8192;
 
     private final Server server;
     private final ServerConnector connector;
@@ -50,7 +50,7 @@ public final class Console implements AutoCloseable {
             own.setName(ConsoleHandler.METRICS_CONNECTOR);
             server.addConnector(own);
         });
-        // What Jetty itself refuses (a malformed request, an ambiguous path) is told in the same shape as everything else.
+        // Jetty's own errors, such as for a malformed request, use the same JSON format as ours.
         server.setErrorHandler((_, response, callback) -> {
             Answer answer = Answer.error(response.getStatus(), HttpStatus.getMessage(response.getStatus()));
             response.getHeaders().put(HttpHeader.CONTENT_TYPE, answer.contentType());
@@ -71,13 +71,13 @@ public final class Console implements AutoCloseable {
     /**
      * Starts the console.
      *
-     * @param source what it shows
-     * @param control what it may be asked to do about leadership
-     * @param workloads what it may be asked to do about workloads
-     * @param metrics what {@code /metrics} shows; the state's metrics are added to it
-     * @param clock the time of day
-     * @throws IOException if a port cannot be had; the message says which
-     * @throws IllegalArgumentException if others than this machine could reach it and nobody would have to show anything
+     * @param source provides the status
+     * @param control executes commands for the leadership
+     * @param workloads executes commands for workloads
+     * @param metrics served at {@code /metrics}; the state's gauges are registered in it
+     * @param clock the wall clock
+     * @throws IOException if a port cannot be bound; the message names it
+     * @throws IllegalArgumentException if it would listen beyond loopback without authentication
      */
     public static Console start(ConsoleSettings settings, StatusSource source, LeaderControl control,
             WorkloadControl workloads, HighlanderMetrics metrics, InstantSource clock)
@@ -98,14 +98,14 @@ public final class Console implements AutoCloseable {
         return console;
     }
 
-    /** Where it cannot listen, and why. */
+    /** The error message for a failed bind. */
     private static String refusal(ConsoleSettings settings, Exception failure) {
         int port = settings.port();
         Throwable cause = failure;
         while (cause.getCause() != null && !(cause instanceof BindException)) {
-            // Jetty names the address one step above the system's own words.
-            String said = String.valueOf(cause.getMessage());
-            port = settings.metricsPort().filter(own -> said.endsWith(":" + own)).orElse(port);
+            // Jetty's exception has the address, and its cause has the operating system's error.
+            String message = String.valueOf(cause.getMessage());
+            port = settings.metricsPort().filter(own -> message.endsWith(":" + own)).orElse(port);
             cause = cause.getCause();
         }
         return settings.bindAddress() + ":" + port + " (" + cause.getMessage() + ")";
@@ -121,18 +121,18 @@ public final class Console implements AutoCloseable {
         return ((ServerConnector) server.getConnectors()[server.getConnectors().length - 1]).getLocalPort();
     }
 
-    /** Something that the source shows has changed: open pages will see it within a moment. Never blocks; may be called often. */
+    /** Notifies the event streams that the status has changed. Never blocks; may be called often. */
     public void changed() {
         broadcast.changed();
         shards.changed();
     }
 
-    /** How many pages are open. */
+    /** The number of open event streams. */
     public int pages() {
         return broadcast.pages() + shards.pages();
     }
 
-    /** Ends every page's stream and stops listening. Idempotent. */
+    /** Closes the event streams and stops listening. Idempotent. */
     @Override
     public void close() {
         broadcast.close();
@@ -151,7 +151,7 @@ public final class Console implements AutoCloseable {
         http.setUseOutputDirectByteBuffers(false);
         http.setSendServerVersion(false);
         http.setSendDateHeader(false);
-        http.setRequestHeaderSize(LARGEST_HEADER);
+        http.setRequestHeaderSize(MAX_HEADER_BYTES);
         HttpConnectionFactory plain = new HttpConnectionFactory(http);
         ServerConnector made = settings.tls()
                 .map(tls -> new ServerConnector(server, 1, 1, secure(tls, plain.getProtocol()), plain))
@@ -166,11 +166,11 @@ public final class Console implements AutoCloseable {
         SslContextFactory.Server factory = new SslContextFactory.Server();
         factory.setSslContext(tls.context());
         factory.setIncludeProtocols("TLSv1.3", "TLSv1.2");
-        // Whoever has a certificate may show it; whoever has none may have a token.
+        // A client certificate is optional, because a client may use a token instead.
         factory.setWantClientAuth(tls.certificates());
         factory.setSniRequired(false);
         SslConnectionFactory secure = new SslConnectionFactory(factory, next);
-        // It would refuse a request whose Host differs from the name in the handshake; people reach us by many names.
+        // Disables the check that Host matches SNI, because the console is reached under many names.
         secure.setEnsureSecureRequestCustomizer(false);
         return secure;
     }

@@ -25,7 +25,10 @@ import org.eclipse.jetty.util.Fields;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns requests into answers: who asks, by which name and what for; then metrics, the stream, orders, or what the {@link Router} says. */
+/**
+ * Checks a request's host and authorization, and dispatches it to the metrics, an event stream, {@link WorkloadRoutes}
+ * or the {@link Router}.
+ */
 final class ConsoleHandler extends Handler.Abstract {
     private static final Logger log = LoggerFactory.getLogger(ConsoleHandler.class);
     static final String METRICS_CONNECTOR = "metrics";
@@ -35,17 +38,17 @@ final class ConsoleHandler extends Handler.Abstract {
     static final String SESSION = "/api/session";
     private static final Set<String> PROBES = Set.of("/healthz", "/health", "/readyz");
     /**
-     * What a request that changes something must carry. A page of another site cannot make a browser send it: it would first have to ask
-     * this console for permission, which nobody gets.
+     * The header that every mutating request needs, against CSRF. A browser sends a custom header to another origin
+     * only after a CORS preflight, which the console never approves.
      */
     static final String INTENT = "X-Highlander-Intent";
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
             + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    private static final int MOST_ERRANDS = 32;
+    private static final int MAX_BLOCKING_REQUESTS = 32;
 
     private final HostRule hosts;
-    private final Entrance entrance;
+    private final Authenticator authenticator;
     private final Router router;
     private final WorkloadRoutes workloads;
     private final LeaderControl control;
@@ -53,14 +56,14 @@ final class ConsoleHandler extends Handler.Abstract {
     private final PrometheusRegistry registry;
     private final String metricsPath;
     private final ExpositionFormats formats = ExpositionFormats.init();
-    private final Semaphore errands = new Semaphore(MOST_ERRANDS);
+    private final Semaphore blockingRequests = new Semaphore(MAX_BLOCKING_REQUESTS);
 
     ConsoleHandler(HostRule hosts, Access access, Router router, WorkloadRoutes workloads, LeaderControl control,
             Map<String, Broadcast> streams, PrometheusRegistry registry, String metricsPath) {
-        // Nothing here waits for anything, so a selector's own thread may run it.
+        // The handler never blocks, so Jetty may run it on a selector thread.
         super(InvocationType.NON_BLOCKING);
         this.hosts = hosts;
-        this.entrance = new Entrance(access);
+        this.authenticator = new Authenticator(access);
         this.router = router;
         this.workloads = workloads;
         this.control = control;
@@ -80,10 +83,10 @@ final class ConsoleHandler extends Handler.Abstract {
             return true;
         }
         if (path.equals(SESSION) && !metricsOnly) {
-            send(request, response, callback, entrance.session(request, response));
+            send(request, response, callback, authenticator.session(request, response));
             return true;
         }
-        Optional<Answer> refusal = needed(request, path).flatMap(role -> entrance.refusal(request, response, role));
+        Optional<Answer> refusal = requiredRole(request, path).flatMap(role -> authenticator.refusal(request, response, role));
         if (refusal.isPresent()) {
             send(request, response, callback, refusal.get());
         } else if (path.equals(STEP_DOWN) && !metricsOnly) {
@@ -99,27 +102,27 @@ final class ConsoleHandler extends Handler.Abstract {
             send(request, response, callback, Answer.error(404, "only " + metricsPath + " is served on this port"));
         } else if (path.equals(Overview.PATH)) {
             Fields query = Request.extractQueryParameters(request);
-            aside(request, response, callback, () -> send(request, response, callback, router.overview(query)));
+            runBlocking(request, response, callback, () -> send(request, response, callback, router.overview(query)));
         } else if (streams.containsKey(path) && request.getMethod().equals("GET")) {
             stream(Objects.requireNonNull(streams.get(path)), request, response, callback);
         } else if (request.getMethod().equals("GET") && WorkloadRoutes.isLog(path)) {
             log(request, response, callback, path);
         } else if (WorkloadRoutes.isRuns(path)) {
             Fields query = Request.extractQueryParameters(request);
-            aside(request, response, callback, () -> send(request, response, callback, workloads.runs(path, query)));
+            runBlocking(request, response, callback, () -> send(request, response, callback, workloads.runs(path, query)));
         } else if (WorkloadRoutes.isTimeline(path)) {
             Fields query = Request.extractQueryParameters(request);
-            aside(request, response, callback,
+            runBlocking(request, response, callback,
                     () -> send(request, response, callback, workloads.timeline(path, query)));
         } else if (WorkloadRoutes.isOutage(path)) {
             Fields query = Request.extractQueryParameters(request);
-            aside(request, response, callback, () -> send(request, response, callback, workloads.outage(path, query)));
+            runBlocking(request, response, callback, () -> send(request, response, callback, workloads.outage(path, query)));
         } else if (path.equals("/api/node-loss")) {
             Fields query = Request.extractQueryParameters(request);
-            aside(request, response, callback, () -> send(request, response, callback, workloads.nodeLoss(query)));
+            runBlocking(request, response, callback, () -> send(request, response, callback, workloads.nodeLoss(query)));
         } else if (workloads.isDetail(path)) {
             Fields query = Request.extractQueryParameters(request);
-            aside(request, response, callback, () -> send(request, response, callback, workloads.detail(path, query)));
+            runBlocking(request, response, callback, () -> send(request, response, callback, workloads.detail(path, query)));
         } else {
             Fields query = Request.extractQueryParameters(request);
             send(request, response, callback, router.answer(path, Optional.ofNullable(query.getValue("namespace"))));
@@ -131,13 +134,13 @@ final class ConsoleHandler extends Handler.Abstract {
         return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
     }
 
-    /** What somebody must be allowed to for this; nothing for what everybody may have: probes, and the page without its data. */
-    private Optional<Role> needed(Request request, String path) {
+    /** The role that a request needs; empty for health probes, static files and open metrics. */
+    private Optional<Role> requiredRole(Request request, String path) {
         if (!isRead(request)) {
             return Optional.of(Role.OPERATE);
         }
         boolean open = PROBES.contains(path) || router.isPage(path)
-                || (path.equals(metricsPath) && entrance.access().isMetricsOpen());
+                || (path.equals(metricsPath) && authenticator.access().isMetricsOpen());
         return open ? Optional.empty() : Optional.of(Role.READ);
     }
 
@@ -150,22 +153,22 @@ final class ConsoleHandler extends Handler.Abstract {
             send(request, response, callback, Answer.error(403, "expected the header " + INTENT + ": " + order));
         } else {
             Fields query = Request.extractQueryParameters(request);
-            aside(request, response, callback,
+            runBlocking(request, response, callback,
                     () -> send(request, response, callback, workloads.carryOut(path, query)));
         }
     }
 
     private void log(Request request, Response response, Callback callback, String path) {
         Fields query = Request.extractQueryParameters(request);
-        aside(request, response, callback, () -> {
+        runBlocking(request, response, callback, () -> {
             Optional<Answer> fault = workloads.log(path, query, response, callback);
             fault.ifPresent(answer -> send(request, response, callback, answer));
         });
     }
 
-    /** What waits for the cluster does so on a thread of its own; so many at once are enough for people. */
-    private void aside(Request request, Response response, Callback callback, Runnable work) {
-        if (!errands.tryAcquire()) {
+    /** Runs a request that may block on a virtual thread. Responds with 503 if too many are in flight. */
+    private void runBlocking(Request request, Response response, Callback callback, Runnable work) {
+        if (!blockingRequests.tryAcquire()) {
             response.getHeaders().put(HttpHeader.RETRY_AFTER, "1");
             send(request, response, callback, Answer.error(503, "too many concurrent requests; try again later"));
             return;
@@ -177,7 +180,7 @@ final class ConsoleHandler extends Handler.Abstract {
                 log.error("event=errand-failed path=\"{}\"", Request.getPathInContext(request), e);
                 callback.failed(e);
             } finally {
-                errands.release();
+                blockingRequests.release();
             }
         });
     }
@@ -197,7 +200,7 @@ final class ConsoleHandler extends Handler.Abstract {
     }
 
     private void stream(Broadcast broadcast, Request request, Response response, Callback callback) {
-        if (!broadcast.join(response, callback, entrance.still(request, Role.READ))) {
+        if (!broadcast.join(response, callback, authenticator.stillAuthorized(request, Role.READ))) {
             response.getHeaders().put(HttpHeader.RETRY_AFTER, "10");
             send(request, response, callback,
                     Answer.error(503, "too many open event streams; close a console page or try again later"));

@@ -5,26 +5,26 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * Where the console is, and to whom it answers.
+ * The console's addresses, authentication and TLS.
  *
- * @param bindAddress the address to listen on; {@code 127.0.0.1} unless others may come
- * @param port 0 for any that is free
- * @param metricsPort another port for the metrics alone; 0 for any that is free
- * @param metricsPath where the metrics are
- * @param access who may do what
- * @param tls how it speaks TLS; plain HTTP without
+ * @param bindAddress the address to listen on; {@code 127.0.0.1} for local access only
+ * @param port 0 for any free port
+ * @param metricsPort a separate port for the metrics; 0 for any free port
+ * @param metricsPath the URL path of the metrics
+ * @param access authenticates requests
+ * @param tls empty for plain HTTP
  */
 public record ConsoleSettings(String bindAddress, int port, Optional<Integer> metricsPort, String metricsPath,
         Access access, Optional<Tls> tls) {
     /**
-     * How the console speaks TLS.
+     * The console's TLS settings.
      *
-     * @param context its own certificate, and whose certificates it takes
-     * @param certificates whether it takes any, and so asks for one
+     * @param context has the server's certificate and the trusted client CAs
+     * @param certificates whether clients are asked for a certificate
      */
     public record Tls(SSLContext context, boolean certificates) {}
 
-    /** Loopback alone, open to who is on this machine, with the metrics on the same port. */
+    /** Listens on loopback without authentication, with the metrics on the same port. */
     public static ConsoleSettings loopback(int port) {
         return new ConsoleSettings("127.0.0.1", port, Optional.empty(), "/metrics", Access.EVERYBODY,
                 Optional.empty());

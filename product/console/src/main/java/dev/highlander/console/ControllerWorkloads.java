@@ -9,7 +9,7 @@ import dev.highlander.console.model.WorkloadStatusView;
 import java.util.List;
 import java.util.Map;
 
-/** The workloads of a controller's status. */
+/** Adapts a controller's {@link StatusSource} to a {@link WorkloadSource}. */
 record ControllerWorkloads(StatusSource source) implements WorkloadSource {
     @Override
     public String tenant() {

@@ -8,10 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The summary that every page polls, and the events of the streams: a state after each change, and otherwise a pulse. */
+/**
+ * Builds the summary that every page polls, and the streams' events: {@code state} after each change, and otherwise the
+ * heartbeat {@code pulse}.
+ */
 final class Dashboard {
-    /** Bounds the size of a stream's event; the counts are of all. */
-    private static final int MOST_ROWS = 1000;
+    /** Bounds the size of a stream's event. The counts still cover all rows. */
+    private static final int MAX_ROWS = 1000;
 
     private final StatusSource source;
     private final InstantSource clock;
@@ -41,8 +44,8 @@ final class Dashboard {
         state.put("ready", source.readiness());
         state.put("counts", Map.of("workloads", workloads.size(), "active", count(workloads, true), "healthy",
                 count(workloads, false)));
-        state.put("workloads", workloads.stream().limit(MOST_ROWS).map(StatusDocuments::workload).toList());
-        state.put("pods", source.pods().stream().limit(MOST_ROWS).toList());
+        state.put("workloads", workloads.stream().limit(MAX_ROWS).map(StatusDocuments::workload).toList());
+        state.put("pods", source.pods().stream().limit(MAX_ROWS).toList());
         state.put("events", source.events().stream().limit(100).toList());
         state.put("history", source.leadership().stream().limit(50).toList());
         state.put("raft", source.raft());

@@ -5,9 +5,8 @@ import java.net.UnknownHostException;
 import java.util.Locale;
 
 /**
- * Which names the console answers to. A page of a hostile site can have its own name point at this machine and then read what a
- * loopback server tells it (DNS rebinding); the {@code Host} header gives it away. Bound to other addresses, the console cannot know by
- * which names it is rightly called.
+ * Checks the {@code Host} header against DNS rebinding, in which a hostile site points its own name at loopback. On
+ * other addresses every host is accepted, because the console does not know its public names.
  */
 final class HostRule {
     private final boolean strict;
@@ -16,7 +15,7 @@ final class HostRule {
         strict = isLoopback(bindAddress);
     }
 
-    /** Whether only this machine reaches an address. */
+    /** Whether a bind address is a loopback address. */
     static boolean isLoopback(String bindAddress) {
         try {
             return InetAddress.getByName(bindAddress).isLoopbackAddress();
@@ -25,7 +24,7 @@ final class HostRule {
         }
     }
 
-    /** Whether a request with this host, without its port, is answered. */
+    /** Whether this host name, without a port, is allowed. */
     boolean accepts(String host) {
         String name = host.toLowerCase(Locale.ROOT);
         return !strict || name.equals("localhost") || name.endsWith(".localhost") || name.equals("127.0.0.1")

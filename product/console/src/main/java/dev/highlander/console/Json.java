@@ -12,7 +12,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** JSON as the console writes it: times as RFC 3339 in UTC to the millisecond, what is not there as {@code null}. */
+/**
+ * The console's JSON serialization: times are RFC 3339 in UTC with milliseconds, and an empty Optional is {@code null}.
+ */
 public final class Json {
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .addModule(new SimpleModule().addSerializer(Instant.class, new Times())
@@ -29,7 +31,7 @@ public final class Json {
         }
     }
 
-    /** The same as a tree, for who goes on with it. */
+    /** Serializes a document into a tree. */
     public static JsonNode tree(Object document) {
         return MAPPER.valueToTree(document);
     }

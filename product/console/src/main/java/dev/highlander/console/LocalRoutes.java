@@ -18,7 +18,7 @@ public final class LocalRoutes {
     /** What a console would send. The caller closes the body. */
     public record Response(int status, Map<String, List<String>> headers, InputStream body) {}
 
-    /** For these workloads. */
+    /** Creates the routes for the source's workloads. */
     public LocalRoutes(WorkloadSource source, WorkloadControl control, InstantSource clock) {
         this.source = source;
         this.routes = new WorkloadRoutes(source, control, clock);
@@ -38,7 +38,7 @@ public final class LocalRoutes {
                         log.text());
             }
             return response(post ? Answer.success(routes.orderWorkload(path, query)) : read(path, query));
-        } catch (WorkloadRoutes.Unanswerable e) {
+        } catch (WorkloadRoutes.InvalidRequest e) {
             return response(e.answer());
         } catch (RefusedException e) {
             return response(Answer.error(409, String.valueOf(e.getMessage())));

@@ -23,7 +23,7 @@ final class Overview {
     static final String PATH = "/api/overview";
     private static final int WORKLOADS_PER_PAGE = 50;
     private static final int PODS_PER_PAGE = 20;
-    /** Of the workloads' own events, and again of their pods'. */
+    /** Applies separately to workload events and to pod events. */
     private static final int MAX_EVENTS = 50;
     private static final int MAX_NAMESPACES = 200;
 

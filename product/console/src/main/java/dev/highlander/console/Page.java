@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The dashboard's pages and their files, read once from this build. */
+/** The console's HTML pages and static files, loaded once from the class path. */
 final class Page {
     private static final String SCRIPT = "text/javascript; charset=utf-8";
     private static final List<String> SCRIPTS = List.of("actions.js", "all-runs.js", "console.js", "controllers.js", "cron.js",

@@ -15,7 +15,7 @@ import org.eclipse.jetty.util.Fields;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides what is answered to a path. Knows nothing of HTTP beyond paths and codes; metrics and streams are served elsewhere. */
+/** Routes the requests that are served from memory. Metrics and event streams are served by {@link ConsoleHandler}. */
 final class Router {
     private static final Logger log = LoggerFactory.getLogger(Router.class);
     private static final Pattern NAME = Pattern
@@ -37,10 +37,10 @@ final class Router {
     }
 
     /**
-     * The answer to a GET.
+     * The response to a GET.
      *
      * @param path the decoded path
-     * @param namespace the query's {@code namespace}, which tells workloads of one name apart
+     * @param namespace the query's {@code namespace}, which distinguishes workloads of the same name
      */
     Answer answer(String path, Optional<String> namespace) {
         try {
@@ -71,10 +71,10 @@ final class Router {
     }
 
     /**
-     * The answer to who wants the leader to step down: 200 once its ownership has been given up, 409 from who does not lead, or if the
-     * successor can't.
+     * Makes the leader step down. Responds with 200 once it has released its lease, and with 409 if this controller is
+     * not the leader or the successor cannot lead.
      *
-     * @param successor who is to have the first chance; anybody if empty
+     * @param successor the preferred next leader; empty for any
      */
     CompletionStage<Answer> stepDown(LeaderControl control, Optional<String> successor) {
         if (successor.isPresent() && !ID.matcher(successor.get()).matches()) {

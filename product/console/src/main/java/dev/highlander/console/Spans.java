@@ -2,7 +2,7 @@ package dev.highlander.console;
 
 import java.time.Duration;
 
-/** Spans of time as people read them. */
+/** Formats durations. */
 final class Spans {
     private Spans() {}
 

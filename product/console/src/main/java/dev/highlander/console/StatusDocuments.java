@@ -24,10 +24,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The documents of the status API: the shapes that clients know, filled from the source. */
+/** Builds the JSON documents of the status API from a {@link StatusSource}. */
 final class StatusDocuments {
-    private static final int MOST_FAILOVERS = 10;
-    private static final int MOST_AT_RISK = 10;
+    private static final int MAX_FAILOVERS = 10;
+    private static final int MAX_AT_RISK = 10;
 
     private final StatusSource source;
     private final InstantSource clock;
@@ -37,7 +37,7 @@ final class StatusDocuments {
         this.clock = clock;
     }
 
-    /** What {@code GET /status} answers. */
+    /** The response to {@code GET /status}. */
     Map<String, Object> status() {
         ControllerStatus c = source.controller();
         ControllerStatus.Leadership l = c.leadership();
@@ -69,7 +69,7 @@ final class StatusDocuments {
         long failOver = workloads.stream().filter(WorkloadStatusView::failsOver).count();
         if (failOver > 0 || !atRisk.isEmpty()) {
             status.put("verdicts", Map.of("failOver", failOver, "atRisk", atRisk.size(),
-                    "atRiskWorkloads", atRisk.stream().limit(MOST_AT_RISK).map(StatusDocuments::workload).toList()));
+                    "atRiskWorkloads", atRisk.stream().limit(MAX_AT_RISK).map(StatusDocuments::workload).toList()));
         }
         long failed = workloads.stream().filter(workload -> new WorkloadRow(workload, false).failed()).count();
         if (failed > 0) {
@@ -144,12 +144,12 @@ final class StatusDocuments {
         return workloads.stream().filter(workload -> WorkloadRow.of(workload, now).failedOver())
                 .sorted(Comparator.comparing((WorkloadStatusView workload) -> workload.guard()
                         .flatMap(guard -> guard.lastFailover().at()).orElseThrow()).reversed())
-                .limit(MOST_FAILOVERS).map(StatusDocuments::workload).toList();
+                .limit(MAX_FAILOVERS).map(StatusDocuments::workload).toList();
     }
 
     private record ActiveIn(boolean active, String namespace) {}
 
-    /** What {@code GET /debug/status} answers. */
+    /** The response to {@code GET /debug/status}. */
     Map<String, Object> debug() {
         ControllerStatus c = source.controller();
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
@@ -209,7 +209,7 @@ final class StatusDocuments {
         return groups;
     }
 
-    /** Two namespaces may have a workload of one name: the second stands under its full name. */
+    /** If two namespaces have a workload of the same name, the second is listed under its full name. */
     private static void put(Map<String, Object> group, WorkloadStatusView workload, Object document) {
         if (group.putIfAbsent(workload.name(), document) != null) {
             group.put(workload.namespace() + "/" + workload.name(), document);

@@ -46,7 +46,7 @@ final class TimelineSvg {
 
     private final StringBuilder body = new StringBuilder();
     private final Instant now;
-    /** Whether it is a cron job's, whose gaps are no outages. */
+    /** Whether the workload is a cron job, whose gaps are not outages. */
     private final boolean scheduled;
     /** Oldest first. */
     private final List<Entry> periods;
@@ -83,7 +83,10 @@ final class TimelineSvg {
                 """, WIDTH, height, escaped(title), WIDTH - 1, height - 1, SHEET, image.body);
     }
 
-    /** One for each pod and node, then one for each kind of period without a single holder. Returns the y below them. */
+    /**
+     * Draws a lane for each pod and node, then one for each kind of period without a single holder. Returns the y
+     * coordinate below them.
+     */
     private int lanes() {
         Map<String, List<Entry>> lanes = periods.stream().sorted(Comparator.comparing(period -> !isHeld(period)))
                 .collect(Collectors.groupingBy(this::lane, LinkedHashMap::new, Collectors.toList()));

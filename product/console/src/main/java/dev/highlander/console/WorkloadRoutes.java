@@ -35,13 +35,16 @@ import org.eclipse.jetty.util.Fields;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Orders to single workloads or the tenant, and logs. All of it waits for the cluster, so it runs on threads of its own. */
+/**
+ * The routes for workloads' details, runs, logs and commands. They may block on the API server, so they must not run on
+ * a selector thread.
+ */
 final class WorkloadRoutes {
-    /** Says which pod wrote the log that is answered. */
+    /** Response header: the pod that wrote the log. */
     static final String POD = "X-Highlander-Pod";
-    /** Says how many pods the workload has. */
+    /** Response header: the workload's number of pods. */
     static final String PODS = "X-Highlander-Pods";
-    /** Says whether that pod is a guard's holder or standby; absent if it is neither. */
+    /** Response header: whether that pod is a guard's holder or standby; absent if it is neither. */
     static final String ROLE = "X-Highlander-Role";
 
     private static final Logger log = LoggerFactory.getLogger(WorkloadRoutes.class);
@@ -56,7 +59,7 @@ final class WorkloadRoutes {
     private static final Pattern TIMELINE = Pattern.compile("/api/timeline/" + NAME);
     private static final Pattern OUTAGE = Pattern.compile("/api/expected-outage/" + NAME);
     private static final Pattern TEXT = Pattern.compile("[a-z0-9][-a-z0-9.]{0,252}");
-    private static final int MOST = 10_000_000;
+    private static final int MAX_NUMBER = 10_000_000;
 
     private final WorkloadSource source;
     private final WorkloadControl control;
@@ -68,12 +71,12 @@ final class WorkloadRoutes {
         this.clock = clock;
     }
 
-    /** What a request is answered that can't be carried out as it is. */
-    static final class Unanswerable extends RuntimeException {
+    /** An invalid request, with the HTTP status for its response. */
+    static final class InvalidRequest extends RuntimeException {
         private static final long serialVersionUID = 1;
         private final int code;
 
-        Unanswerable(int code, String message) {
+        InvalidRequest(int code, String message) {
             super(message, null, false, false);
             this.code = code;
         }
@@ -87,7 +90,7 @@ final class WorkloadRoutes {
         return TENANT_ORDERS.contains(path) || ORDER.matcher(path).matches();
     }
 
-    /** The word of the order that a path names: {@code suspend}. */
+    /** The command in a path, such as {@code suspend}. */
     static String order(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
@@ -137,7 +140,7 @@ final class WorkloadRoutes {
                         false));
     }
 
-    /** Apart from the detail, which needs no request to the cluster. */
+    /** The expected outage. It has its own route because, unlike the detail, it needs requests to the API server. */
     Answer outage(String path, Fields query) {
         return show(OUTAGE, path, query, workload -> Answer.success(control.expectedOutage(workload.fullName())));
     }
@@ -181,7 +184,7 @@ final class WorkloadRoutes {
     private static Answer show(String path, Supplier<Answer> answer) {
         try {
             return answer.get();
-        } catch (Unanswerable e) {
+        } catch (InvalidRequest e) {
             return e.answer();
         } catch (RefusedException e) {
             return Answer.error(409, String.valueOf(e.getMessage()));
@@ -201,7 +204,7 @@ final class WorkloadRoutes {
                     done.get("type"),
                     done.get("namespace"), done.get("name"), done.get("message"));
             return Answer.success(done);
-        } catch (Unanswerable e) {
+        } catch (InvalidRequest e) {
             return e.answer();
         } catch (RefusedException e) {
             return Answer.error(409, String.valueOf(e.getMessage()));
@@ -213,20 +216,20 @@ final class WorkloadRoutes {
 
     private Map<String, Object> orderTenant(String path, Fields query) {
         if (query.get("namespace") != null || query.get("kind") != null) {
-            throw new Unanswerable(400, path + " covers the whole tenant, so it takes neither namespace nor kind");
+            throw new InvalidRequest(400, path + " covers the whole tenant, so it takes neither namespace nor kind");
         }
         String order = order(path).toUpperCase(Locale.ROOT);
         String tenant = source.tenant();
-        String said = pauseOrUnpause(order, Optional.empty(), query);
-        log.info("event=order order={} tenant={} said=\"{}\"", order, tenant, said);
-        return Map.of("tenant", tenant, "message", said);
+        String message = pauseOrUnpause(order, Optional.empty(), query);
+        log.info("event=order order={} tenant={} said=\"{}\"", order, tenant, message);
+        return Map.of("tenant", tenant, "message", message);
     }
 
     Map<String, Object> orderWorkload(String path, Fields query) {
         String order = order(path).toUpperCase(Locale.ROOT);
         WorkloadControl.Name name = order.equals("UNPAUSE") ? findOrPaused(path, query) : find(ORDER, path, query);
         Map<String, Object> done = new LinkedHashMap<>();
-        String said = switch (order) {
+        String message = switch (order) {
             case "RUN" -> {
                 WorkloadControl.StartedRun run = control.startRun(name);
                 if (!run.name().isEmpty()) {
@@ -248,30 +251,30 @@ final class WorkloadRoutes {
         done.put("type", name.kind().type());
         done.put("namespace", name.namespace());
         done.put("name", name.name());
-        done.put("message", said);
+        done.put("message", message);
         return done;
     }
 
     /** Agents see only their Lease, and it is the leader that writes a pause there. */
     private String pauseOrUnpause(String order, Optional<WorkloadControl.Name> workload, Fields query) {
-        String said = order.equals("PAUSE")
+        String message = order.equals("PAUSE")
                 ? control.pause(workload, Objects.requireNonNullElse(query.getValue("reason"), ""))
                 : control.unpause(workload);
         return source.isLeaderless()
-                ? said + ". No controller leads, and standbys learn of this only when one does"
-                : said;
+                ? message + ". No controller leads, and standbys learn of this only when one does"
+                : message;
     }
 
     /**
-     * Sends a log.
+     * Streams a log.
      *
-     * @return what to answer instead, if there is none to send; else all has been answered
+     * @return the error response if the log cannot be opened; empty if the response is complete
      */
     Optional<Answer> log(String path, Fields query, Response response, Callback callback) {
         WorkloadControl.Log found;
         try {
             found = openLog(path, query);
-        } catch (Unanswerable e) {
+        } catch (InvalidRequest e) {
             return Optional.of(e.answer());
         } catch (RefusedException e) {
             return Optional.of(Answer.error(409, String.valueOf(e.getMessage())));
@@ -288,7 +291,7 @@ final class WorkloadRoutes {
         try (InputStream text = found.text(); OutputStream out = Content.Sink.asOutputStream(response)) {
             text.transferTo(out);
         } catch (IOException e) {
-            callback.failed(e); // the reader has gone, or the cluster: either way the answer ends here
+            callback.failed(e); // the client or the API server has disconnected
             return Optional.empty();
         }
         callback.succeeded();
@@ -301,12 +304,12 @@ final class WorkloadRoutes {
         Optional<String> run = text(query, "run");
         Optional<Integer> attempt = number(query, "attempt");
         if (run.isEmpty() ? attempt.isPresent() : part.previous() || part.pod().isPresent()) {
-            throw new Unanswerable(400, "choose a log either by run and attempt, or by pod and previous");
+            throw new InvalidRequest(400, "choose a log either by run and attempt, or by pod and previous");
         }
         return run.isEmpty() ? control.log(workload, part) : control.runLog(workload, run.get(), attempt, part);
     }
 
-    /** Says where or of which kind there is one of that name, if there is. */
+    /** The message for an unknown workload. It lists those of the same name in other namespaces or kinds. */
     private String unknown(String name) {
         String others = source.workloads(name).stream()
                 .map(w -> w.fullName().toString())
@@ -331,7 +334,7 @@ final class WorkloadRoutes {
     }
 
     private static Instant requiredTime(Fields query, String name) {
-        return time(query, name).orElseThrow(() -> new Unanswerable(400,
+        return time(query, name).orElseThrow(() -> new InvalidRequest(400,
                 "the parameter " + name + " is missing; expected a time such as 2027-03-01T02:00:00Z"));
     }
 
@@ -340,8 +343,8 @@ final class WorkloadRoutes {
     }
 
     private static Optional<Integer> number(Fields query, String name) {
-        return read(query, name, "a whole number from 0 to " + MOST,
-                text -> text.matches("[0-9]{1,8}") && Integer.parseInt(text) <= MOST
+        return read(query, name, "a whole number from 0 to " + MAX_NUMBER,
+                text -> text.matches("[0-9]{1,8}") && Integer.parseInt(text) <= MAX_NUMBER
                         ? Optional.of(Integer.valueOf(text))
                         : Optional.empty());
     }
@@ -362,7 +365,7 @@ final class WorkloadRoutes {
         }
         Optional<T> value = reading.apply(text);
         if (value.isEmpty()) {
-            throw new Unanswerable(400, name + ": expected " + expected);
+            throw new InvalidRequest(400, name + ": expected " + expected);
         }
         return value;
     }
@@ -383,7 +386,7 @@ final class WorkloadRoutes {
         return choose(pattern, path, query, source::workloads, WorkloadStatusView::fullName);
     }
 
-    /** The one candidate of that name, kind and namespace, of which a request may leave out what is clear without. */
+    /** Finds the one workload that a request names. Kind and namespace are needed only if the name is ambiguous. */
     private <T> T choose(Pattern pattern, String path, Fields query, Function<String, List<T>> candidates,
             Function<T, WorkloadControl.Name> fullName) {
         Matcher matcher = pattern.matcher(path);
@@ -404,10 +407,10 @@ final class WorkloadRoutes {
                         && (kind.isEmpty() || kind.get() == w.kind()));
         List<T> found = named.stream().filter(candidate -> meant.test(fullName.apply(candidate))).toList();
         if (found.isEmpty()) {
-            throw new Unanswerable(404, unknown(name));
+            throw new InvalidRequest(404, unknown(name));
         }
         if (found.size() > 1) {
-            throw new Unanswerable(400, found.size() + " workloads are called " + name + ": "
+            throw new InvalidRequest(400, found.size() + " workloads are called " + name + ": "
                     + found.stream().map(w -> fullName.apply(w).toString()).collect(Collectors.joining(", "))
                     + "; choose one by its namespace or kind");
         }

@@ -46,12 +46,12 @@ record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
         return workload.details().get("injected") instanceof Map;
     }
 
-    /** Whether it has changed hands within the last hour, although nobody asked for that. */
+    /** Whether it had an unplanned change of holder within the last hour. */
     boolean failedOver() {
         return changedHands && workload.guard().filter(guard -> !guard.lastFailover().planned()).isPresent();
     }
 
-    /** The lowest comes first. */
+    /** The sort key for the state; the most urgent is lowest. */
     int urgency() {
         if (failed()) {
             return 0;

@@ -1,9 +1,10 @@
 /**
- * The console: status, metrics and the dashboard over HTTP, and orders to the leader and to single workloads.
+ * The console's HTTP server: the status API, Prometheus metrics, the web pages, and commands for the leader and for
+ * workloads.
  *
- * <p>In: requests, and a {@link dev.highlander.console.model.StatusSource} to ask. Out: the endpoints that users of the Go controller
- * know, Prometheus metrics, a live page. Bound to loopback unless told otherwise, and then answers only to names of this machine; reached
- * from elsewhere it wants a token or a certificate. A slow reader harms itself alone.
+ * <p>It reads from a {@link dev.highlander.console.model.StatusSource}, and keeps the Go controller's endpoints. By
+ * default it listens on loopback and accepts only local host names. On any other address it requires a token or a
+ * client certificate.
  */
 @NullMarked
 package dev.highlander.console;

@@ -315,10 +315,10 @@ class ConsoleTest {
     void aPageThatReadsNothingHoldsUpNobodyAndTooManyAreTurnedAway() throws Exception {
         List<Socket> sleepers = new ArrayList<>();
         try {
-            for (int i = 0; i < Broadcast.MOST_PAGES - 1; i++) {
+            for (int i = 0; i < Broadcast.MAX_STREAMS - 1; i++) {
                 sleepers.add(open());
             }
-            await().atMost(Duration.ofSeconds(10)).until(() -> console.pages() == Broadcast.MOST_PAGES - 1);
+            await().atMost(Duration.ofSeconds(10)).until(() -> console.pages() == Broadcast.MAX_STREAMS - 1);
             try (Socket reader = open(); BufferedReader lines = stream(reader)) {
                 for (int i = 0; i < 20; i++) {
                     source.restart();

@@ -10,9 +10,9 @@ import javax.naming.ldap.LdapName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells who may do what, by what they show. Thread-safe. */
+/** Maps a token, a session or a client certificate to a role. Thread-safe. */
 public final class Access {
-    /** Whoever reaches the console may do everything: only for one that listens on loopback. */
+    /** Grants every role without authentication. Only for a console on loopback. */
     public static final Access EVERYBODY = new Access(false, List.of(), false, InstantSource.system());
 
     private static final Logger log = LoggerFactory.getLogger(Access.class);
@@ -26,39 +26,39 @@ public final class Access {
 
     private Access(boolean guarded, List<TokenFile> tokens, boolean openMetrics, InstantSource clock) {
         this.guarded = guarded;
-        // What may do more is asked first.
+        // The highest role is checked first.
         this.tokens = tokens.stream().sorted((one, other) -> other.role().compareTo(one.role())).toList();
         this.openMetrics = openMetrics;
         this.sessions = new Sessions(clock);
     }
 
     /**
-     * Lets in who shows one of these tokens, or a certificate that the console's TLS has verified.
+     * Requires one of these tokens, or a client certificate that the TLS handshake has verified.
      *
-     * @param openMetrics whether everybody may read the metrics
-     * @param clock the time of day, by which browsers' sessions end
+     * @param openMetrics whether the metrics need no authentication
+     * @param clock the wall clock, for the expiry of sessions
      */
     public static Access by(List<TokenFile> tokens, boolean openMetrics, InstantSource clock) {
         return new Access(true, tokens, openMetrics, clock);
     }
 
-    /** Whether anybody has to show anything. */
+    /** Whether authentication is required. */
     public boolean isGuarded() {
         return guarded;
     }
 
-    /** Whether everybody may read the metrics. */
+    /** Whether the metrics need no authentication. */
     public boolean isMetricsOpen() {
         return !guarded || openMetrics;
     }
 
     /**
-     * What somebody may do.
+     * The role that these credentials grant.
      *
      * @param authorization the header of that name; empty if there is none
-     * @param session what {@link #open} has given; empty if there is none
-     * @param certificate the verified one that was shown, if one was
-     * @return nothing if they may not come in
+     * @param session a session from {@link #open}; empty if there is none
+     * @param certificate the verified client certificate, if any
+     * @return empty if no credential is valid
      */
     public Optional<Role> role(String authorization, String session, Optional<X509Certificate> certificate) {
         if (!guarded) {
@@ -75,11 +75,11 @@ public final class Access {
         return session.isEmpty()
                 ? Optional.empty()
                 : tokens.stream().filter(
-                        file -> file.digests().stream().anyMatch(digest -> sessions.isGood(session, digest)))
+                        file -> file.digests().stream().anyMatch(digest -> sessions.isValid(session, digest)))
                         .map(TokenFile::role).findFirst();
     }
 
-    /** What a browser may show from now on in place of the token in a header that was found good; nothing without one. */
+    /** Creates a session for the bearer token in an Authorization header; empty without a valid token. */
     public Optional<String> open(String authorization) {
         return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
                 && role(authorization, "", Optional.empty()).isPresent()
@@ -88,21 +88,24 @@ public final class Access {
                         : Optional.empty();
     }
 
-    /** For how long a browser need not show its token again, in seconds. */
+    /** The lifetime of a session, in seconds. */
     public static long sessionSeconds() {
-        return Sessions.LIFE.toSeconds();
+        return Sessions.LIFETIME.toSeconds();
     }
 
     private static boolean knows(TokenFile file, byte[] digest) {
         boolean known = false;
         for (byte[] each : file.digests()) {
-            // All are compared, whichever fits.
+            // Compares all of them, so that the timing does not reveal which one matches.
             known |= MessageDigest.isEqual(each, digest);
         }
         return known;
     }
 
-    /** By its subject's organisation, as Kubernetes takes groups from there: {@code O=highlander:read} or {@code O=highlander:operate}. */
+    /**
+     * The role in the subject's organisation, where Kubernetes also has groups: {@code O=highlander:read} or
+     * {@code O=highlander:operate}.
+     */
     private static Optional<Role> role(X509Certificate certificate) {
         try {
             List<String> groups = new LdapName(certificate.getSubjectX500Principal().getName()).getRdns().stream()

@@ -7,14 +7,14 @@ import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tells that a file is another than before, without reading it.
+ * The attributes that show whether a file has changed, without reading it.
  *
  * @param size in bytes
- * @param modified when it was last written, in milliseconds of the epoch
- * @param key its place on the disk, which is another after a mounted Secret was exchanged; null where there is no such thing
+ * @param modified the modification time, in epoch milliseconds
+ * @param key the file key (inode), which changes when a mounted Secret is updated; null if the file system has none
  */
 public record FileStamp(long size, long modified, @Nullable Object key) {
-    /** The file as it is now. */
+    /** Reads a file's current attributes. */
     public static FileStamp of(Path file) throws IOException {
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
         return new FileStamp(attributes.size(), attributes.lastModifiedTime().toMillis(), attributes.fileKey());

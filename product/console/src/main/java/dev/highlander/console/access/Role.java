@@ -2,14 +2,14 @@ package dev.highlander.console.access;
 
 import java.util.Locale;
 
-/** What somebody may do; each may do all that those before it may. */
+/** A user's role. Each includes those before it. */
 public enum Role {
-    /** Look. */
+    /** May read status, logs and metrics. */
     READ,
-    /** Change something: who leads, what runs. */
+    /** May also send commands to the leader and to workloads. */
     OPERATE;
 
-    /** Whether this is enough for what needs another. */
+    /** Whether this role includes the other. */
     public boolean covers(Role needed) {
         return compareTo(needed) >= 0;
     }

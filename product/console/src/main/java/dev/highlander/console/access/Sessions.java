@@ -11,16 +11,17 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What a browser is given for a token, so that it need not keep the token: the time until which it is good, signed with the token's digest.
+ * Stateless browser sessions. A session is its expiry time, signed with the digest of its token, so the browser need
+ * not keep the token.
  *
- * <p>Nothing is remembered here. So a session outlives a restart, is good at every controller with the same tokens, and ends when its token
- * does.
+ * <p>It therefore survives a restart, is valid at every controller with the same tokens, and ends when its token is
+ * removed.
  */
 final class Sessions {
-    static final Duration LIFE = Duration.ofHours(12);
+    static final Duration LIFETIME = Duration.ofHours(12);
 
     private static final String ALGORITHM = "HmacSHA256";
-    /** No other text that is ever signed with a token begins so. */
+    /** Separates these signatures from any other use of the token. */
     private static final String PURPOSE = "highlander-console-session:";
     private static final int LONGEST = 100;
 
@@ -31,19 +32,19 @@ final class Sessions {
     }
 
     String open(byte[] digest) {
-        String until = Long.toString(clock.instant().plus(LIFE).getEpochSecond());
+        String until = Long.toString(clock.instant().plus(LIFETIME).getEpochSecond());
         return until + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(sign(digest, until));
     }
 
-    /** Whether a session was given for the token with that digest, and is still good. */
-    boolean isGood(String session, byte[] digest) {
+    /** Whether a session was issued for the token with this digest, and has not expired. */
+    boolean isValid(String session, byte[] digest) {
         int dot = session.indexOf('.');
         if (dot < 1 || session.length() > LONGEST) {
             return false;
         }
         String until = session.substring(0, dot);
         String signature = Base64.getUrlEncoder().withoutPadding().encodeToString(sign(digest, until));
-        // The number is read only once it is known to be ours.
+        // The expiry is parsed only after the signature has been verified.
         return MessageDigest.isEqual(signature.getBytes(StandardCharsets.US_ASCII),
                 session.substring(dot + 1).getBytes(StandardCharsets.UTF_8))
                 && clock.instant().isBefore(Instant.ofEpochSecond(Long.parseLong(until)));

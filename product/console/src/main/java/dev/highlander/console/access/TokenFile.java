@@ -12,14 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file with tokens, one a line, so that an old one and its successor can be good at once; lines that begin with {@code #} are left out.
+ * A file with one token on each line, so that two can be valid during a rotation. Lines that begin with {@code #} are
+ * ignored.
  *
- * <p>The file is read again when it has changed: a mounted Secret can be renewed while the console runs. If it can't be read any more, the
- * tokens of before stay good; if it is empty, none is. Tokens themselves are not kept, only their digests. Thread-safe.
+ * <p>The file is reloaded when it changes. If it becomes unreadable, the previous tokens stay valid; if it is empty,
+ * none is. Only the tokens' digests are kept in memory. Thread-safe.
  */
 public final class TokenFile {
-    /** Shorter ones can be guessed over a network. */
-    static final int SHORTEST = 16;
+    /** The minimum length of a token; a shorter one could be guessed. */
+    static final int MIN_LENGTH = 16;
 
     private static final Logger log = LoggerFactory.getLogger(TokenFile.class);
 
@@ -39,7 +40,7 @@ public final class TokenFile {
     /**
      * Reads a file.
      *
-     * @param role what its tokens are good for
+     * @param role the role that its tokens grant
      * @throws IOException if it can't be read, has no token, or has one that is too short; the message says what to do
      */
     public static TokenFile open(Role role, Path file) throws IOException {
@@ -63,7 +64,7 @@ public final class TokenFile {
         return role;
     }
 
-    /** Digests of the tokens that are good now; to be read only. */
+    /** The digests of the currently valid tokens. Do not modify them. */
     synchronized List<byte[]> digests() {
         try {
             FileStamp now = FileStamp.of(file);
@@ -84,8 +85,8 @@ public final class TokenFile {
     private static List<byte[]> read(Path file) throws IOException {
         List<String> tokens = Files.readString(file).lines().map(String::strip)
                 .filter(line -> !line.isEmpty() && !line.startsWith("#")).toList();
-        if (tokens.stream().anyMatch(token -> token.length() < SHORTEST)) {
-            throw new TooShortException("`" + file + "` has a token of less than " + SHORTEST
+        if (tokens.stream().anyMatch(token -> token.length() < MIN_LENGTH)) {
+            throw new TooShortException("`" + file + "` has a token of less than " + MIN_LENGTH
                     + " characters, which can be guessed; make one with: openssl rand -hex 32 > " + file);
         }
         return tokens.stream().map(TokenFile::digest).toList();
@@ -99,7 +100,7 @@ public final class TokenFile {
         }
     }
 
-    /** All digests are as long, so that comparing them tells nothing of a token's length. */
+    /** Digests have a fixed length, so comparing them does not reveal a token's length. */
     static byte[] digest(String token) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));

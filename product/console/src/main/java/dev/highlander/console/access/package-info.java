@@ -1,8 +1,8 @@
 /**
- * Who may come in, and what for.
+ * Authentication and authorization for the console.
  *
- * <p>In: files with tokens, and what a request shows of itself: a bearer token, a client certificate, or the session that a browser was given
- * for a token. Out: a {@link dev.highlander.console.access.Role}, or none.
+ * <p>Maps a request's bearer token, client certificate or session cookie to a
+ * {@link dev.highlander.console.access.Role}.
  */
 @NullMarked
 package dev.highlander.console.access;

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The times of cron jobs. They come from stored state, so every controller has them, also after a restart. */
+/**
+ * The timestamp gauges of cron jobs. They come from stored state, so every controller has them, also after a restart.
+ */
 record CronMetrics(PrometheusRegistry registry, Supplier<List<WorkloadStatusView>> workloads) {
     void register() {
         gauge("last_success_timestamp_seconds", "lastSuccessTime",

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** The gauges of guarded workloads. */
 final class GuardMetrics {
-    /** Phases in which no holder is expected, or in which the last known one says nothing. */
+    /** Phases in which no holder is expected, or the last known holder may be stale. */
     private static final Set<String> IDLE_PHASES = Set.of("Suspended", "Completed", "Stopping", "Unknown");
 
     private final PrometheusRegistry registry;

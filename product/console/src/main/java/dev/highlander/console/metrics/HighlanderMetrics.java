@@ -7,7 +7,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Counts and times what happens. Thread-safe and cheap. What is, rather than happens, {@link StateMetrics} reads at each scrape. */
+/** The controller's counters and histograms. The gauges are in {@link StateMetrics}. Thread-safe. */
 public final class HighlanderMetrics {
     static final String PREFIX = "k8_highlander_";
 
@@ -56,9 +56,9 @@ public final class HighlanderMetrics {
     private final StoreMetrics store;
 
     /**
-     * Metrics in a registry of their own.
+     * Creates the metrics in a new registry.
      *
-     * @param redis whether ownership is kept in Redis, whose metrics then go under their old names as well
+     * @param redis whether the lease store is Redis, whose metrics are also exported under their old names
      */
     public HighlanderMetrics(boolean redis) {
         store = new StoreMetrics(registry, redis);
@@ -69,16 +69,16 @@ public final class HighlanderMetrics {
         return registry;
     }
 
-    /** The store's part. */
+    /** The lease store's metrics. */
     public StoreMetrics store() {
         return store;
     }
 
     /**
-     * Raft's part, for who keeps ownership by it; asked for once.
+     * Registers the Raft metrics. Call it at most once.
      *
-     * @param begun how often this node has stood for election
-     * @param won how often it was elected
+     * @param begun the number of elections that this node has started
+     * @param won the number that it has won
      */
     public RaftMetrics raft(LongSupplier begun, LongSupplier won) {
         return new RaftMetrics(registry, begun, won);
@@ -90,19 +90,19 @@ public final class HighlanderMetrics {
         acquisitions.inc();
     }
 
-    /** This controller leads no more, having led so long. */
+    /** This controller has lost the leadership after holding it for this time. */
     public void lost(Duration time) {
         transitions.inc();
         losses.inc();
         held.observe(seconds(time));
     }
 
-    /** A request for leadership failed: not because another leads, but because it was not answered. */
+    /** A request for the leader's lease failed with an error or a timeout. */
     public void attemptFailed() {
         failedAttempts.inc();
     }
 
-    /** Leadership was taken over from a leader that was lost, after a time without one. */
+    /** This controller has replaced a lost leader, after this time without a leader. */
     public void failedOver(Duration time) {
         failovers.inc();
         failoverTime.observe(seconds(time));
@@ -123,7 +123,7 @@ public final class HighlanderMetrics {
         operations.labelValues(type, name, operation).inc();
     }
 
-    /** Something went wrong with a workload. */
+    /** Counts an error of a workload. */
     public void error(String type, String name, String errorType) {
         errors.labelValues(type, name, errorType).inc();
     }
@@ -139,22 +139,22 @@ public final class HighlanderMetrics {
         runTime.labelValues(name, namespace, result).observe(seconds(time));
     }
 
-    /** A turn is tried again. */
+    /** A reconciliation is retried. */
     public void retried() {
         retries.inc();
     }
 
-    /** A turn succeeded after failures. */
+    /** A reconciliation succeeded after failures. */
     public void recovered() {
         recoveries.inc();
     }
 
-    /** A workload became active, so long after it was wanted. */
+    /** Records how long a workload took to start. */
     public void started(String type, String name, Duration time) {
         startup.labelValues(type, name).observe(seconds(time));
     }
 
-    /** A workload is gone, so long after it was told to end. */
+    /** Records how long a workload took to stop. */
     public void stopped(String type, String name, Duration time) {
         shutdown.labelValues(type, name).observe(seconds(time));
     }

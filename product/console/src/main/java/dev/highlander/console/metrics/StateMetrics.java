@@ -18,7 +18,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/** Metrics of what is at the moment of a scrape, read from a {@link StatusSource}. */
+/** Gauges that are read from a {@link StatusSource} at each scrape. */
 public final class StateMetrics {
     private static final Map<Kind, String> PER_KIND = Map.of(Kind.PROCESS, "process_status", Kind.SERVICE,
             "service_status",
@@ -94,7 +94,7 @@ public final class StateMetrics {
                 .register(registry));
     }
 
-    /** Two samples with the same labels would spoil the whole scrape. */
+    /** Removes duplicates, since two samples with the same labels would fail the whole scrape. */
     private static List<WorkloadStatusView> distinct(List<WorkloadStatusView> workloads) {
         Set<List<Object>> seen = new HashSet<>();
         return workloads.stream().filter(w -> seen.add(List.of(w.kind(), w.namespace(), w.name()))).toList();
@@ -116,7 +116,7 @@ public final class StateMetrics {
                 .register(registry);
     }
 
-    /** None of them has a sample where ownership is kept elsewhere. */
+    /** These gauges have no sample unless the lease store is Raft. */
     private static void raft(PrometheusRegistry registry, StatusSource source) {
         raft(registry, source, "raft_term", "Raft's term.", RaftView::term);
         raft(registry, source, "raft_is_leader", "Whether this node leads its Raft group.",

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Metrics of the store in which ownership is kept: under {@code db_} for any, and under {@code redis_} as well for Redis. */
+/** The lease store's metrics. They have the prefix {@code db_}, and for Redis also {@code redis_}. */
 public final class StoreMetrics {
     private final List<Family> families = new ArrayList<>();
 
@@ -21,7 +21,7 @@ public final class StoreMetrics {
         }
     }
 
-    /** A request was answered: {@code acquire}, {@code renew}, {@code release}, {@code read}. */
+    /** Records a completed request: {@code acquire}, {@code renew}, {@code release} or {@code read}. */
     public void answered(String operation, Duration latency) {
         for (Family family : families) {
             family.operations.labelValues(operation).inc();
@@ -29,7 +29,7 @@ public final class StoreMetrics {
         }
     }
 
-    /** A request failed or was not answered in time. */
+    /** Records a request that failed or timed out. */
     public void failed(String operation, String errorType) {
         for (Family family : families) {
             family.operations.labelValues(operation).inc();
@@ -37,7 +37,7 @@ public final class StoreMetrics {
         }
     }
 
-    /** How long the lock lives without a renewal. */
+    /** Sets the lease's remaining time to live. */
     public void lockLives(Duration remaining) {
         families.forEach(family -> family.timeToLive.set(HighlanderMetrics.seconds(remaining)));
     }

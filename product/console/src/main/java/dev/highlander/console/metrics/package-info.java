@@ -1,8 +1,9 @@
 /**
- * Metrics under the names that dashboards and alerts of the Go controller know.
+ * Prometheus metrics, under the names that the Go controller's dashboards and alerts use.
  *
- * <p>In: what happens, by calls, and what is, by {@link dev.highlander.console.model.StatusSource} at each scrape. Out: a Prometheus
- * registry. Labels are bounded: names of workloads and operations, never identifiers that grow without end.
+ * <p>The controller updates counters and histograms, and gauges are read from the
+ * {@link dev.highlander.console.model.StatusSource} at each scrape. Labels have bounded cardinality: they hold names of
+ * workloads and operations, never ids.
  */
 @NullMarked
 package dev.highlander.console.metrics;

@@ -3,10 +3,10 @@ package dev.highlander.console.model;
 import java.time.Instant;
 
 /**
- * The configuration by which a controller works.
+ * The state of a controller's config file.
  *
- * @param file where it was read
- * @param loadedAt when the one was read that is followed now
- * @param refused what is wrong with a newer one, which is not followed; empty if there is none
+ * @param file its path
+ * @param loadedAt when the version in effect was loaded
+ * @param refused why a newer version was rejected; empty if none was
  */
 public record ConfigurationView(String file, Instant loadedAt, String refused) {}

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param leader empty if nobody is known to lead
  * @param controllers the leader first, then by id
  * @param clusters this one, and the active one if that is another
- * @param raft absent if ownership is kept elsewhere
+ * @param raft empty unless the lease store is Raft
  */
 public record ControllersView(String leader, long epoch, List<Controller> controllers, List<Cluster> clusters,
         Optional<RaftView> raft) {
@@ -25,8 +25,8 @@ public record ControllersView(String leader, long epoch, List<Controller> contro
      * A controller.
      *
      * @param role {@code leader} or {@code standby}
-     * @param self whether it is the one that answers
-     * @param note what else is known of it, for people; may be empty
+     * @param self whether it is the one that serves the request
+     * @param note a human-readable remark; may be empty
      */
     public record Controller(String id, String role, boolean self, String note) {}
 
@@ -34,12 +34,12 @@ public record ControllersView(String leader, long epoch, List<Controller> contro
      * A cluster.
      *
      * @param active whether the tenant's workloads may run there
-     * @param self whether the controller that answers is in it
-     * @param healthy whether its API server answers; known of the own cluster only
+     * @param self whether this controller is in it
+     * @param healthy whether its API server is reachable; known only for this controller's cluster
      */
     public record Cluster(String name, boolean active, boolean self, Optional<Boolean> healthy) {}
 
-    /** What a source says of itself and the leader, with these other standbys. */
+    /** The view of the source's controller, the leader and these other standbys. */
     public static ControllersView of(StatusSource source, List<Controller> standbys) {
         ControllerStatus own = source.controller();
         String leader = own.leadership().currentLeader();

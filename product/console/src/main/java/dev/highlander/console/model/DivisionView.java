@@ -5,25 +5,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How the keys of one ShardConfig are divided among workers. The ring on which keys lie is cut into slots, each of which has one owner or none.
+ * How the keys of one ShardConfig are divided among workers. The hash ring consists of slots, each with at most one
+ * owner.
  *
  * @param namespace of the config
  * @param name of the config
- * @param strategy by which rule slots are given to shards
- * @param state {@code Ready}, {@code Degraded} with dead letters, {@code Stalled}, {@code Changing}, {@code Ending}, or {@code Refused} if the config cannot be understood
+ * @param strategy the strategy that assigns slots to shards
+ * @param state {@code Ready}, {@code Degraded} with dead letters, {@code Stalled}, {@code Changing}, {@code Ending}, or
+ *     {@code Refused} if the config cannot be understood
  * @param trouble what is wrong with the config; empty if nothing is
- * @param wanted how many workers there are to be; as many as there are if they join by themselves
- * @param least fewest workers
- * @param most most workers
+ * @param wanted the desired number of workers; the current number if they join by themselves
+ * @param least the minimum number of workers
+ * @param most the maximum number of workers
  * @param scaleUpAbove mean load, 0 to 1, above which workers are added
  * @param scaleDownBelow mean load below which workers are removed
- * @param load the mean load of those that may own keys, 0 to 1
- * @param keys of all shards
- * @param peakToMean how many times the mean the greatest part of the ring is; 0 if nobody owns anything
+ * @param load the mean load of the workers that may own keys, 0 to 1
+ * @param keys the number of keys in all shards
+ * @param peakToMean the largest share of the ring divided by the mean share; 0 if no slot is owned
  * @param slots how many slots the ring has
- * @param unowned how many of them nobody owns at this moment
+ * @param unowned how many slots have no owner
  * @param shards in the order of their names
- * @param moves what changes hands
+ * @param moves the moves in flight
  */
 public record DivisionView(String namespace, String name, String strategy, String state, String trouble, int wanted,
         int least, int most, double scaleUpAbove, double scaleDownBelow, double load, long keys, double peakToMean,
@@ -35,34 +37,34 @@ public record DivisionView(String namespace, String name, String strategy, Strin
     }
 
     /**
-     * Neighbouring slots.
+     * A range of slots.
      *
      * @param first counted from 0
-     * @param last the last of them
+     * @param last inclusive
      */
     public record Span(int first, int last) {}
 
     /**
-     * What one worker owns, and how it does.
+     * One worker's slots and status.
      *
-     * @param name the shard's
+     * @param name the shard's name
      * @param state its phase, or {@code Drained}, {@code Draining}, {@code Vacant}, {@code Stalled}
-     * @param draining whether a user wants it to own nothing
-     * @param holder the pod, or the process, that acts for it; empty if none does
-     * @param zone where that runs; empty if unknown
-     * @param epoch since which it owns what it owns
+     * @param draining whether a user has asked to drain it
+     * @param holder the pod or process that holds it; empty if none does
+     * @param zone the holder's zone; empty if unknown
+     * @param epoch the epoch of its current assignment
      * @param share its part of the ring, 0 to 1
-     * @param keys how many it has
+     * @param keys its number of keys
      * @param load part of its capacity that is in use, 0 to 1
-     * @param capacity keys it can have in work at once
-     * @param queued keys that wait
-     * @param processed keys done since the worker began
-     * @param failed tries that failed since then
+     * @param capacity how many keys it can process concurrently
+     * @param queued the number of queued keys
+     * @param processed the number of keys processed since the worker started
+     * @param failed the number of failed attempts since then
      * @param givenUp its latest dead letters
      * @param heartbeat when its worker last reported
-     * @param leaseMillis for how long that lets it act
+     * @param leaseMillis the duration of the worker's lease
      * @param owned its slots
-     * @param deadLetterCount all its dead letters
+     * @param deadLetterCount the total number of its dead letters
      * @param oldestWaiting the object that has waited longest; empty if none waits
      * @param waitingSince when that was queued
      */
@@ -86,13 +88,14 @@ public record DivisionView(String namespace, String name, String strategy, Strin
     }
 
     /**
-     * Slots that change hands.
+     * A move of slots between two shards.
      *
-     * @param from who owns them, or did
-     * @param to who will
-     * @param step {@code preparation}: the new owner is told; {@code transfer}: the keys rest until the old one has let go
+     * @param from the old owner
+     * @param to the new owner
+     * @param step {@code preparation} while the new owner is notified; {@code transfer} while the keys are paused until
+     *     the old owner releases them
      * @param since when the transfer began, if it did
-     * @param slots which
+     * @param slots the slots that move
      */
     public record Move(String from, String to, String step, Optional<Instant> since, List<Span> slots) {
         /** Copies the list. */

@@ -5,23 +5,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Something that happened.
+ * An event, as in Kubernetes.
  *
- * @param warning whether somebody should look at it
- * @param reason what, in one word
- * @param subject to what: {@code WorkloadProcess default/heartbeat}
- * @param message what, for people
- * @param count how often up to {@code at}
- * @param own whether it is a workload's own, such as a failover, and not what Kubernetes reports of a pod and its containers
+ * @param warning whether its type is Warning
+ * @param reason a one-word reason
+ * @param subject the object that it is about, such as {@code WorkloadProcess default/heartbeat}
+ * @param message a human-readable description
+ * @param count how often it has occurred up to {@code at}
+ * @param own whether it is a workload event, such as a failover, rather than a pod event
  */
 public record EventView(Instant at, boolean warning, String reason, String subject, String message, int count,
         boolean own) {
-    /** An event that is a workload's own unless it is about a pod. */
+    /** Creates a pod event if the subject is a pod, and otherwise a workload event. */
     public EventView(Instant at, boolean warning, String reason, String subject, String message, int count) {
         this(at, warning, reason, subject, message, count, !subject.startsWith("Pod "));
     }
 
-    /** The first {@code most} of the own events and as many of the others, in their order, so that neither displaces the other. */
+    /** The first {@code most} workload events and the first {@code most} pod events, in their original order. */
     public static List<EventView> firstOfEach(List<EventView> events, int most) {
         List<EventView> kept = new ArrayList<>();
         int own = 0;

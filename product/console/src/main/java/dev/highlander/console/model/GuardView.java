@@ -27,7 +27,7 @@ public record GuardView(String holder, long epoch, int standbys, Protection prot
         /** It uses no witnesses, or nothing is known of them. */
         Off;
 
-        /** By its name in a workload's status. */
+        /** Parses the name in a workload's status. */
         public static Protection of(String name) {
             return Arrays.stream(values()).filter(state -> state.name().equals(name)).findFirst().orElse(Off);
         }

@@ -3,15 +3,15 @@ package dev.highlander.console.model;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** What the console may be asked to do about leadership. Must not block. */
+/** Executes the console's commands for the leadership. Must not block. */
 @FunctionalInterface
 public interface LeaderControl {
     /**
-     * Hands leadership over, if this controller has it, and goes on as a candidate.
+     * Releases the leadership, if this controller has it, and remains a candidate.
      *
-     * @param successor the id of the controller that is to have the first chance; anybody if empty
-     * @return whether this controller led, once its ownership has been given up; fails if that could not be done, with
-     *         {@link RefusedException} if the successor can't lead: then nothing has changed
+     * @param successor the id of the preferred next leader; empty for any
+     * @return whether this controller was the leader, once its lease is released. It fails with
+     *     {@link RefusedException}, and changes nothing, if the successor cannot lead
      */
     CompletionStage<Boolean> stepDown(Optional<String> successor);
 }

@@ -8,6 +8,6 @@ import java.util.Optional;
  *
  * @param status its phase, or what it waits for
  * @param node where it runs; empty before it is scheduled
- * @param createdAt since when it exists, if that can be told
+ * @param createdAt its creation time, if known
  */
 public record PodView(String namespace, String name, String status, String node, Optional<Instant> createdAt) {}

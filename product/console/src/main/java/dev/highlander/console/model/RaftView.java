@@ -3,17 +3,17 @@ package dev.highlander.console.model;
 import java.util.List;
 
 /**
- * The group of nodes that agree by Raft, as this one sees it.
+ * The Raft group, as this node sees it.
  *
- * @param node this one
+ * @param node this node's id
  * @param role {@code leader}, {@code follower}, {@code candidate}, {@code listener} or {@code starting}
  * @param term its term
- * @param leader whom it follows, or itself; empty if it knows of none
- * @param committed the newest place in the log that a majority has; -1 if none
- * @param applied the newest place that it has carried out; -1 if none
- * @param elections how often it has seen another leader than before since it started
- * @param waiting what it waits for before it takes part; empty if for nothing
- * @param members all of the group, by their ids
+ * @param leader the leader's id; empty if unknown
+ * @param committed the commit index; -1 if there is none
+ * @param applied the last applied index; -1 if there is none
+ * @param elections the number of leader changes since this node started
+ * @param waiting why it has not joined the group yet; otherwise empty
+ * @param members sorted by id
  */
 public record RaftView(String node, String role, long term, String leader, long committed, long applied, long elections,
         String waiting, List<Member> members) {
@@ -23,13 +23,13 @@ public record RaftView(String node, String role, long term, String leader, long 
     }
 
     /**
-     * A member.
+     * A member of the group.
      *
      * @param id its name
-     * @param address where the others reach it
-     * @param votes whether it is asked for its vote
-     * @param behind how many entries it lacks of those a majority has; -1 if only the leader knows
-     * @param silent how long ago the leader heard it, in milliseconds; -1 if only the leader knows
+     * @param address its Raft address
+     * @param votes whether it is a voting member
+     * @param behind how many committed entries it lacks; -1 unless this node is the leader
+     * @param silent the milliseconds since the leader's last contact with it; -1 unless this node is the leader
      */
     public record Member(String id, String address, boolean votes, long behind, long silent) {}
 }

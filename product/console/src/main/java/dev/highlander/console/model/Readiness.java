@@ -1,17 +1,17 @@
 package dev.highlander.console.model;
 
 /**
- * Whether a controller can be relied upon at this moment.
+ * The result of a controller's readiness check.
  *
- * @param ready whether it can
- * @param reason why not: {@code recent leadership change}, {@code redis connection issue}, {@code cluster health issue} or
- *            {@code error: …}; empty if it can
+ * @param ready whether it is ready
+ * @param reason why not: {@code recent leadership change}, {@code redis connection issue}, {@code cluster health issue}
+ *     or {@code error: …}; empty if it is ready
  */
 public record Readiness(boolean ready, String reason) {
-    /** It can. */
+    /** The controller is ready. */
     public static final Readiness READY = new Readiness(true, "");
 
-    /** It cannot. */
+    /** The controller is not ready, for this reason. */
     public static Readiness not(String reason) {
         return new Readiness(false, reason);
     }

@@ -1,10 +1,10 @@
 package dev.highlander.console.model;
 
-/** What was asked can't be done as things are; nothing has changed. The message says why, and is shown to who asked. */
+/** A command was rejected in the current state, and changed nothing. The message is shown to the user. */
 public class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Refuses. */
+    /** Creates the exception with the reason for the rejection. */
     public RefusedException(String message) {
         super(message);
     }

@@ -3,14 +3,14 @@ package dev.highlander.console.model;
 import java.util.List;
 
 /**
- * Keys that are divided among workers.
+ * The status of all ShardConfigs.
  *
- * @param trouble why nothing is known of them; empty if all is
+ * @param trouble why they cannot be read; otherwise empty
  * @param divisions one for each ShardConfig, in the order of their names
- * @param history what became of them since this began to look, the newest first; at most a few hundred
+ * @param history their events since this controller started, the newest first; at most a few hundred
  */
 public record ShardsView(String trouble, List<DivisionView> divisions, List<EventView> history) {
-    /** There are none. */
+    /** No ShardConfigs. */
     public static final ShardsView NONE = new ShardsView("", List.of(), List.of());
 
     /** Copies the lists. */

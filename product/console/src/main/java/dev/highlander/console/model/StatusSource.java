@@ -5,20 +5,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where the console takes its answers from. Called on the console's threads, often and at once; must answer from memory within
- * milliseconds. What throws becomes an answer 500 and nothing else.
+ * Provides the status that the console serves. It is called often and concurrently, and must return from memory within
+ * milliseconds. An exception becomes an HTTP 500.
  */
 public interface StatusSource {
-    /** How this controller and its leadership stand. */
+    /** The status of this controller and of the leader election. */
     ControllerStatus controller();
 
-    /** Whether this controller can be relied upon at this moment. */
+    /** Whether this controller is ready. */
     Readiness readiness();
 
-    /** How every workload stands, in the order in which they are shown. */
+    /** The status of every workload, in display order. */
     List<WorkloadStatusView> workloads();
 
-    /** Those of them with one name, in any namespace. */
+    /** The workloads with this name, in any namespace. */
     default List<WorkloadStatusView> workloads(String name) {
         return workloads().stream().filter(workload -> workload.name().equals(name)).toList();
     }
@@ -36,16 +36,16 @@ public interface StatusSource {
     /** Every pod of this tenant. */
     List<PodView> pods();
 
-    /** What happened last, the newest first; at most a few hundred. */
+    /** Recent events, the newest first; at most a few hundred. */
     List<EventView> events();
 
     /** Changes of leadership, the newest first; at most a few hundred. */
     List<LeadershipChange> leadership();
 
-    /** The store in which ownership is kept. */
+    /** The status of the lease store. */
     StoreView store();
 
-    /** The configuration file that is followed; empty if none is. */
+    /** The state of the config file; empty without one. */
     default Optional<ConfigurationView> configuration() {
         return Optional.empty();
     }
@@ -60,17 +60,17 @@ public interface StatusSource {
         return Optional.empty();
     }
 
-    /** The group of nodes in which this one agrees by Raft; empty if ownership is kept elsewhere. */
+    /** The Raft group; empty unless the lease store is Raft. */
     default Optional<RaftView> raft() {
         return Optional.empty();
     }
 
-    /** Keys that are divided among workers. */
+    /** The status of all ShardConfigs. */
     default ShardsView shards() {
         return ShardsView.NONE;
     }
 
-    /** Everything about one of the {@link #workloads}. */
+    /** The details of one of the {@link #workloads}. */
     default WorkloadDetail detail(WorkloadStatusView workload) {
         return WorkloadDetail.of(workload);
     }

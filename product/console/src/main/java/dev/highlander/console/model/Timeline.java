@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public record Timeline(String source, Optional<Instant> knownSince, String verdict, String summary,
         List<Entry> entries) {
-    /** Of a source that records nothing. */
+    /** The timeline of a source that records none. */
     public static final Timeline UNKNOWN = new Timeline("pods", Optional.empty(), "unknown",
             "This controller records no timeline.", List.of());
 
@@ -30,13 +30,13 @@ public record Timeline(String source, Optional<Instant> knownSince, String verdi
      *
      * @param type {@code held} (a pod ran it), {@code gap} (none did), {@code overlap} (two did) or {@code unknown}
      * @param slot the replica of a persistent set, each of which has its own holder; empty for other kinds
-     * @param pod the holder; of an overlap both, with a comma between; else empty
+     * @param pod the holder; for an overlap both, separated by a comma; otherwise empty
      * @param node where the holder ran; empty if unknown
      * @param cluster the holder's cluster
      * @param epoch the lease's fencing token, or without a guard that of the last leader that wrote the pod
      * @param ongoing whether it lasts until now; if not, an absent {@code to} is unknown
-     * @param reason why it ended, in one word; empty if it has not or is no {@code held}
-     * @param message the same for people, or what is unknown and why
+     * @param reason a one-word reason why a {@code held} period ended; otherwise empty
+     * @param message the human-readable reason, or what is unknown and why
      */
     public record Entry(String type, String slot, String pod, String node, String cluster, Optional<Long> epoch,
             Optional<Instant> from, Optional<Instant> to, boolean ongoing, String reason, String message) {}

@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the console may be asked to do about workloads. May wait for the cluster: it is called on threads of its own. */
+/** Executes the console's commands for workloads. Its methods may block on the API server. */
 public interface WorkloadControl {
-    /** What can be asked of a workload. */
+    /** A command for a workload. */
     enum Order {
-        /** To stop for now. */
+        /** Stops it until it is resumed. */
         SUSPEND,
-        /** To go on after that. */
+        /** Ends a suspension. */
         RESUME,
-        /** To begin anew. */
+        /** Replaces its pods. */
         RESTART,
-        /** To begin a run now. */
+        /** Starts a run of a cron job now. */
         RUN
     }
 
-    /** A workload's name in full. */
+    /** A workload's kind, namespace and name. */
     record Name(WorkloadStatusView.Kind kind, String namespace, String name) {
         @Override
         public String toString() {
@@ -29,10 +29,11 @@ public interface WorkloadControl {
     }
 
     /**
-     * Carries an order out.
+     * Executes a command.
      *
-     * @return what comes of it, in a sentence
-     * @throws RefusedException if it makes no sense as things are, or the cluster refuses it; nothing has changed then
+     * @return a sentence that describes the result
+     * @throws RefusedException if the workload's state does not allow it, or the API server rejects it; nothing has
+     *     changed then
      */
     String carryOut(Order order, Name workload);
 
@@ -51,7 +52,7 @@ public interface WorkloadControl {
     /**
      * Stops the active runs of a cron job, or the named one.
      *
-     * @return what comes of it, in a sentence
+     * @return a sentence that describes the result
      * @throws RefusedException as {@link #carryOut}
      */
     default String stop(Name workload, Optional<String> run) {
@@ -82,7 +83,7 @@ public interface WorkloadControl {
      * Has a guarded workload hand over to a standby.
      *
      * @param successor the standby's pod; any if empty
-     * @return what comes of it, in a sentence
+     * @return a sentence that describes the result
      * @throws RefusedException as {@link #carryOut}
      */
     default String switchover(Name workload, Optional<String> successor) {
@@ -93,7 +94,7 @@ public interface WorkloadControl {
      * Queues a run for each scheduled time of a cron job from {@code from} to {@code to}, both included.
      *
      * @param force whether times that have succeeded run again
-     * @return what comes of it, in a sentence
+     * @return a sentence that describes the result
      * @throws RefusedException as {@link #carryOut}
      */
     default String backfill(Name workload, Instant from, Instant to, boolean force) {
@@ -103,7 +104,7 @@ public interface WorkloadControl {
     /**
      * Drops the past times that a cron job has yet to run. If none waits or runs, it dismisses those that failed.
      *
-     * @return what comes of it, in a sentence
+     * @return a sentence that describes the result
      * @throws RefusedException as {@link #carryOut}
      */
     default String cancelBackfill(Name workload) {
@@ -115,7 +116,7 @@ public interface WorkloadControl {
      *
      * @param workload empty for the whole tenant
      * @param reason may be empty
-     * @return what comes of it, in a sentence
+     * @return a sentence that describes the result
      * @throws RefusedException as {@link #carryOut}
      */
     default String pause(Optional<Name> workload, String reason) {
@@ -126,14 +127,14 @@ public interface WorkloadControl {
      * Ends a pause.
      *
      * @param workload empty for the whole tenant; it need not exist any more
-     * @return what comes of it, in a sentence
+     * @return a sentence that describes the result
      * @throws RefusedException if a pause may remain; the message says where
      */
     default String unpause(Optional<Name> workload) {
         throw new RefusedException("this controller cannot pause");
     }
 
-    /** What the loss of a guarded workload's node would take, as a JSON tree; empty without a guarded pod. */
+    /** The expected outage if a guarded workload's node is lost, as a JSON tree; empty without a guarded pod. */
     default Map<String, Object> expectedOutage(Name workload) {
         return Map.of();
     }
@@ -151,29 +152,29 @@ public interface WorkloadControl {
     Log log(Name workload, LogPart part);
 
     /**
-     * Which part of a log is wanted.
+     * Selects a log and its lines.
      *
-     * @param pod of which pod; if left out the holder of the guard's lease, or else the newest
-     * @param container of which container; the workload's own if left out
-     * @param previous whether that of the container before this one
-     * @param tail only so many lines from the end
-     * @param last only lines of the last so many seconds
-     * @param since only lines from that second on; of no account beside {@code last}
+     * @param pod by default the holder of the guard's lease, or else the newest pod
+     * @param container by default the main container
+     * @param previous whether to read the log of the previous container
+     * @param tail the number of lines from the end
+     * @param last the maximum age of a line, in seconds
+     * @param since the earliest time of a line; ignored if {@code last} is set
      * @param timestamps whether each line begins with its time
      */
     record LogPart(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail,
             Optional<Integer> last, Optional<Instant> since, boolean timestamps) {}
 
     /**
-     * A log.
+     * An open log.
      *
      * @param pod the pod that wrote it
-     * @param pods how many the workload has
-     * @param text to be closed by whoever reads it
+     * @param pods the workload's number of pods
+     * @param text the caller closes it
      * @param role {@code holder} or {@code standby} of a guarded pod, else empty
      */
     record Log(String pod, int pods, InputStream text, String role) {
-        /** Of a pod without a role. */
+        /** The log of a pod without a role. */
         public Log(String pod, int pods, InputStream text) {
             this(pod, pods, text, "");
         }

@@ -43,13 +43,13 @@ public record WorkloadDetail(Cause cause, boolean guarded, List<Condition> condi
         warnings = List.copyOf(warnings);
     }
 
-    /** What follows from the status alone. */
+    /** The details that can be derived from the status alone. */
     public static WorkloadDetail of(WorkloadStatusView status) {
         return new WorkloadDetail(new Cause(status.phase(), status.healthy() ? "" : status.lastError()), false,
                 List.of(), Map.of(), List.of(), List.of(), Optional.empty(), Timeline.UNKNOWN);
     }
 
-    /** Why a workload is in its state: in one word, and for people. */
+    /** Why a workload is in its state: a one-word reason and a human-readable message. */
     public record Cause(String reason, String message) {}
 
     /** A Kubernetes-style condition; its status is {@code True}, {@code False} or {@code Unknown}. */

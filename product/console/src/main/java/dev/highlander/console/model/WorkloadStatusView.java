@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How a workload stands.
+ * The status of a workload.
  *
- * @param kind which kind it is
- * @param phase where it stands, in one word
- * @param restarts how often it was started again
+ * @param kind its kind
+ * @param phase its phase, such as {@code Running}
+ * @param restarts its number of restarts
  * @param lastTransition when {@code active} or {@code healthy} last changed, if they ever did
- * @param lastError what last went wrong; empty if nothing did
- * @param origin who wants it: a place in a file or a custom resource
- * @param details what only its kind has: {@code podPhase}, {@code podIP} and the like
+ * @param lastError the last error; empty if there is none
+ * @param origin where it is declared: a location in a file, or a custom resource
+ * @param details fields that depend on its kind, such as {@code podPhase} and {@code podIP}
  * @param guard absent if it has none; JSON has the same in {@code details}
  */
 public record WorkloadStatusView(Kind kind, String namespace, String name, boolean active, boolean healthy,
@@ -62,7 +62,10 @@ public record WorkloadStatusView(Kind kind, String namespace, String name, boole
         return hasVerdict("at-risk");
     }
 
-    /** Whether its verdict is that it would. Without a verdict, neither this nor {@link #atRisk} holds. */
+    /**
+     * Whether its verdict is that it would survive the loss of its node. Without a verdict, neither this nor
+     * {@link #atRisk} holds.
+     */
     public boolean failsOver() {
         return hasVerdict("fails-over");
     }
@@ -71,15 +74,15 @@ public record WorkloadStatusView(Kind kind, String namespace, String name, boole
         return details.get("verdict") instanceof Map<?, ?> verdict && state.equals(verdict.get("state"));
     }
 
-    /** The kinds by the names of the status API. */
+    /** The kinds of workload, with their names in the status API. */
     public enum Kind {
         /** One pod. */
         PROCESS("process", "processes"),
-        /** Jobs by the clock. */
+        /** Jobs on a schedule. */
         CRON_JOB("cronjob", "cronjobs"),
-        /** Replicas behind an address. */
+        /** A Deployment with a Service. */
         SERVICE("service", "service"),
-        /** Replicas with names and volumes. */
+        /** A StatefulSet with its volumes. */
         PERSISTENT("persistent", "persistent");
 
         private final String type;
@@ -103,12 +106,12 @@ public record WorkloadStatusView(Kind kind, String namespace, String name, boole
             };
         }
 
-        /** The word in {@code type} and in metrics. */
+        /** Its name in the field {@code type} and in metrics. */
         public String type() {
             return type;
         }
 
-        /** The word under which {@code /api/workloads} groups them. */
+        /** The key under which {@code /api/workloads} lists this kind. */
         public String group() {
             return group;
         }

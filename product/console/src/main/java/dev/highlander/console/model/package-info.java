@@ -1,8 +1,8 @@
 /**
- * What the console shows: plain records, filled by whoever knows, read by the HTTP side.
+ * The records that the console serves, and the interfaces through which a controller provides them.
  *
- * <p>In: nothing. Out: {@link dev.highlander.console.model.StatusSource} to implement and the records it hands out. Names and shapes of
- * the JSON follow those of the Go controller; what it did not have is added, nothing is renamed.
+ * <p>Start at {@link dev.highlander.console.model.StatusSource}. The JSON extends that of the Go controller, and
+ * renames no field.
  */
 @NullMarked
 package dev.highlander.console.model;

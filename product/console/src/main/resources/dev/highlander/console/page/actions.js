@@ -23,7 +23,7 @@ export function workloadActions(w, offersPause = true) {
   const act = (action, label, effect) => button({ label, title: `${label}${label.includes(' ') ? ' of' : ''} ${describe(w)}`, effect, path: workloadPath(w, action) });
   const pause = w.details?.paused ? unpause(w)
     : !offersPause ? '' : act('pause', 'Hold failover', 'It is paused: it keeps running, but is not failed over, replaced or rolled out.');
-  // Its object is Helm's or kubectl's to change.
+  // An injected object is managed by Helm or kubectl, so the console does not change it.
   if (w.details?.injected) return h('span', { class: 'acts' }, w.details.standbys > 0 ? switchover(w) : '', pause);
   const cron = w.type === 'cronjob';
   const suspended = w.phase === 'Suspended' || w.details?.suspend;

@@ -137,7 +137,7 @@ for (const name of MENUS) $(name).addEventListener('change', () => filterBy({ [n
 $('summary').addEventListener('click', (event) => {
   const { name, value } = event.target.closest('button')?.dataset ?? {};
   if (!name) return;
-  // A count is of all workloads, so its list is too.
+  // The counts cover all workloads, so the other filters are cleared.
   $('filter').value = '';
   filterBy({ ...NO_FILTER, [name]: query.get(name) === value ? '' : value });
 });

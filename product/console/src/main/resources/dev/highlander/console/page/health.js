@@ -1,4 +1,4 @@
-// The card that opens the overview: how the workloads stand, with counts that filter them, and who leads.
+// The overview's top card: the workloads' health, counts that filter the list, and the leader.
 
 import { tenantPauseAction, unpause } from './actions.js';
 import { h, trouble } from './view.js';
@@ -12,7 +12,7 @@ function headline({ workloads, healthy }) {
   return unhealthy ? `${number(unhealthy)} of ${number(workloads)} workloads ${unhealthy === 1 ? 'is' : 'are'} unhealthy` : `All ${number(workloads)} workloads are healthy`;
 }
 
-/** query: the address's parameters, which tell the counts that are chosen. */
+/** query: the URL's parameters, which determine the selected count. */
 export function healthCard(counts, { controller: c, ready, tenantPause }, query, orphanedPauses) {
   const unhealthy = counts.workloads - counts.healthy;
   const count = (label, n, tone, name, value) => h('button', { class: `count ${n ? tone : ''}`, type: 'button', 'data-name': name, 'data-value': value,

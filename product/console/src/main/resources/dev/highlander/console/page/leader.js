@@ -1,4 +1,4 @@
-// The card that says who leads and how this controller stands.
+// The card with the leader and this controller's status.
 
 import { fact, h, sinceText, svg, trouble } from './view.js';
 

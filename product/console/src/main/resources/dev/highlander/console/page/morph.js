@@ -1,4 +1,4 @@
-// Changes a part of the page into another that was drawn anew, and leaves alone what is the same: what has the focus keeps it.
+// Updates the DOM in place to match a newly rendered tree, so that unchanged elements keep their focus.
 
 export function morph(old, next) {
   if (old.nodeType !== next.nodeType || old.nodeName !== next.nodeName || old.dataset?.key !== next.dataset?.key) {
@@ -12,11 +12,11 @@ export function morph(old, next) {
   if (old.nodeName === 'DETAILS') next.open = old.open; // the user's choice
   for (const { name } of [...old.attributes]) if (!next.hasAttribute(name)) old.removeAttribute(name);
   for (const { name, value } of next.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
-  // What grows older by itself has a text that the data do not.
+  // The text of an age is set by a timer, so the new tree lacks it.
   if (!next.dataset?.since) children(old, [...next.childNodes]);
 }
 
-/** The same for all that is in an element. What has a key is found again by it, wherever it stands. */
+/** Updates an element's children. A child with a data-key is matched by that key, at any position. */
 export function children(parent, nodes) {
   const next = nodes.filter(Boolean);
   const keys = new Set(next.map((node) => node.dataset?.key));

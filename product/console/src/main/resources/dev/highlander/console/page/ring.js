@@ -1,11 +1,11 @@
-// The ring as a picture: pure functions from a division's data to SVG.
+// Draws the hash ring: pure functions from a ShardConfig's status to SVG.
 
 import { svg as s } from './view.js';
 
-/** So many colours there are; then they begin again. */
+/** The size of the palette, after which colours repeat. */
 const COLOURS = 12;
-const PLACES = 96; // where keys lie: the outer band
-const PARTS = 80; // how much each owner has together: the inner band
+const PLACES = 96; // radius of the outer band, which shows the key ranges
+const PARTS = 80; // radius of the inner band, which shows each owner's share
 const MOVES = 107;
 
 export const colour = (index) => `c${index % COLOURS}`;
@@ -15,7 +15,7 @@ function point(radius, turn) {
   return `${(radius * Math.sin(angle)).toFixed(2)} ${(-radius * Math.cos(angle)).toFixed(2)}`;
 }
 
-/** An arc from one part of a turn to another; a whole turn needs two. */
+/** An SVG arc between two fractions of the circle. A full circle needs two arcs. */
 function arc(radius, from, to) {
   if (to - from > 0.999) return arc(radius, from, from + 0.5) + arc(radius, from + 0.5, from + 1);
   return `M${point(radius, from)}A${radius} ${radius} 0 ${to - from > 0.5 ? 1 : 0} 1 ${point(radius, to)}`;
@@ -23,15 +23,15 @@ function arc(radius, from, to) {
 
 const places = (spans, slots, radius) => spans.map(({ first, last }) => arc(radius, first / slots, (last + 1) / slots)).join('');
 
-/** In words, for whoever does not see it. */
-export function told(division) {
+/** The ring's text alternative for screen readers. */
+export function altText(division) {
   const parts = division.shards.filter((shard) => shard.share > 0).slice(0, 20).map((shard) => `${shard.name} ${percent(shard.share)}`);
   return `The ring of ${division.namespace}/${division.name}: ${parts.join(', ') || 'nobody owns anything'}${division.unowned ? `; ${percent(division.unowned / division.slots)} without an owner` : ''}.`;
 }
 
 export const percent = (part) => `${(100 * part).toFixed(part > 0 && part < 0.0995 ? 1 : 0)} %`;
 
-/** The ring of a division; `chosen` is the shard that stands out, if one does. */
+/** The ring of a ShardConfig; `chosen` is the highlighted shard, if any. */
 export function ring(division, chosen) {
   let turn = 0;
   const outer = [];
@@ -46,7 +46,7 @@ export function ring(division, chosen) {
   });
   const moves = division.moves.map((move) => s('path', { class: `move ${move.step}`, d: places(move.slots, division.slots, MOVES) }));
   const one = division.shards.find((shard) => shard.name === chosen);
-  return s('svg', { class: 'ring', viewBox: '-112 -112 224 224', role: 'img', 'aria-label': told(division) },
+  return s('svg', { class: 'ring', viewBox: '-112 -112 224 224', role: 'img', 'aria-label': altText(division) },
     s('circle', { class: 'places empty', r: PLACES }), outer, inner, moves,
     s('text', { class: 'ring-value', y: one ? 2 : 4 }, one ? percent(one.share) : String(division.shards.filter((shard) => shard.holder).length)),
     s('text', { class: 'ring-label', y: 20 }, one ? short(one.name) : division.moves.length ? 'workers, keys move' : 'workers'));
@@ -54,7 +54,7 @@ export function ring(division, chosen) {
 
 const short = (name) => name.length > 20 ? `…${name.slice(-19)}` : name;
 
-/** A load beside the thresholds between which the number of workers stays. */
+/** A load bar, with marks at the thresholds for scaling down and up. */
 export function load(part, division) {
   const over = part > division.scaleUpAbove;
   const mark = (at) => s('path', { class: 'mark', d: `M${100 * at} 0V10` });

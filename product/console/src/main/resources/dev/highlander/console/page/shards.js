@@ -5,13 +5,13 @@ import { children } from './morph.js';
 import { colour, load, percent, ring } from './ring.js';
 import { eventItem, h, sinceText } from './view.js';
 
-/** More than anybody reads on one page; the ring shows all. */
-const MOST_ROWS = 200;
+/** The table's row limit; the ring shows all shards. */
+const MAX_ROWS = 200;
 const TONES = { Running: 'good', Migrating: 'care', Draining: 'care', Terminating: 'care', Pending: 'care', Failed: 'bad', Stalled: 'bad' };
 const STATES = { Ready: 'good', Changing: 'care', Ending: 'care', Degraded: 'bad', Stalled: 'bad', Refused: 'bad' };
 
 let state = null;
-/** The shard that stands out in each ring, by the config's full name. */
+/** The highlighted shard of each ring, by the config's full name. */
 const chosen = new Map();
 
 function draw() {
@@ -65,14 +65,14 @@ function facts(d, acting) {
 
 function table(d, name) {
   const rows = d.shards.map((shard, index) => ({ shard, index }));
-  if (rows.length > MOST_ROWS) rows.sort((a, b) => Number(a.shard.state === 'Running') - Number(b.shard.state === 'Running') || b.shard.load - a.shard.load);
-  const more = rows.length - MOST_ROWS;
+  if (rows.length > MAX_ROWS) rows.sort((a, b) => Number(a.shard.state === 'Running') - Number(b.shard.state === 'Running') || b.shard.load - a.shard.load);
+  const more = rows.length - MAX_ROWS;
   return [
     h('table', { class: 'rows shards' },
       h('caption', { class: 'unseen' }, `Shards of ${name}, and how busy their workers are`),
       h('thead', {}, h('tr', {}, ['Shard', 'State', 'Load'].map((text) => h('th', { scope: 'col' }, text)),
         ['Share', 'Keys', 'Queued'].map((text) => h('th', { scope: 'col', class: 'num' }, text)), h('th', { scope: 'col' }, 'Heartbeat'))),
-      h('tbody', {}, rows.slice(0, MOST_ROWS).map(({ shard, index }) => row(d, name, shard, index)))),
+      h('tbody', {}, rows.slice(0, MAX_ROWS).map(({ shard, index }) => row(d, name, shard, index)))),
     more > 0 ? h('p', { class: 'empty' }, `And ${more} more, which are less busy; “highlander shards get” lists all.`) : ''];
 }
 

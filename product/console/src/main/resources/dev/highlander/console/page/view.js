@@ -1,6 +1,6 @@
-// How the state looks: pure functions from data to text and elements. No time is read here and nothing is fetched.
+// Rendering helpers: pure functions from data to text and elements. They read no clock and send no request.
 
-/** A span of milliseconds in the two largest units that say something: "3 d 4 h", "12 s". */
+/** Formats milliseconds in up to two units: "3 d 4 h", "12 s". */
 export function span(millis) {
   const s = Math.max(0, Math.floor(millis / 1000));
   if (s < 60) return `${s} s`;
@@ -49,7 +49,7 @@ function fill(element, attributes, children) {
   return element;
 }
 
-/** An element with attributes and children; text is always text. */
+/** Creates an element with attributes and children. Strings become text nodes, never markup. */
 export const h = (tag, attributes = {}, ...children) => fill(document.createElement(tag), attributes, children);
 
 /** The same for SVG. */
@@ -61,7 +61,7 @@ export function sinceText(iso, form) {
 }
 
 export const KINDS = { process: 'process', cronjob: 'cron job', service: 'service', persistent: 'persistent set' };
-/** What a workload is called: an injected one by the kind of its object. */
+/** A workload's kind for display; for an injected one, the kind of its object. */
 export const kindOf = (w) => w.details?.injected?.kind ?? KINDS[w.type] ?? w.type;
 const RESOURCES = { WorkloadProcess: 'process', WorkloadCronJob: 'cronjob', WorkloadService: 'service', WorkloadPersistent: 'persistent' };
 

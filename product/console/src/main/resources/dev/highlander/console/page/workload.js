@@ -48,7 +48,7 @@ function draw(w) {
   followLog(w);
 }
 
-/** Beside the page's polling, and less often, because the controller asks the API server for it. */
+/** Polled separately and less often, because the controller asks the API server for it. */
 async function loadOutage() {
   if (performance.now() - outageAskedAt < OUTAGE_INTERVAL) return;
   outageAskedAt = performance.now();

@@ -15,17 +15,16 @@ import org.eclipse.jetty.server.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets requests in by what they show: a token, a certificate, or the cookie that the page was given for a token.
+ * Authenticates HTTP requests by bearer token, client certificate or session cookie.
  *
- * <p>The cookie is sent to this site by its own pages only, and no script can read it; a request that changes something needs a header
- * beside it that no other site's page can send.
+ * <p>The cookie is SameSite and HttpOnly. A mutating request also needs the header {@link ConsoleHandler#INTENT}.
  */
-final class Entrance {
+final class Authenticator {
     private static final String COOKIE = "highlander-session";
 
     private final Access access;
 
-    Entrance(Access access) {
+    Authenticator(Access access) {
         this.access = access;
     }
 
@@ -33,39 +32,39 @@ final class Entrance {
         return access;
     }
 
-    /** Whether who made a request may still do that, asked later, when the request itself may be over. */
-    BooleanSupplier still(Request request, Role needed) {
+    /** Returns a check that the request's credentials are still valid, for use during a long-lived stream. */
+    BooleanSupplier stillAuthorized(Request request, Role needed) {
         String authorization = authorization(request);
         String session = session(request);
         Optional<X509Certificate> certificate = certificate(request);
         return () -> access.role(authorization, session, certificate).filter(role -> role.covers(needed)).isPresent();
     }
 
-    /** Why a request may not come in; nothing if it may. */
+    /** The error response if the request lacks the role; otherwise empty. */
     Optional<Answer> refusal(Request request, Response response, Role needed) {
         Optional<Role> role = role(request);
         if (role.isEmpty()) {
-            return Optional.of(stranger(request, response));
+            return Optional.of(unauthenticated(request, response));
         }
         return role.get().covers(needed)
                 ? Optional.empty()
                 : Optional.of(Answer.error(403, "this needs the role " + needed + "; yours is " + role.get()));
     }
 
-    /** Answers who asks what it may do, brings a token for a session, or ends one. */
+    /** Serves {@code /api/session}: returns the caller's role, exchanges a token for a session cookie, or signs out. */
     Answer session(Request request, Response response) {
         return switch (request.getMethod()) {
-            case "GET", "HEAD" -> role(request).map(this::told).orElseGet(() -> stranger(request, response));
+            case "GET", "HEAD" -> role(request).map(this::sessionResponse).orElseGet(() -> unauthenticated(request, response));
             case "POST" -> {
                 Optional<String> session = access.open(authorization(request));
                 if (!"session".equals(request.getHeaders().get(ConsoleHandler.INTENT))) {
                     yield Answer.error(403, "expected the header " + ConsoleHandler.INTENT + ": session");
                 }
                 if (session.isEmpty()) {
-                    yield stranger(request, response);
+                    yield unauthenticated(request, response);
                 }
                 cookie(request, response, session.get(), Access.sessionSeconds());
-                yield told(access.role(authorization(request), "", Optional.empty()).orElseThrow());
+                yield sessionResponse(access.role(authorization(request), "", Optional.empty()).orElseThrow());
             }
             case "DELETE" -> {
                 cookie(request, response, "", 0);
@@ -78,14 +77,14 @@ final class Entrance {
         };
     }
 
-    private Answer told(Role role) {
+    private Answer sessionResponse(Role role) {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("role", role.toString());
         document.put("guarded", access.isGuarded());
         return Answer.success(document);
     }
 
-    private static Answer stranger(Request request, Response response) {
+    private static Answer unauthenticated(Request request, Response response) {
         response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer realm=\"highlander\"");
         return Answer.error(401, authorization(request).isEmpty()
                 ? "this console requires a token: Authorization: Bearer …"
@@ -106,7 +105,7 @@ final class Entrance {
                 .map(HttpCookie::getValue).findFirst().orElse("");
     }
 
-    /** The certificate that was shown, which has been verified in the handshake. */
+    /** The client certificate, which the TLS handshake has verified. */
     private static Optional<X509Certificate> certificate(Request request) {
         EndPoint.SslSessionData secure = secure(request);
         X509Certificate[] chain = secure == null ? null : secure.peerCertificates();
