@@ -84,7 +84,7 @@ class ConsoleTest {
     }
 
     @Test
-    void theDebugStatusTellsOfMemoryThreadsAndHistory() throws Exception {
+    void theDebugStatusReportsMemoryThreadsAndHistory() throws Exception {
         JsonNode debug = json("/debug/status");
         assertThat(debug.fieldNames()).toIterable().containsExactly("healthStatus", "uptime", "startTime",
                 "goroutineCount", "memoryStats",
@@ -96,7 +96,7 @@ class ConsoleTest {
     }
 
     @Test
-    void workloadsStandByKindAndName() throws Exception {
+    void workloadsAreGroupedByKindAndName() throws Exception {
         JsonNode data = json("/api/workloads").get("data");
         assertThat(data.fieldNames()).toIterable().containsExactly("processes", "cronjobs", "service", "persistent");
         JsonNode one = data.at("/processes/heartbeat");
@@ -141,7 +141,7 @@ class ConsoleTest {
     }
 
     @Test
-    void podsAndStoreHaveTheirShapes() throws Exception {
+    void thePodAndStoreRoutesReturnTheirDocumentedFields() throws Exception {
         assertThat(json("/api/pods").at("/data/0").toString())
                 .isEqualTo("{\"name\":\"heartbeat-pod\",\"namespace\":\"default\","
                         + "\"status\":\"Running\",\"node\":\"node-a\",\"age\":\"2h\",\"createdAt\":\"2026-03-14T10:00:00Z\"}");
@@ -152,7 +152,7 @@ class ConsoleTest {
     @ParameterizedTest
     @CsvSource({"/api/workloads/nobody,404", "/nothing,404", "/api/workloads/,400", "/api/workloads/UPPER,400",
         "/api/workloads/a%2F..%2Fb,400", "/page/index.html,404", "/api/timeline/nobody,404"})
-    void faultsAreToldAsJson(String path, int status) throws Exception {
+    void errorsAreReturnedAsJson(String path, int status) throws Exception {
         HttpResponse<String> answer = get(path);
         assertThat(answer.statusCode()).isEqualTo(status);
         assertThat(new ObjectMapper().readTree(answer.body()).get("error").asText()).isNotBlank();
@@ -169,7 +169,7 @@ class ConsoleTest {
     }
 
     @Test
-    void nothingCanBeWritten() throws Exception {
+    void aWriteToAReadOnlyRouteIsRejected() throws Exception {
         HttpResponse<String> answer = http.send(
                 request("/status").POST(HttpRequest.BodyPublishers.ofString("x")).build(),
                 BodyHandlers.ofString());
@@ -179,14 +179,14 @@ class ConsoleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"evil.example", "localhost.evil.example", "127.0.0.1.evil.example", "192.168.0.1"})
-    void aPageOfAHostileSiteCannotReadThroughALoopbackName(String host) throws Exception {
+    void aForeignHostHeaderIsRejectedOnLoopback(String host) throws Exception {
         assertThat(raw("GET /status HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 403");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "localhost:8080", "127.0.0.1:1", "[::1]:8080", "highlander.localhost"})
-    void namesOfThisMachineAreServed(String host) throws Exception {
+    void localHostNamesAreAccepted(String host) throws Exception {
         assertThat(raw("GET /healthz HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 200");
     }
@@ -253,7 +253,7 @@ class ConsoleTest {
     }
 
     @Test
-    void everyMetricThatTheGoControllersDashboardsAskForIsServedAsItsKind() throws Exception {
+    void everyMetricOfTheGoControllersDashboardsIsServedWithItsType() throws Exception {
         Duration second = Duration.ofSeconds(1);
         metrics.lost(second);
         metrics.attemptFailed();
@@ -297,7 +297,7 @@ class ConsoleTest {
     }
 
     @Test
-    void anOpenPageSeesTheStateThenPulsesThenEveryChange() throws Exception {
+    void anEventStreamSendsTheStateThenHeartbeatsAndChanges() throws Exception {
         try (Socket socket = open(); BufferedReader lines = stream(socket)) {
             assertThat(next(lines, "state").at("/counts/workloads").asInt()).isEqualTo(8);
             assertThat(next(lines, "pulse").get("remaining").asLong()).isEqualTo(12_400);
@@ -312,7 +312,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aPageThatReadsNothingHoldsUpNobodyAndTooManyAreTurnedAway() throws Exception {
+    void aStalledStreamBlocksNoOtherAndTooManyStreamsAreRejected() throws Exception {
         List<Socket> sleepers = new ArrayList<>();
         try {
             for (int i = 0; i < Broadcast.MAX_STREAMS - 1; i++) {
@@ -338,7 +338,7 @@ class ConsoleTest {
     }
 
     @Test
-    void theLeaderStepsDownForWhoAsksOnPurpose() throws Exception {
+    void aStepDownRequestWithTheIntentHeaderSucceeds() throws Exception {
         HttpResponse<String> answer = stepDown("?successor=node-b", "step-down");
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(answer.body()).isEqualTo("{\"status\":\"success\",\"data\":{\"steppedDown\":\"node-a\"}}");
@@ -346,7 +346,7 @@ class ConsoleTest {
     }
 
     @Test
-    void whoDoesNotLeadSaysWhoDoes() throws Exception {
+    void aStandbyRejectsAStepDownAndNamesTheLeader() throws Exception {
         source.leads = false;
         HttpResponse<String> answer = stepDown("", "step-down");
         assertThat(answer.statusCode()).isEqualTo(409);
@@ -389,7 +389,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aTakenPortIsToldInOneLine() {
+    void aPortInUseIsReportedInOneLine() {
         assertThatThrownBy(() -> begin(console.port(), Optional.empty(), new HighlanderMetrics(false)))
                 .isInstanceOf(IOException.class)
                 .hasMessageMatching("the console cannot listen on 127.0.0.1:" + console.port() + " \\(.*in use.*\\)");

@@ -73,14 +73,14 @@ class GuardedConsoleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/healthz", "/health", "/readyz", "/", "/console.js", "/console.css"})
-    void probesAndThePageWithoutItsDataAreForEverybody(String path) throws Exception {
+    void probesAndStaticFilesNeedNoToken(String path) throws Exception {
         assertThat(send("GET", path, "").statusCode()).isEqualTo(200);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/status", "/api/status", "/api/workloads", "/api/pods", "/api/events-stream", "/metrics",
         "/debug/status", "/api/logs/heartbeat", "/api/session", "/nothing"})
-    void everythingElseWantsAToken(String path) throws Exception {
+    void dataRoutesRequireAToken(String path) throws Exception {
         HttpResponse<String> answer = send("GET", path, "");
         assertThat(answer.statusCode()).isEqualTo(401);
         assertThat(answer.headers().firstValue("WWW-Authenticate")).contains("Bearer realm=\"highlander\"");
@@ -89,7 +89,7 @@ class GuardedConsoleTest {
     }
 
     @Test
-    void whoMayReadMayChangeNothing() throws Exception {
+    void aReadTokenCannotSendCommands() throws Exception {
         assertThat(send("GET", "/status", READS).statusCode()).isEqualTo(200);
         assertThat(send("GET", "/metrics", READS).statusCode()).isEqualTo(200);
         for (String path : List.of("/api/step-down", "/api/workloads/heartbeat/suspend")) {
@@ -116,7 +116,7 @@ class GuardedConsoleTest {
     }
 
     @Test
-    void whoMayOperateTellsWorkloads() throws Exception {
+    void anOperateTokenCanSendWorkloadCommands() throws Exception {
         for (String order : List.of("suspend", "resume", "restart", "run")) {
             HttpResponse<String> answer = send("POST", "/api/workloads/heartbeat/" + order, OPERATES,
                     "X-Highlander-Intent", order);
@@ -143,7 +143,7 @@ class GuardedConsoleTest {
         "POST | /api/workloads/heartbeat/delete            | delete  | 405 | only GET and HEAD are served here",
         "GET  | /api/logs/heartbeat?tail=some              | x       | 400 | tail: expected a whole number from 0 to 10000000",
         "GET  | /api/logs/heartbeat?sinceTime=noon         | x       | 400 | sinceTime: expected a time such as 2026-03-14T12:00:00Z"})
-    void whatCannotBeMeantIsRefused(String method, String path, String intent, int code, String message)
+    void anInvalidRequestIsRejected(String method, String path, String intent, int code, String message)
             throws Exception {
         HttpResponse<String> answer = send(method, path, OPERATES, "X-Highlander-Intent", intent);
         assertThat(answer.statusCode()).isEqualTo(code);
@@ -161,7 +161,7 @@ class GuardedConsoleTest {
     }
 
     @Test
-    void aPageBringsTheTokenOnceAndHasASessionThatNoScriptAndNoOtherSiteCanUse() throws Exception {
+    void aTokenIsExchangedForAnHttpOnlySameSiteCookie() throws Exception {
         assertThat(send("POST", "/api/session", OPERATES).statusCode()).as("without the header").isEqualTo(403);
         HttpResponse<String> entered = send("POST", "/api/session", OPERATES, "X-Highlander-Intent", "session");
         assertThat(entered.body()).contains("\"role\":\"operate\"");
@@ -181,7 +181,7 @@ class GuardedConsoleTest {
     }
 
     @Test
-    void nobodyCanOpenADoorWithoutALock() {
+    void listeningBeyondLoopbackWithoutAuthenticationIsRejected() {
         assertThatThrownBy(() -> Console.start(
                 new ConsoleSettings("0.0.0.0", 0, Optional.empty(), "/metrics", Access.EVERYBODY, Optional.empty()),
                 source, source, source, new HighlanderMetrics(false), InstantSource.system()))

@@ -25,7 +25,7 @@ class OverviewTest {
     }
 
     @Test
-    void thePagesHoldEveryWorkloadOnceAndOnePastTheEndIsTheLast() throws IOException {
+    void pagingListsEachWorkloadOnceAndClampsToTheLastPage() throws IOException {
         source.addWorkers(120);
         List<String> names = new ArrayList<>();
         for (String page : List.of("1", "2", "999")) {
@@ -69,7 +69,7 @@ class OverviewTest {
     }
 
     @Test
-    void aFailoverIsRecentForAnHourAndAHandOverIsNone() throws IOException {
+    void aFailoverCountsForAnHourAndAPlannedHandOverDoesNot() throws IOException {
         source.addInjected();
         JsonNode data = get("guard", "guarded").get("data");
         assertThat(data.findValuesAsText("recent")).containsExactly("failover", "hand-over");

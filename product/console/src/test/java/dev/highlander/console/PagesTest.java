@@ -160,7 +160,7 @@ class PagesTest {
     }
 
     @Test
-    void aWorkloadsOwnEventsStandApartAndALogWithoutHeadersNamesNoPod() {
+    void workloadAndPodEventsAreSeparateAndALogWithoutHeadersNamesNoPod() {
         open(GUARDED);
         assertThat(browser.texts("#events b")).containsExactly("Warning: Failover");
         assertThat(browser.texts("#pod-events b")).containsExactly("Started");

@@ -80,7 +80,7 @@ class FencedControllerTest {
     }
 
     @Test
-    void anOldOwnerThatStillBelievesIsRefusedAndStandsDownWithoutTryingOn() {
+    void aStaleLeaderIsFencedAndStepsDownWithoutRetrying() {
         WorkloadController old = lead(7, List.of(ONE));
         await().until(() -> "7".equals(epochOf("p-pod")));
         assertThat(raise(8).accepted()).isTrue();
@@ -153,7 +153,7 @@ class FencedControllerTest {
     }
 
     @Test
-    void whatAnOldOwnerDecidedBeforeItsSuccessorTookOverIsRefused() {
+    void aWritePlannedBeforeATakeoverIsRejected() {
         lead(7, List.of(ONE));
         await().until(() -> "7".equals(epochOf("p-pod")));
         KubernetesClient client = cluster.client("c-7", "system:masters");

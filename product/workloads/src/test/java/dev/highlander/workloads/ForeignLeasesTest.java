@@ -36,7 +36,7 @@ class ForeignLeasesTest {
     private final KubernetesClient client = cluster.client();
 
     @Test
-    void neitherAListNorAWatchDisplacesWhatTheWitnessNeeds() {
+    void foreignLeasesDoNotEvictTheLeasesThatAWitnessNeeds() {
         create("a-own", "");
         create("a-witnessed", "earlier,here,id-0,127.0.0.1,1,node,");
         IntStream.range(0, MANY).forEach(number -> create("foreign-" + number, "other,there,id-0,127.0.0.1,1,node,"));

@@ -29,7 +29,7 @@ class ForeignObjectsTest {
     ForeignObjectsTest() throws InterruptedException {}
 
     @Test
-    void neitherAListNorAWatchKeepsThemAll() {
+    void theCacheOfForeignObjectsIsBoundedForListsAndWatches() {
         cluster.apply(WorkloadKind.PROCESS, "own", "image: app, args: [own]");
         cluster.lead();
         cluster.until("it runs", () -> cluster.status("own").phase() == Phase.Running);

@@ -47,7 +47,7 @@ class GoControllerTest {
             """);
 
     @Test
-    void whatIsAsWantedRunsOnAndWhatChangesLaterIsChangedInPlace() throws IOException {
+    void objectsOfTheGoControllerKeepRunningAndAreLaterUpdatedInPlace() throws IOException {
         try (TestCluster cluster = TestCluster.start(); SystemTime time = new SystemTime("test-time")) {
             KubernetesClient client = cluster.client();
             WorkloadCrds.install(cluster);

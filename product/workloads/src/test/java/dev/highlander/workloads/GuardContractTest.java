@@ -76,7 +76,7 @@ class GuardContractTest {
     }
 
     @Test
-    void itIsReadyOnlyWhileAPodHoldsTheLease() throws Exception {
+    void aWorkloadIsReadyOnlyWhileAPodHoldsTheLease() throws Exception {
         cluster.until("it waits", () -> reason(Condition.READY).equals("WaitingForLease"));
         assertThat(status().active()).isFalse();
         assertThat(reason(Condition.FAILING_OVER)).as("a first start is no failover").isEmpty();

@@ -28,7 +28,7 @@ class GuardSetUpTest {
     private static final String RUN = "image: busybox, command: [run], args: [%s], ";
 
     @Test
-    void theDefaultGuardsWhatCanBeGuardedAndDoesNotOptOut() throws Exception {
+    void theDefaultGuardAppliesToEligibleWorkloadsThatDoNotOptOut() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             cluster.guard = new GuardConfig(true, List.of(), List.of("amd64"));
             cluster.apply(WorkloadKind.PROCESS, "silent", RUN.formatted("a"));

@@ -108,7 +108,7 @@ class InjectedWorkloadsTest {
     }
 
     @Test
-    void itsTimelineIsWrittenOnceOutlivesTheControllersAndGoesWithItsObject() throws Exception {
+    void aTimelineIsWrittenOnceSurvivesRestartsAndIsDeletedWithItsObject() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             Deployment web = cluster.client.resource(injected("web", Map.of())).create();
             cluster.lead();
@@ -139,7 +139,7 @@ class InjectedWorkloadsTest {
     }
 
     @Test
-    void theFirstHolderIsNoFailoverButALaterOneThatFindsTheLeaseGoneIs() throws Exception {
+    void acquiringAMissingLeaseIsAFailoverExceptForTheFirstHolder() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             cluster.client.resource(injected("web", Map.of())).create();
             cluster.lead();

@@ -86,7 +86,7 @@ class LabelledWorkloadsTest extends LabelFixture {
     }
 
     @Test
-    void madeUpReviewsStoreLittleReadLittleAndBlockNoUpdate() throws IOException {
+    void forgedAdmissionReviewsHaveABoundedCostAndBlockNoUpdate() throws IOException {
         ObjectNode set = pinnedOwner("StatefulSet", "db");
         create(set);
         review(owner("StatefulSet", "ghost"), false);
@@ -108,7 +108,7 @@ class LabelledWorkloadsTest extends LabelFixture {
     }
 
     @Test
-    void whatCannotBeGuardedIsRejectedWithItsRemedyAndNothingIsStored() throws IOException {
+    void anUnguardableObjectIsRejectedWithARemedyAndNothingIsStored() throws IOException {
         assertRejected("/spec/replicas", 2, "expected 0 or 1");
         assertRejected("/spec/strategy/type", "RollingUpdate", "expected `Recreate`");
         assertRejected("/kind", "DaemonSet", "only Deployments and StatefulSets");
@@ -205,7 +205,7 @@ class LabelledWorkloadsTest extends LabelFixture {
     }
 
     @Test
-    void theLeaderResolvesAndReportsWhatWasLabelledBeforeAndCleansUpAfterIt() throws IOException {
+    void aNewLeaderResolvesReportsAndCleansUpAlreadyLabelledObjects() throws IOException {
         ObjectNode set = owner("StatefulSet", "db");
         store(with(set, "/spec/ordinals/start", 1));
         Pod pod = awaitPod("db-1", each -> new PodFacts(each).ready());

@@ -30,7 +30,7 @@ class ObjectUpdatesTest {
     ObjectUpdatesTest() throws InterruptedException {}
 
     @Test
-    void fieldsOfOthersSurviveAndOurOwnAreRemoved() {
+    void anUpdateKeepsOtherManagersFieldsAndRemovesOurObsoleteOnes() {
         String spec = "image: app, args: [s], replicas: 1, ports: [{name: web, containerPort: 80}], ";
         cluster.apply(WorkloadKind.SERVICE, "s", spec + "labels: {old: a}");
         cluster.lead();

@@ -57,7 +57,7 @@ class PauseTest {
     }
 
     @Test
-    void replicasThatAreAddedBehindAPausedSingletonsBackDoNotStart() {
+    void scalingUpAPausedSingletonDirectlyStartsNoReplica() {
         start(WorkloadKind.SERVICE, ", replicas: 1");
         cluster.client.apps().deployments().inNamespace("default").withName("job")
                 .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"replicas\": 3}}");

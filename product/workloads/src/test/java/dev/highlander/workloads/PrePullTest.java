@@ -22,7 +22,7 @@ class PrePullTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PROCESS", "SERVICE"})
-    void turningItOnAndOffRestartsNoPodAlsoUnderAnotherLeader(WorkloadKind kind) throws Exception {
+    void togglingPrePullRestartsNoPodAlsoUnderAnotherLeader(WorkloadKind kind) throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             String more = kind == WorkloadKind.SERVICE ? ", replicas: 1" : "";
             cluster.apply(kind, "app", "image: 'app:1', command: [run], args: [a], guard: {}" + more);
@@ -48,7 +48,7 @@ class PrePullTest {
     }
 
     @Test
-    void itFollowsTheImageAndGoesWithTheWorkload() throws Exception {
+    void thePrePullFollowsTheImageAndIsDeletedWithTheWorkload() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             cluster.apply(WorkloadKind.PROCESS, "app", SPEC.formatted(1, true));
             cluster.lead();
@@ -61,7 +61,7 @@ class PrePullTest {
     }
 
     @Test
-    void aRejectionIsOnlyAWarning() throws Exception {
+    void aRejectedPrePullIsOnlyAWarning() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             var quota = cluster.client.resource(
                     """

@@ -64,7 +64,7 @@ class TenantsTest {
     }
 
     @Test
-    void workloadsOfOneNameLiveSideBySideAndEachTenantRemovesItsOwnOnly() {
+    void tenantsCanUseTheSameNameAndEachRemovesOnlyItsOwnWorkload() {
         WorkloadController ann = lead("ann", 1, "ann", all("ann"));
         WorkloadController bob = lead("bob", 7, "bob", all("bob"));
         await().untilAsserted(() -> assertThat(objects()).hasSize(6));
@@ -78,7 +78,7 @@ class TenantsTest {
     }
 
     @Test
-    void aTenantsNextControllerFindsItsOwnGarbageAfterACrashAndNothingElse() throws Exception {
+    void afterACrashAControllerCleansUpOnlyItsOwnTenantsObjects() throws Exception {
         lead("ann", 1, "ann", all("ann"));
         lead("bob", 1, "bob", all("bob"));
         await().untilAsserted(() -> assertThat(objects()).hasSize(6));
@@ -90,7 +90,7 @@ class TenantsTest {
     }
 
     @Test
-    void aProcessOfOneTenantDoesNotWaitForOneOfAnotherThatGoes() {
+    void aProcessDoesNotWaitForAnotherTenantsTerminatingProcess() {
         lead("bob", 1, "bob", List.of(process("bob")));
         await().untilAsserted(() -> assertThat(objects()).hasSize(1));
         Pod old = person.pods().inNamespace("bob").withName("p-pod").get();
@@ -104,7 +104,7 @@ class TenantsTest {
     }
 
     @Test
-    void aNameThatAnotherTenantHasTakenIsReportedAndNotFoughtOver() {
+    void aNameConflictWithAnotherTenantIsReportedAndOverwritesNothing() {
         WorkloadController ann = lead("ann", 1, "both", all("both"));
         await().untilAsserted(() -> assertThat(objects()).hasSize(3));
         // The Deployment's status is the last write.
@@ -119,7 +119,7 @@ class TenantsTest {
     }
 
     @Test
-    void aResourceInANamespaceThatTwoTenantsShareIsTheFirstOnesForGood() {
+    void aResourceInASharedNamespaceStaysWithTheTenantThatClaimedItFirst() {
         WorkloadController ann = lead("ann", 5, "both", List.of());
         WorkloadController bob = lead("bob", 9, "both", List.of());
         create("both", "p", "");
@@ -134,7 +134,7 @@ class TenantsTest {
     }
 
     @Test
-    void aLabelSaysWhoseAResourceIsWhereverItIs() {
+    void theTenantLabelAssignsAResourceInAnyNamespace() {
         lead("ann", 1, "ann", List.of());
         lead("bob", 1, "bob", List.of());
         create("ann", "p", "bob");
@@ -158,7 +158,7 @@ class TenantsTest {
     }
 
     @Test
-    void aConfigurationTakesItsSpecFromAResourceAndFollowsWhatBecomesOfIt() {
+    void aConfigEntryThatReferencesAResourceFollowsItsChanges() {
         create("ann", "pattern", "ann");
         lead("ann", 1, "ann", List.of(Workloads.process(
                 "{name: p, namespace: ann, workloadCRDRef: {apiVersion: highlander.plexobject.io/v1, kind: WorkloadProcess, name: pattern}}")));
@@ -196,7 +196,7 @@ class TenantsTest {
     }
 
     @Test
-    void whatHappensToOneTenantsObjectsIsNoneOfAnothersBusiness() {
+    void changesToOneTenantsObjectsDoNotAffectAnotherTenant() {
         WorkloadController ann = lead("ann", 1, "both", List.of(process("both")));
         WorkloadController bob = lead("bob", 1, "both", List.of(Workloads.process(
                 "{name: p-q, namespace: both, image: x, command: [run]}")));

@@ -115,7 +115,7 @@ class WitnessesTest {
     }
 
     @Test
-    void aNodeThatIsNotHeardOfJustAfterAnOutageLosesNoPod() throws Exception {
+    void aNodeThatIsSilentJustAfterAnOutageKeepsItsPods() throws Exception {
         Pod pod = start();
         cluster.leader().standDown();
         cluster.client.resource(new NodeBuilder().withNewMetadata().withName("other").endMetadata().withNewStatus()

@@ -116,7 +116,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void aProcessThatWasRenamedWhileNobodyLedHasEndedUnderItsOldNameFirst() {
+    void aProcessRenamedWithoutALeaderStopsBeforeItStartsUnderItsNewName() {
         Running first = lead(1, List.of(ONE));
         settles("1", 1);
         first.stop();
@@ -132,7 +132,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void aStandbySeesWhatTheOwnerSees() {
+    void aStandbyReportsTheSameStatusAsTheLeader() {
         lead(1, List.of(ONE));
         settles("1", 1);
         KubernetesClient client = cluster.client("standby");
@@ -146,7 +146,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void theFenceOfTheClusterTakesEpochsThatGrowFromOneHolderEach() {
+    void theFenceAcceptsOnlyIncreasingEpochsWithOneHolderEach() {
         KubernetesFence fence = new KubernetesFence(person, "default", "Team_A");
         LeaseName lease = new LeaseName("tenant/Team_A");
         assertThat(raise(fence, lease, "ann", 3)).isEqualTo(new Fence.Answer(true, new Epoch(3)));
@@ -183,7 +183,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void everyWriteShowsItsEpochOrTheVersionItWasDecidedOn() {
+    void everyWriteCarriesAnEpochOrAResourceVersion() {
         Running old = lead(7, List.of());
         create("{\"image\":\"busybox\",\"script\":{\"commands\":[\"date\"]}}");
         await().until(() -> resource().at("/status/healthy").asBoolean());
@@ -227,7 +227,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void aNewOwnerTouchesWhatItTakesOverSoThatTheOldOnesWritesMeetAnotherVersion() {
+    void aNewLeaderUpdatesAdoptedObjectsSoThatStaleWritesConflict() {
         Running old = lead(7, List.of());
         create("{\"image\":\"busybox\",\"script\":{\"commands\":[\"date\"]}}");
         await().until(() -> resource().at("/status/healthy").asBoolean());
@@ -264,7 +264,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void aPodWhoseSpecCannotBeReadForNowIsTouchedAndRunsOn() {
+    void aPodWhoseSpecIsTemporarilyUnreadableIsFencedAndKeepsRunning() {
         Running old = lead(7, List.of());
         create("{\"image\":\"busybox\",\"script\":{\"commands\":[\"date\"]}}");
         await().until(() -> resource().at("/status/healthy").asBoolean());
@@ -314,7 +314,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void aPodThatVanishesIsMadeAgainAndOneThatFailsIsReplaced() {
+    void aDeletedPodIsRecreatedAndAFailedOneIsReplaced() {
         lead(1, List.of(ONE));
         settles("1", 1);
         String first = uid(pod());
@@ -330,7 +330,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void whatNobodyWantsAnyMoreIsRemovedAtTheTakeover() {
+    void aNewLeaderRemovesUndesiredWorkloads() {
         lead(1, List.of(ONE));
         settles("1", 1);
         running.getLast().stop();
@@ -353,7 +353,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void aCustomResourceLivesItsWholeLife() {
+    void aCustomResourceIsReconciledFromCreationToDeletion() {
         lead(1, List.of());
         create("{\"image\":\"busybox\",\"script\":{\"commands\":[\"date\"]}}");
         await().until(() -> "True".equals(condition("Healthy").path("status").asText()));
@@ -379,7 +379,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void aClashOfNamesIsToldAndNotFoughtOver() {
+    void aNameConflictIsReportedAndOverwritesNothing() {
         lead(1, List.of(ONE));
         settles("1", 1);
         String uid = uid(pod());
@@ -391,7 +391,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void aResourceThatCannotBeReadSaysWhyAndWhatRanBeforeRunsOn() {
+    void anInvalidResourceReportsItsErrorAndItsPodKeepsRunning() {
         lead(1, List.of());
         create("{\"image\":\"busybox\",\"script\":{\"commands\":[\"date\"]}}");
         await().until(() -> resource().at("/status/healthy").asBoolean());
@@ -404,7 +404,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void aListenerHearsOfEveryWriteEveryFailureAndHowLongThingsTook() {
+    void theListenerIsNotifiedOfWritesFailuresAndDurations() {
         List<String> heard = Collections.synchronizedList(new ArrayList<>());
         KubernetesClient client = cluster.client("c-1");
         WorkloadController controller = WorkloadController.start(client,
@@ -444,7 +444,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void aNewOwnerTellsHowManyWorkloadsNeedMoreThanItsEpoch() {
+    void aNewLeaderReportsHowManyWorkloadsNeededRepair() {
         List<Workload> wish = IntStream.range(0, 40)
                 .mapToObj(i -> Workloads.process("{name: p" + i + ", image: busybox}")).toList();
         Running old = lead(1, wish);
@@ -482,7 +482,7 @@ class WorkloadControllerTest {
     }
 
     @Test
-    void twoOwnersWhoBothBelieveNeverRunTwoAndTheOldOneLosesEveryRace() {
+    void twoConcurrentLeadersNeverRunTwoPodsAndTheOldOneLosesEveryRace() {
         Running old = lead(1, List.of(ONE));
         settles("1", 1);
         lead(2, List.of(TWO)); // the first one still acts, with another wish
@@ -495,7 +495,7 @@ class WorkloadControllerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PROCESS", "SERVICE", "PERSISTENT"})
-    void aControllerMayDieAtAnyOfItsWrites(WorkloadKind kind) {
+    void aCrashAtAnyWriteIsRepairedByTheNextLeader(WorkloadKind kind) {
         int point = 1;
         boolean reached = true;
         while (reached) {

@@ -38,7 +38,7 @@ class WorkloadModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void neverTwoEventuallyOneAndHealthyOnlyIfRunning(long seed) throws InterruptedException {
+    void aWorkloadNeverRunsTwiceEventuallyRunsAndIsHealthyOnlyThen(long seed) throws InterruptedException {
         List<String> history = new ArrayList<>();
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             Model model = new Model(cluster, new Random(seed), history);

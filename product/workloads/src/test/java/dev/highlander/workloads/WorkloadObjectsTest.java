@@ -84,7 +84,7 @@ class WorkloadObjectsTest {
     }
 
     @Test
-    void aServiceIsMadeChangedAndRemovedWithTwoWritesAndLeftAloneInBetween() {
+    void aServiceIsCreatedUpdatedAndDeletedWithoutRedundantWrites() {
         WorkloadController controller = lead(7, service("1", 1));
         await().until(() -> status(controller).healthy());
         assertThat(writes).containsExactlyInAnyOrder("POST deployments", "POST services");
@@ -115,7 +115,7 @@ class WorkloadObjectsTest {
     }
 
     @Test
-    void whatSomebodyElseChangesIsPutBackAndWhatTheWorkloadDoesNotSpeakOfStays() {
+    void driftInManagedFieldsIsRevertedAndOtherFieldsAreKept() {
         WorkloadController controller = lead(7, service("1", 1));
         await().until(() -> status(controller).healthy());
         person.apps().deployments().inNamespace("default").withName("api").scale(2);
@@ -135,7 +135,7 @@ class WorkloadObjectsTest {
     }
 
     @Test
-    void aNewOwnerTakesOverWithoutTouchingWhatPodsSee() {
+    void aTakeoverLeavesPodTemplatesUnchanged() {
         WorkloadController old = lead(7, service("1", 1));
         await().until(() -> status(old).healthy());
         old.close();
@@ -156,7 +156,7 @@ class WorkloadObjectsTest {
     }
 
     @Test
-    void aPersistentSetGetsClaimsAndIsMadeAnewWhereItCannotBeChanged() {
+    void aPersistentSetGetsClaimsAndIsRecreatedWhenAnImmutableFieldChanges() {
         WorkloadController controller = lead(7, Workloads.of(WorkloadKind.PERSISTENT, QUEUE.formatted("queue", "1Gi")));
         await().until(() -> status(controller).healthy());
         StatefulSet first = get(StatefulSet.class, "queue");
@@ -192,7 +192,7 @@ class WorkloadObjectsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CRON_JOB", "SERVICE", "PERSISTENT"})
-    void aCustomResourceLivesItsWholeLife(WorkloadKind kind) {
+    void aCustomResourceIsReconciledFromCreationToDeletion(WorkloadKind kind) {
         lead(7);
         String name = kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
         person.load(new java.io.ByteArrayInputStream("""
@@ -233,7 +233,7 @@ class WorkloadObjectsTest {
             WorkloadProcess | a | image: b, script: {commands: [c]}, tolerations: [{effect: NoSchedul}] | spec.tolerations[0].effect: Unsupported value: "NoSchedul"
             WorkloadProcess | a | image: b, script: {commands: [c]}, resources: {cpuLimit: 2 cores} | spec.resources.cpuLimit
             """)
-    void aMistakeIsRefusedWithItsPlaceWhenItIsApplied(String kind, String name, String spec, String message) {
+    void anInvalidResourceIsRejectedOnApplyWithItsFieldPath(String kind, String name, String spec, String message) {
         assertThatThrownBy(() -> person.raw("/apis/highlander.plexobject.io/v1/namespaces/default/"
                 + kind.toLowerCase(Locale.ROOT) + (kind.endsWith("s") ? "es" : "s") + "?fieldValidation=Strict", "POST",
                 new KubernetesSerialization().unmarshal("apiVersion: highlander.plexobject.io/v1\nkind: " + kind
@@ -255,7 +255,7 @@ class WorkloadObjectsTest {
     }
 
     @Test
-    void twoWorkloadsThatNeedOneNameDoNotFight() {
+    void twoWorkloadsWithTheSameObjectNameDoNotOverwriteEachOther() {
         WorkloadController controller = lead(7, service("1", 1));
         await().until(() -> status(controller).healthy());
         controller.configure(List.of(service("1", 1), Workloads.of(WorkloadKind.PERSISTENT,
@@ -267,7 +267,7 @@ class WorkloadObjectsTest {
     }
 
     @Test
-    void whatIsNotReadyInItsTimeIsStalled() {
+    void aWorkloadThatMissesItsReadinessTimeoutIsStalled() {
         played.stick("api");
         WorkloadController controller = lead(7, Workloads.of(WorkloadKind.SERVICE,
                 API.formatted("1", 1) + "readinessTimeout: 300ms"));

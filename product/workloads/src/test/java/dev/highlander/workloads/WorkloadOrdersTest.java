@@ -51,7 +51,7 @@ class WorkloadOrdersTest {
     }
 
     @Test
-    void aSuspendedEntryOfTheFileStaysStoppedUnderTheNextOwnerUntilAnyControllerIsToldToResumeIt() {
+    void aSuspensionSurvivesALeaderChangeAndAnyControllerCanResumeIt() {
         WorkloadController first = lead(1, ENTRY);
         await().until(() -> cluster.processes().size() == 1);
         assertThat(first.orders().suspend(KEY)).isEqualTo("process default/p is suspended: its pod ends");
@@ -74,7 +74,7 @@ class WorkloadOrdersTest {
     }
 
     @Test
-    void aProcessThatIsToldToBeginAnewNeverHasTwoPodsAndBeginsAnewOnce() {
+    void aRestartReplacesThePodOnceWithoutOverlap() {
         WorkloadController controller = lead(1, ENTRY);
         await().until(() -> cluster.processes().size() == 1);
         String old = uid();
@@ -144,7 +144,7 @@ class WorkloadOrdersTest {
     }
 
     @Test
-    void aCustomResourceIsToldInItsOwnSpec() throws Exception {
+    void aCommandForACustomResourceIsWrittenToItsSpec() throws Exception {
         ObjectNode resource = (ObjectNode) new ObjectMapper().readTree("""
                 {"apiVersion": "highlander.plexobject.io/v1", "kind": "WorkloadProcess", "metadata": {"name": "p"},
                  "spec": {"image": "busybox", "script": {"commands": ["date"]}}}
@@ -167,7 +167,7 @@ class WorkloadOrdersTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefusedWithWhatWouldHelp() {
+    void anInapplicableCommandIsRejectedWithARemedy() {
         Workload stopped = Workloads.process("{name: p, image: busybox, suspend: true}");
         Workload cron = Workloads.of(WorkloadKind.CRON_JOB, "{name: c, image: busybox, schedule: '@daily'}");
         WorkloadController controller = start(1, stopped, cron);
@@ -183,7 +183,7 @@ class WorkloadOrdersTest {
     }
 
     @Test
-    void anEntryThatCannotBeReadStopsNothingAndStartsNothingAndIsTold() {
+    void anUnreadableEntryIsReportedAndNeitherStopsNorStartsAnything() {
         WorkloadController controller = lead(1, ENTRY);
         await().until(() -> cluster.processes().size() == 1);
         String old = uid();

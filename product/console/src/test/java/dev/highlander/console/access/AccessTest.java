@@ -40,7 +40,7 @@ class AccessTest {
     }
 
     @Test
-    void aTokenIsGoodForWhatItsFileIs() {
+    void aTokenGrantsTheRoleOfItsFile() {
         assertThat(role(READS)).contains(Role.READ);
         assertThat(role(OPERATES)).contains(Role.OPERATE);
         assertThat(role(OPERATES + "x")).isEmpty();
@@ -51,7 +51,7 @@ class AccessTest {
     }
 
     @Test
-    void aTokenThatIsTakenOutOfItsFileIsGoodNoMoreNorIsItsSession() throws IOException {
+    void removingATokenRevokesItAndItsSessions() throws IOException {
         String session = access.open("Bearer " + READS).orElseThrow();
         assertThat(session(session)).contains(Role.READ);
         Files.writeString(folder.resolve("read"), "another-0123456789abcdef\n");
@@ -77,7 +77,7 @@ class AccessTest {
     }
 
     @Test
-    void aFileOfNoUseIsToldWithTheWayToMakeOne() throws IOException {
+    void anUnusableTokenFileIsRejectedWithARemedy() throws IOException {
         Path file = folder.resolve("tokens");
         assertThatThrownBy(() -> TokenFile.open(Role.READ, file)).hasMessageContaining("cannot be read");
         Files.writeString(file, "# nothing\n\n");

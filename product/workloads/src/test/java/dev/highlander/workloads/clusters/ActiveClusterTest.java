@@ -64,7 +64,7 @@ class ActiveClusterTest {
     }
 
     @Test
-    void aClusterThatSaysNothingIsWaitedForUntilSomebodyKnowsThatItIsOff() {
+    void aSilentClusterBlocksTheMoveUntilItIsConfirmedToBeDown() {
         Controller a = new Controller(east, "a", LossPolicy.WAIT);
         Controller b = new Controller(west, "b", LossPolicy.WAIT);
         a.turn();
@@ -81,7 +81,7 @@ class ActiveClusterTest {
     }
 
     @Test
-    void aClusterThatIsCutOffStopsItsWorkloadsInHalfTheTimeAfterWhichItIsReplaced() {
+    void aPartitionedClusterStopsItsWorkloadsWithinHalfTheTakeoverTimeout() {
         Controller a = new Controller(east, "a", LossPolicy.replaceAfter(TIMEOUT));
         Controller b = new Controller(west, "b", LossPolicy.replaceAfter(TIMEOUT));
         a.turn();
@@ -99,7 +99,7 @@ class ActiveClusterTest {
     }
 
     @Test
-    void theRightStaysWithItsClusterWhenTheStoreLosesItsData() {
+    void theActiveClusterStaysActiveWhenTheStoreLosesItsData() {
         Controller a = new Controller(east, "a", LossPolicy.WAIT);
         Controller b = new Controller(west, "b", LossPolicy.WAIT);
         a.turn();
@@ -115,7 +115,7 @@ class ActiveClusterTest {
     }
 
     @Test
-    void aControllerThatAloneIsCutOffStopsNothing() {
+    void aPartitionOfOneControllerStopsNoWorkload() {
         Controller a = new Controller(east, "a", LossPolicy.replaceAfter(TIMEOUT));
         Controller second = new Controller(east, "a2", LossPolicy.replaceAfter(TIMEOUT));
         a.turn();
@@ -130,7 +130,7 @@ class ActiveClusterTest {
     }
 
     @Test
-    void neverTwoClustersRunWhateverFailsAndSomebodyRunsInTheEnd() {
+    void underAnyFaultAtMostOneClusterRunsAndEventuallyOneDoes() {
         for (int seed = 1; seed <= 100; seed++) {
             new ActiveClusterTest().simulate(seed, LossPolicy.WAIT);
             new ActiveClusterTest().simulate(seed, LossPolicy.replaceAfter(TIMEOUT));

@@ -40,7 +40,7 @@ class GuardRightsTest {
     }
 
     @Test
-    void withStandbysThereIsASecret() {
+    void aWorkloadWithStandbysGetsATokenSecret() {
         assertThat(forManifest(true)).extracting(HasMetadata::getKind).containsExactly("ServiceAccount", "Secret",
                 "Role", "RoleBinding", "Role", "RoleBinding");
     }

@@ -118,7 +118,7 @@ class HolderHistoryTest {
     }
 
     @Test
-    void memoryIsBoundedAndWhatIsDroppedIsNoLongerClaimedAsKnown() {
+    void theHistoryInMemoryIsBoundedAndDroppedPeriodsBecomeUnknown() {
         try (TestCluster cluster = TestCluster.start();
                 LeaseWatch leases = new LeaseWatch(cluster.client(), new ManualTime())) {
             HolderHistory history = new HolderHistory(leases, "t", InstantSource.fixed(START));
@@ -183,7 +183,7 @@ class HolderHistoryTest {
     }
 
     @Test
-    void whatIsStoredIsBoundedAndKeepsWhatStillRuns() {
+    void theStoredHistoryIsBoundedAndKeepsOngoingTenures() {
         tenures.pod(pod("old", "0", 0, running(1), NONE), "");
         assertThat(tenures.toStore(3, START)).as("the pod shows it all").isEmpty();
         for (int i = 1; i <= 5; i++) {

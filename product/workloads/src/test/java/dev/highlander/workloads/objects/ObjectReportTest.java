@@ -36,7 +36,7 @@ class ObjectReportTest {
     }
 
     @Test
-    void aPodThatFailsAgainAndAgainIsTold() {
+    void aCrashLoopingPodIsReported() {
         WorkloadStatus status = report(deployment(1, 2, 1, 0, 1),
                 pod(1, "a", 4, "waiting: {reason: CrashLoopBackOff}"));
         assertThat(status.phase()).isEqualTo(Phase.BackingOff);
@@ -65,7 +65,7 @@ class ObjectReportTest {
     }
 
     @Test
-    void aPodThatCanNotStartDoesNotKeepAChangeFromAPersistentSet() {
+    void aPodThatCannotStartDoesNotBlockAPersistentSetsUpdate() {
         StatefulSet set = read(StatefulSet.class, """
                 metadata: {name: q}
                 spec: {replicas: 1, selector: {matchLabels: {app: q}}, template: {}}

@@ -43,7 +43,7 @@ class ProcessRulesTest {
     }
 
     @Test
-    void aFailedPodThatIsTakenOverHasNotFailedForGoodYet() {
+    void adoptingAFailedPodDoesNotMarkTheProcessAsFailed() {
         Pod failed = annotated(ended("Failed", 1, Duration.ofSeconds(1)), Marks.EPOCH, "4").build();
         assertThat(decide(wanted(3), failed)).extracting(Verdict::step, Verdict::phase).containsExactly(
                 new Step.Adopt(failed),
@@ -61,7 +61,7 @@ class ProcessRulesTest {
     }
 
     @Test
-    void aChangedSpecEndsThePodAndMakesNothingUntilItIsGone() {
+    void aChangedSpecStopsThePodAndCreatesNoneUntilItIsGone() {
         Pod old = annotated(annotated(pod("Running"), Marks.FINGERPRINT, "other"), Marks.RESTARTS, "3").build();
         assertThat(decide(wanted(3), old).step())
                 .isEqualTo(new Step.Retire(old, Step.Cause.CHANGED, new Counters(3, 0)));
@@ -91,7 +91,7 @@ class ProcessRulesTest {
     }
 
     @Test
-    void aLongRunBeginsANewRow() {
+    void aLongRunResetsTheCountOfConsecutiveFailures() {
         Pod failed = annotated(ended("Failed", 1, Duration.ofMinutes(10)), Marks.FAILURES, "5").build();
         assertThat(decide(wanted(5), failed).step())
                 .isEqualTo(new Step.Retire(failed, Step.Cause.FAILED, new Counters(1, 1)));
@@ -116,7 +116,7 @@ class ProcessRulesTest {
     }
 
     @Test
-    void aPodThatNobodyWantsEnds() {
+    void anUndesiredPodIsStopped() {
         Pod pod = pod("Running").build();
         assertThat(decide(Optional.empty(), pod).step())
                 .isEqualTo(new Step.Retire(pod, Step.Cause.UNWANTED, Counters.ZERO));
@@ -143,7 +143,7 @@ class ProcessRulesTest {
     }
 
     @Test
-    void aSuspendedProcessEndsAndIsNotMadeAgain() {
+    void aSuspendedProcessIsStoppedAndNotRecreated() {
         Pod pod = annotated(pod("Running"), Marks.RESTARTS, "3").build();
         assertThat(decide(wanted("suspend: true"), pod)).extracting(Verdict::step, Verdict::phase)
                 .containsExactly(new Step.Retire(pod, Step.Cause.SUSPENDED, new Counters(3, 0)), Phase.Stopping);
@@ -152,7 +152,7 @@ class ProcessRulesTest {
     }
 
     @Test
-    void aPodThatDoesNotEndIsWaitedForUnlessItsLossIsToBeRisked() {
+    void aStuckTerminatingPodIsAwaitedUnlessForcedDeletionIsAllowed() {
         Pod ending = ending(pod("Running")).editMetadata().withDeletionGracePeriodSeconds(5L).endMetadata().build();
         assertThat(decide(wanted(5), ending, Duration.ofDays(1)).step()).isEqualTo(new Step.Rest());
         assertThat(decide(wanted("nodeLossPolicy: replace"), ending, Duration.ofSeconds(14)).step())
@@ -162,7 +162,7 @@ class ProcessRulesTest {
     }
 
     @Test
-    void aProcessThatMovesWaitsUntilItHasLeft() {
+    void aMovedProcessWaitsUntilItsOldPodIsGone() {
         Situation moving = new Situation(wanted(5), Optional.empty(), "old", "team-a", ME, EPOCH, Counters.ZERO,
                 Duration.ZERO, Duration.ZERO);
         assertThat(ProcessRules.decide("p", moving)).extracting(Verdict::phase, Verdict::reason)
@@ -170,7 +170,7 @@ class ProcessRulesTest {
     }
 
     @Test
-    void anOnlookerNeverAdopts() {
+    void aStandbyControllerNeverAdoptsAPod() {
         Situation looking = new Situation(wanted(5), Optional.of(pod("Running").build()), "", "team-a", "another",
                 Long.MAX_VALUE,
                 Counters.ZERO, Duration.ZERO, Duration.ZERO);

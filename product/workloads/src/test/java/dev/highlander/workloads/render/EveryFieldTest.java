@@ -100,7 +100,7 @@ class EveryFieldTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyFieldOfAKindChangesWhatIsMade(WorkloadKind kind) {
+    void everySpecFieldChangesTheRenderedObjects(WorkloadKind kind) {
         assertThat(EXAMPLES.keySet()).as("examples").containsAll(fields(WorkloadSpec.type(kind)));
         for (String field : fields(WorkloadSpec.type(kind))) {
             String beside = BESIDE.getOrDefault(field, "");
@@ -114,7 +114,7 @@ class EveryFieldTest {
     }
 
     @Property(seed = "1", tries = 100)
-    void whatIsRenderedDependsOnTheWishAloneAndNeverSharesAName(@ForAll WorkloadKind kind,
+    void renderedObjectsDependOnlyOnTheSpecAndHaveDistinctNames(@ForAll WorkloadKind kind,
             @ForAll("wishes") Set<String> chosen) {
         Set<String> own = fields(WorkloadSpec.type(kind));
         List<String> fields = chosen.stream().filter(own::contains).toList();

@@ -22,7 +22,7 @@ class GuardRulesTest {
             SERVICE    | command: [a], guard: {passive: [main]}                               | entry.guard.passive[0]            | main container is always guarded
             PERSISTENT | guard: {passive: [a, db]}, template: {spec: {initContainers: [{name: a, image: a}], containers: [{name: db}]}} | passive[1] | always guarded
             """)
-    void whatCannotBeGuardedIsRejectedWithFieldAndRemedy(WorkloadKind kind, String fields, String field,
+    void anUnguardableWorkloadIsRejectedWithFieldAndRemedy(WorkloadKind kind, String fields, String field,
             String remedy) {
         assertThatThrownBy(() -> Workloads.of(kind, "{name: w, image: app, " + fields + "}"))
                 .hasMessageContaining(field).hasMessageContaining(remedy);

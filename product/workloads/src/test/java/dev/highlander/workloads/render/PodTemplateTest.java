@@ -39,7 +39,7 @@ class PodTemplateTest {
 
     @ParameterizedTest
     @EnumSource
-    void aTemplateAloneIsThePod(WorkloadKind kind) {
+    void aTemplateWithoutShortFieldsBecomesThePod(WorkloadKind kind) {
         PodTemplateSpec pod = render(kind, TEMPLATE);
         PodSpec spec = pod.getSpec();
         Container main = PodTemplates.main(pod);
@@ -60,7 +60,7 @@ class PodTemplateTest {
 
     @ParameterizedTest
     @EnumSource
-    void shortFieldsWinAndTheRestStays(WorkloadKind kind) {
+    void shortFieldsOverrideTheTemplateAndItsOtherFieldsStay(WorkloadKind kind) {
         PodTemplateSpec pod = render(kind, TEMPLATE + """
                 image: short
                 command: [other]

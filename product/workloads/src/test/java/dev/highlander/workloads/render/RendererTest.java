@@ -17,7 +17,7 @@ class RendererTest {
     private static final RenderIdentity ME = new RenderIdentity("controller-1", "primary", "team-a");
 
     @Test
-    void everyFieldOfAProcessFindsItsPlace() {
+    void everyFieldOfAProcessIsRenderedIntoItsPod() {
         Pod pod = pod("""
                 name: data-processor
                 namespace: batch
@@ -176,7 +176,7 @@ class RendererTest {
     }
 
     @Test
-    void aCronJobIsACronJobThatNeverRunsTwiceAtOnce() {
+    void aCronJobIsRenderedWithoutConcurrentRuns() {
         check("cronjob.yaml", WorkloadKind.CRON_JOB, """
                 name: daily-report
                 schedule: "0 0 * * *"
@@ -195,7 +195,7 @@ class RendererTest {
     }
 
     @Test
-    void aPersistentSetWhosePortsDifferOutsideHasAnAddressThatTranslatesThem() {
+    void aPersistentSetWithOtherServicePortsGetsAServiceThatMapsThem() {
         assertThat(service("{name: a, containerPort: 80, servicePort: 81}").getSpec().getClusterIP()).isNull();
         assertThat(service("{name: a, containerPort: 80, servicePort: 80}").getSpec().getClusterIP()).isEqualTo("None");
     }
@@ -206,7 +206,7 @@ class RendererTest {
     }
 
     @Test
-    void whatIsSuspendedHasNoReplicasAndAServiceWithoutPortsNoService() {
+    void aSuspendedWorkloadHasNoReplicasAndOneWithoutPortsHasNoService() {
         assertThat(
                 Renderer.desired(Workloads.of(WorkloadKind.SERVICE, "{name: s, image: i, replicas: 3, suspend: true}"),
                         ME))
@@ -215,7 +215,7 @@ class RendererTest {
     }
 
     @Test
-    void theFingerprintOfAProcessStaysFromVersionToVersionBecauseAnotherOneWouldRestartIt() {
+    void theFingerprintOfAProcessIsStableAcrossVersions() {
         assertThat(fingerprint("{name: p, image: busybox, env: {A: '1'}, script: {commands: [date]}}", ME))
                 .isEqualTo("a7840d756298f73ba9f4654414d7a0dc");
     }
@@ -229,7 +229,7 @@ class RendererTest {
     }
 
     @Test
-    void theFingerprintDependsOnTheWishAloneNotOnWhoRendersItNorOnTheOrderOfWriting() {
+    void theFingerprintDependsOnTheSpecButNotOnControllerOrFieldOrder() {
         String one = fingerprint("{name: p, image: busybox, env: {A: '1', B: '2'}, labels: {x: y, a: b}}", ME);
         assertThat(fingerprint("{labels: {a: b, x: y}, env: {B: '2', A: '1'}, image: busybox, name: p}",
                 new RenderIdentity("controller-2", "primary", "team-a"))).isEqualTo(one);

@@ -54,7 +54,7 @@ class ScriptRunnerTest {
     @ParameterizedTest
     @ValueSource(strings = {"sh program", "exec sh program", "sh program | cat", "sh program & wait",
         "(cd . && sh program; true)", "while true; do sh program; done"})
-    void theProgramGetsTheSignalAndItsTime(String command) throws Exception {
+    void theProgramGetsTheStopSignalAndItsGracePeriod(String command) throws Exception {
         Process container = start("echo starting", command, ": >went-on");
         await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10))
                 .until(() -> Files.exists(folder.resolve("started")));
@@ -72,7 +72,7 @@ class ScriptRunnerTest {
     }
 
     @Test
-    void theShellsPidStaysAPid() throws Exception {
+    void aDoubleDollarStillExpandsToTheShellsPid() throws Exception {
         assertThat(start("echo $$ '$$' >pid").waitFor()).isZero();
         assertThat(folder.resolve("pid")).content().matches("[0-9]+ \\$\\$\n");
     }

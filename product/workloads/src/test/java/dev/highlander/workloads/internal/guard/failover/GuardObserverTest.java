@@ -93,7 +93,7 @@ class GuardObserverTest implements ClusterReads, LeaseObject {
     }
 
     @Test
-    void theLastNodeToReturnFromAnOutageOfMostGetsTwoMinutes() {
+    void afterMostNodesWereSilentTheLastToReturnGetsTwoMinutes() {
         readiness.replaceAll((_, _) -> "Unknown");
         assertThat(read("web", UNREADY).nodes().census()).contains(new Nodes.Census(3, 3, true));
         readiness.putAll(Map.of("node-2", "True", "node-3", "True"));

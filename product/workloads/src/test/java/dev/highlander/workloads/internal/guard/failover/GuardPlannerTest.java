@@ -120,7 +120,7 @@ class GuardPlannerTest {
     }
 
     @Test
-    void thatPodAlsoStaysIfAnOutageOfTheApiServerHasDelayedTheExpiry() {
+    void aPodWithACrashedAgentStaysIfAnApiOutageHasDelayedTheExpiry() {
         pods.add(GuardedPods.in(pod("old", "node-1", MAIN), "Running", Map.of(GuardedPod.AGENT,
                 "{terminated: {exitCode: 137, finishedAt: '" + NOW.minusSeconds(58) + "'}}")));
         view = view(State.FREE, FREED);
@@ -198,7 +198,7 @@ class GuardPlannerTest {
     }
 
     @Test
-    void theWorstVolumeDecides() {
+    void theLeastSafeVolumeDecidesWhetherAPodMoves() {
         pods.add(GuardedPods.running(pod("old", "node-1", CLAIM + MAIN)));
         view = view(State.FREE, FREED);
         assertThat(plan()).isEqualTo("remove old");

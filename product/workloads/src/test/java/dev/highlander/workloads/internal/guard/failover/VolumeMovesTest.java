@@ -175,7 +175,7 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
     }
 
     @Test
-    void aLeaseThatWasReleasedOnASilentNodeMovesItToo() {
+    void aVolumeMovesWhenItsLeaseWasReleasedOnASilentNode() {
         lease = lease.with(Field.LOST_NODE, "").with(Field.LOST_POD_UID, "").with(Field.CAUSE, "switchover");
         assertThat(summary()).isEqualTo("in-use");
     }
@@ -211,7 +211,7 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
     }
 
     @Test
-    void theRoleOfAnEarlierVersionStillMovesItFromANodeThatIsNotReady() {
+    void withAnEarlierVersionsRoleAVolumeStillMovesFromANotReadyNode() {
         earlierRole = true;
         assertThat(summary()).isEmpty();
         ready = "Unknown";

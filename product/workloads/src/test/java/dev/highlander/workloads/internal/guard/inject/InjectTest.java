@@ -72,7 +72,7 @@ class InjectTest {
     private final List<String> warnings = manifests.warnings;
 
     @Test
-    void otherObjectsPassThroughAndDoingItTwiceChangesNothing() {
+    void otherObjectsPassThroughAndInjectionIsIdempotent() {
         String once = inject(CHART);
         assertThat(once).startsWith(CONFIG_MAP);
         assertThat(inject(once)).isEqualTo(once);
@@ -123,7 +123,7 @@ class InjectTest {
     }
 
     @Test
-    void whatCannotBeGuardedIsRejectedWithFieldAndRemedy() {
+    void anUnguardableWorkloadIsRejectedWithFieldAndRemedy() {
         assertThatThrownBy(() -> inject(CHART.replace("command: [serve]", "workingDir: /").replace("volumes:",
                 "hostPID: true\n      volumes:")))
                 .isInstanceOf(ManifestException.class)
@@ -170,7 +170,7 @@ class InjectTest {
     }
 
     @Test
-    void whatIsNoSingletonIsSkippedWithAWarningOrRejectedIfItWasAskedFor() {
+    void aNonSingletonIsSkippedWithAWarningOrRejectedIfSelected() {
         String others = workload("StatefulSet", "ring",
                 "replicas: 3, volumeClaimTemplates: [{metadata: {name: data}}],", "")
                 + workload("Deployment", "scaled", "", "")
@@ -275,7 +275,7 @@ class InjectTest {
             {rollingUpdate: {maxSurge: 0%}}                      |               | false
             {type: Recreate}                                     |               | false
             """)
-    void aDeploymentKeepsItsOldPodIfItDidWithoutTheGuard(String strategy, @Nullable String claim, boolean kept) {
+    void aRolloutKeepsTheOldPodIfTheUnguardedDeploymentWould(String strategy, @Nullable String claim, boolean kept) {
         String plain = workload("Deployment", "web", "strategy: " + strategy + ",", "");
         String injected = inject(claim == null ? plain : withClaim(plain, claim));
         assertThat(injected.contains("maxSurge: 1\n")).isEqualTo(kept);

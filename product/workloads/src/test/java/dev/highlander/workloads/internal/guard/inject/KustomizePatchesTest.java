@@ -90,7 +90,7 @@ class KustomizePatchesTest {
     private record Built(int code, String output) {}
 
     @Test
-    void chartPatchesAndObjectsAreTheOrdinaryOutput() throws Exception {
+    void applyingThePatchesGivesTheSameResultAsInject() throws Exception {
         manifests.prePull = true;
         KustomizePatches result = manifests.patches(CHART);
         assertThat(byName(built(CHART + result.objects(), result))).isEqualTo(byName(injectWithoutDeadline(CHART)));
@@ -108,7 +108,7 @@ class KustomizePatchesTest {
     @ParameterizedTest
     @MethodSource("charts")
     @Tag("long")
-    void soAreThoseOfCommonChartsButForPinnedImages(Path file) throws Exception {
+    void patchedCommonChartsMatchInjectExceptForPinnedImages(Path file) throws Exception {
         // Kustomize takes an empty value in flow style for an empty text, and 0e1234 for a number.
         String chart = Files.readString(file).replaceAll(": (?=[,}])", ": null").replace("0e1234", "abc");
         KustomizePatches result = manifests.patches(chart);

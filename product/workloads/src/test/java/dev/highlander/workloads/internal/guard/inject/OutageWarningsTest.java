@@ -22,7 +22,7 @@ class OutageWarningsTest {
     }
 
     @Test
-    void smallPartsGetNoWarning() {
+    void shortDelaysGetNoOutageWarning() {
         inject("StatefulSet", "", "imagePullPolicy: Always,"
                 + " readinessProbe: {httpGet: {port: 80}, initialDelaySeconds: 5},"
                 + " livenessProbe: {httpGet: {port: 80}, initialDelaySeconds: 60}", "");

@@ -45,7 +45,7 @@ class PrePullsTest {
     private final Manifests tool = new Manifests();
 
     @Test
-    void everyImageIdlesWhereThePodCouldRun() {
+    void everyImageIsPrePulledOnTheNodesWhereThePodCouldRun() {
         tool.prePull = true;
         JsonNode set = object(tool.inject(CHART), "DaemonSet");
         JsonNode pod = set.at("/spec/template/spec");
@@ -61,7 +61,7 @@ class PrePullsTest {
     }
 
     @Test
-    void itsPodPassesTheRestrictedProfileAndALimitRangeOfTheManifest() {
+    void thePrePullPodPassesTheRestrictedProfileAndALimitRange() {
         tool.prePull = true;
         String guarded = tool.inject(CHART + """
                 ---

@@ -36,7 +36,7 @@ class PodTrialTest {
     private List<String> pullSecrets = List.of();
 
     @Test
-    void whatWouldBreakTheGuardIsRejected() {
+    void aPodChangeThatWouldBreakTheGuardIsRejected() {
         assertThatThrownBy(() -> check(pod -> pod.setShareProcessNamespace(true)))
                 .hasMessageContaining("sets shareProcessNamespace");
         assertThatThrownBy(() -> check(pod -> pod.setInitContainers(List.of())))
@@ -50,7 +50,7 @@ class PodTrialTest {
     }
 
     @Test
-    void aWrapperMustBeKnownToReplaceItself() throws IOException {
+    void aCommandWrapperIsAcceptedOnlyIfItIsKnownToExec() throws IOException {
         assertThat(check(wrapper("/vault/vault-env"))).isEmpty();
         assertThatThrownBy(() -> check(wrapper("/secrets/run"))).hasMessageContaining("allow-wrapper");
         owner.tree().withObject("/metadata/annotations").put("inject.highlander.plexobject.io/allow-wrapper", "true");

@@ -10,7 +10,7 @@ class DurationsTest {
     @ParameterizedTest
     @CsvSource({"0,0 s", "340,340 ms", "2440,2.4 s", "9990,10 s", "24400,24 s", "59700,1 min", "381000,6 min 21 s",
         "3599700,1 h", "7500000,2 h 5 min"})
-    void aDurationIsRoundedToWhatMattersAtItsSize(long millis, String text) {
+    void longerDurationsAreRoundedMoreCoarsely(long millis, String text) {
         assertThat(Durations.readable(Duration.ofMillis(millis))).isEqualTo(text);
     }
 }

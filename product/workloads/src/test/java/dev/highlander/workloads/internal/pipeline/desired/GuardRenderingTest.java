@@ -89,7 +89,7 @@ class GuardRenderingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"guard: {standbys: 2}", "guard: {standbys: 1}, args: [other]"})
-    void aChangedServiceLosesThem(String change) {
+    void aChangedServiceLosesItsOldGuardAndStandbys(String change) {
         Rendering before = service(WITH_STANDBY);
         Rendering rendering = service(SIDECAR + change).over(List.of(released(before)));
         assertThat(deployment(rendering)).isEqualTo(deployment(service(SIDECAR + change)));

@@ -55,7 +55,7 @@ class NoticeRulesTest {
     }
 
     @Test
-    void ofOldRunsOnlyALastingFailureIsReported() {
+    void runsFromBeforeNotificationsAreReportedOnlyIfTheLastFailed() {
         runs.addAll(List.of(run(1, RunResult.TimedOut), run(2, RunResult.Succeeded), run(3, RunResult.Failed)));
         assertThat(after(5, Health.UNHEALTHY)).containsExactly(NoticeType.RunFailed);
         assertThat(pings).isEmpty();

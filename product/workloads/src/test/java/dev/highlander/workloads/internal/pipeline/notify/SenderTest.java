@@ -31,7 +31,7 @@ class SenderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 200})
-    void textStaysTextWithinEachReceiversLimit(int count) {
+    void messagesAreEscapedAndFitEachReceiversLimit(int count) {
         sender.settings().receivers()
                 .forEach(receiver -> assertThat(sender.send(receiver, Collections.nCopies(count, FAILED)))
                         .isEqualTo(Delivery.SUCCESS));

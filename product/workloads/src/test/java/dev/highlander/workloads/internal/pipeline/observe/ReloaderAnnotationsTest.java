@@ -17,13 +17,13 @@ class ReloaderAnnotationsTest {
         "reloader.stakater.com/search, true, is not supported",
         "configmaps.exclude.reloader.stakater.com/reload, logging, is not supported",
         "deployment.reloader.stakater.com/pause-period, 5m, is not supported"})
-    void whatIsNotFollowedGetsAWarning(String name, String value, String warning) {
+    void anUnsupportedReloaderAnnotationGetsAWarning(String name, String value, String warning) {
         assertThat(ReloaderAnnotations.ofProcess(Map.of(name, value), () -> true).warnings()).singleElement().asString()
                 .startsWith(name).contains(warning);
     }
 
     @Test
-    void whatIsFollowedGetsNone() {
+    void aSupportedReloaderAnnotationGetsNoWarning() {
         assertThat(ReloaderAnnotations.ofProcess(Map.of("reloader.stakater.com/auto", "true",
                 "configmap.reloader.stakater.com/reload", "a, b.conf,", "other", "x"), () -> false))
                 .isEqualTo(new ReloaderAnnotations(true, List.of("a", "b.conf"), List.of()));

@@ -68,7 +68,7 @@ class LeaseFollowerTest implements TimeSource, LeaseObject, Network {
     }
 
     @Test
-    void aLeaderThatIsNoWitnessAsksOne() {
+    void aLeaderThatIsNotAWitnessQueriesAWitness() {
         assertThat(pass(40, true)).containsExactly(State.HELD);
         assertThat(reads).isEqualTo(1);
         assertThat(pass(18, false)).containsExactly(State.HELD, State.EXPIRED);

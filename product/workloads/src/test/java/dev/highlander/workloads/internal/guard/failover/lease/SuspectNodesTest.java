@@ -23,7 +23,7 @@ class SuspectNodesTest {
     }
 
     @Test
-    void ofTooManyNodesTheLatestAreNamed() {
+    void withTooManySuspectNodesOnlyTheLatestAreListed() {
         for (int i = 1; i <= 201; i++) {
             suspects.suspect("n" + i, now.plusSeconds(i));
         }
