@@ -5,6 +5,7 @@ import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.attempt.Interruptions;
+import dev.highlander.workloads.internal.pipeline.attempt.PodFields;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerState;
@@ -13,18 +14,15 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Null-safe accessors for a pod's status. */
 public record PodFacts(Pod pod) {
-    private static final String MAIN = "main";
-
     /** {@code Pending}, {@code Running}, {@code Succeeded}, {@code Failed} or {@code Unknown}. */
     public String phase() {
-        return pod.getStatus() == null || pod.getStatus().getPhase() == null ? "Pending" : pod.getStatus().getPhase();
+        return new PodFields(pod).phase();
     }
 
     /** Whether it was asked to end. */
@@ -34,7 +32,7 @@ public record PodFacts(Pod pod) {
 
     /** Whether all its containers have ended for good. */
     public boolean ended() {
-        return phase().equals("Succeeded") || phase().equals("Failed");
+        return new PodFields(pod).ended();
     }
 
     /** Whether its main container will not run again in this pod, whatever its sidecars do. */
@@ -67,8 +65,7 @@ public record PodFacts(Pod pod) {
 
     /** The name of its main container. */
     public String mainName() {
-        String name = annotation(Marks.MAIN_CONTAINER);
-        return name.isEmpty() ? MAIN : name;
+        return new PodFields(pod).mainName();
     }
 
     /** How its main container ended, if it has and was not started again. */
@@ -103,7 +100,7 @@ public record PodFacts(Pod pod) {
 
     /** How often the node started its main container again. */
     public int restartsInPlace() {
-        return main().map(ContainerStatus::getRestartCount).filter(Objects::nonNull).orElse(0);
+        return new PodFields(pod).restartsInPlace();
     }
 
     /** What its main container waits for: {@code CrashLoopBackOff}, {@code ImagePullBackOff} and the like; empty if it does not. */
@@ -163,11 +160,7 @@ public record PodFacts(Pod pod) {
     }
 
     private Optional<ContainerStatus> main() {
-        List<ContainerStatus> statuses = pod.getStatus() == null ? null : pod.getStatus().getContainerStatuses();
-        return statuses == null
-                ? Optional.empty()
-                : statuses.stream().filter(status -> mainName().equals(status.getName()) && status.getState() != null)
-                        .findFirst();
+        return new PodFields(pod).mainStatus();
     }
 
     private boolean hasResult(RunResult result) {

@@ -12,7 +12,6 @@ import dev.highlander.resources.custom.Attempt.Cause;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.guard.pod.GateVersion;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
-import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
@@ -44,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Some causes show only in events, so pass the pod through {@link PodEvents} first.
  */
 public final class Attempts {
+    /** The reason that an exit is given when events show that a probe has caused it. */
+    static final String PROBE_FAILED = "ProbeFailed";
     private static final int NO_EXIT_CODE = -1;
     /** The output of the liveness probe that the gate fails on purpose, so that the kubelet stops a program for a switchover. */
     private static final String HAND_OVER = "the program hands over to another pod";
@@ -51,7 +52,7 @@ public final class Attempts {
     private static final Map<Integer, String> SIGNALS = Map.of(1, "SIGHUP", 2, "SIGINT", 3, "SIGQUIT", 4, "SIGILL", 6,
             "SIGABRT", 7, "SIGBUS", 9, "SIGKILL", 11, "SIGSEGV", 13, "SIGPIPE", 15, "SIGTERM");
 
-    private final PodFacts pod;
+    private final PodFields pod;
     private final PodStatus status;
     private final Optional<Job> job;
     private final String container;
@@ -59,7 +60,7 @@ public final class Attempts {
     private final int restarts;
 
     private Attempts(Pod pod, Optional<Job> job) {
-        this.pod = new PodFacts(pod);
+        this.pod = new PodFields(pod);
         this.status = requireNonNullElseGet(pod.getStatus(), PodStatus::new);
         this.job = job;
         List<ContainerStatus> inits = status.getInitContainerStatuses().stream().filter(init -> !isSidecar(pod, init))
@@ -144,7 +145,7 @@ public final class Attempts {
 
     /** A pod can end without an exit: its node rejects it, or it is deleted while its image cannot be pulled. */
     private Optional<Attempt> withoutExit() {
-        if (!pod.ended() && (!pod.ending() || containerStatus.flatMap(each -> exit(each.getLastState())).isPresent())) {
+        if (!pod.ended() && (!pod.pod().isMarkedForDeletion() || containerStatus.flatMap(each -> exit(each.getLastState())).isPresent())) {
             return Optional.empty();
         }
         if (pod.phase().equals("Succeeded")) {
@@ -174,7 +175,7 @@ public final class Attempts {
             return attempt.with(RunResult.Interrupted, Cause.Evicted, "its node shut down");
         }
         // The embedded node names the probe itself.
-        if (reason.equals(PodEvents.PROBE_FAILED)
+        if (reason.equals(PROBE_FAILED)
                 || text(end.getMessage()).matches("(?s)(Liveness|Startup) probe failed.*")) {
             return attempt.with(RunResult.Failed, Cause.Probe, subject() + " was killed" + detail(end.getMessage()));
         }

@@ -24,8 +24,6 @@ import java.util.stream.Stream;
 public record PodEvents(Pod pod, List<Event> events) {
     public static final String UNHEALTHY = "Unhealthy";
     public static final String EVICTED = "Evicted";
-    /** The reason that a container's exit is given here. */
-    static final String PROBE_FAILED = "ProbeFailed";
 
     private static final String LIVENESS_FAILED = "Liveness probe failed";
     private static final String STARTUP_FAILED = "Startup probe failed";
@@ -46,7 +44,7 @@ public record PodEvents(Pod pod, List<Event> events) {
         });
         new PodFacts(copy).lastEnd().filter(end -> !"OOMKilled".equals(end.getReason()))
                 .ifPresent(end -> latest(UNHEALTHY, event -> hasCaused(event, end)).ifPresent(event -> {
-                    end.setReason(PROBE_FAILED);
+                    end.setReason(Attempts.PROBE_FAILED);
                     end.setMessage(message(event));
                 }));
         return copy;

@@ -1,0 +1,39 @@
+package dev.highlander.workloads.internal.pipeline.attempt;
+
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.Optional;
+
+/** Null-safe reads of the pod fields from which {@link Attempts} decides outcomes. It interprets none of them. */
+public record PodFields(Pod pod) {
+    private static final String MAIN = "main";
+
+    public String phase() {
+        return pod.getStatus() == null || pod.getStatus().getPhase() == null ? "Pending" : pod.getStatus().getPhase();
+    }
+
+    public boolean ended() {
+        return phase().equals("Succeeded") || phase().equals("Failed");
+    }
+
+    public String mainName() {
+        String name = new MarkedObject(pod).annotation(Marks.MAIN_CONTAINER);
+        return name.isEmpty() ? MAIN : name;
+    }
+
+    /** The status of the main container, once it has a state. */
+    public Optional<ContainerStatus> mainStatus() {
+        List<ContainerStatus> statuses = pod.getStatus() == null ? null : pod.getStatus().getContainerStatuses();
+        if (statuses == null) {
+            return Optional.empty();
+        }
+        return statuses.stream().filter(status -> mainName().equals(status.getName()) && status.getState() != null).findFirst();
+    }
+
+    public int restartsInPlace() {
+        return mainStatus().map(ContainerStatus::getRestartCount).orElse(0);
+    }
+}
