@@ -56,6 +56,11 @@ public interface WorkloadListener {
     */
     default void failedOver(WorkloadKey key, String cause, Duration gap) {}
 
+    /** Offers a warning about a workload. Returns whether this listener has shown it to the user, so that it need not be logged. */
+    default boolean showWarning(WorkloadKey key, String reason, String message) {
+        return false;
+    }
+
     /** An attempt of any kind of workload has ended, also one that is restarted in its pod. */
     default void attemptEnded(WorkloadKey key, Attempt attempt) {}
 

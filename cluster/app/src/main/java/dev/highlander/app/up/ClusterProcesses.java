@@ -126,8 +126,9 @@ final class ClusterProcesses implements AutoCloseable {
             }
 
             KubernetesClient watcher = closing.add("client", KubernetesClients.open(Kubeconfigs.read(kubeconfig)));
-            closing.add("events", EventLines.watch(watcher, InstantSource.system(), output));
-            closing.add("exits", ExitLines.watch(watcher, InstantSource.system(), output));
+            EventLines lines = new EventLines(output, InstantSource.system());
+            closing.add("events", lines.watchEvents(watcher));
+            closing.add("exits", lines.watchExits(watcher));
             ClusterPki pki = ClusterPki.open(home.resolve("pki"), List.of(), InstantSource.system());
             int replicas = Math.max(1, size.controllers.count());
             List<Part> parts = new ArrayList<>();

@@ -3,13 +3,22 @@ package dev.highlander.app.up;
 import dev.highlander.app.controller.RecentEvents;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.console.model.EventView;
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Prints the events that concern the user's workloads. Thread-safe. */
-final class EventLines {
+/** Prints the events, warnings and exits of the user's workloads. Thread-safe. */
+final class EventLines implements WorkloadListener {
     /** Of the Normal events of Kubernetes' own components, those that report a start or a stop. */
     private static final Set<String> MILESTONES = Set.of("Pod Pulling", "Pod Started", "Pod Killing");
     private static final Set<String> INFRASTRUCTURE = Set.of("Node", "Lease", "ConfigMap", "PersistentVolume",
@@ -20,16 +29,40 @@ final class EventLines {
     private static final int REMEMBERED = 1000;
 
     private final Output output;
+    private final InstantSource clock;
     /** Guarded by this: the reasons and messages of warnings that were printed ahead of their events. */
     private final LinkedHashSet<String> printed = new LinkedHashSet<>();
 
-    EventLines(Output output) {
+    EventLines(Output output, InstantSource clock) {
+        this.clock = clock;
         this.output = output;
     }
 
     /** Prints a cluster's new events until it is closed; for an {@code up} whose controllers are other processes. */
-    static AutoCloseable watch(KubernetesClient client, InstantSource clock, Output output) {
-        return RecentEvents.ofCluster(client, clock, new EventLines(output)::print);
+    AutoCloseable watchEvents(KubernetesClient client) {
+        return RecentEvents.ofCluster(client, clock, this::print);
+    }
+
+    /** Prints successes and interruptions, which have no event, until it is closed. It reads pods, since no controller may run in this process. */
+    AutoCloseable watchExits(KubernetesClient client) {
+        Informers informers = new Informers();
+        informers.watch(client, Pod.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER).handler(new ResourceEventHandler<Pod>() {
+            @Override
+            public void onAdd(Pod pod) {
+                // Its exits so far are from before this start.
+            }
+
+            @Override
+            public void onUpdate(Pod before, Pod pod) {
+                printExit(before, pod);
+            }
+
+            @Override
+            public void onDelete(Pod pod, boolean finalStateUnknown) {
+                // The node reports the exits before it deletes a pod.
+            }
+        }).start();
+        return informers;
     }
 
     synchronized void print(EventView event) {
@@ -38,13 +71,30 @@ final class EventLines {
         }
     }
 
-    /** Prints a warning instead of the event that may follow it. */
-    synchronized void printAhead(EventView warning) {
+    /** Prints a warning instead of the event that may follow it. A workload whose first object was rejected gets no event. */
+    @Override
+    public synchronized boolean showWarning(WorkloadKey key, String reason, String message) {
+        EventView warning = new EventView(clock.instant(), true, reason, key.toString(), message, 1);
         printed.addLast(text(warning));
         if (printed.size() > REMEMBERED) {
             printed.removeFirst();
         }
         output.event(warning);
+        return true;
+    }
+
+    private void printExit(Pod before, Pod pod) {
+        Attempt attempt = Attempts.lastEnded(pod).orElse(null);
+        if (attempt == null || attempt.id().equals(Attempts.lastEnded(before).map(Attempt::id).orElse(""))) {
+            return;
+        }
+        boolean succeeded = attempt.result() == RunResult.Succeeded;
+        // Only the Job distinguishes an interrupted run from one that was stopped or timed out.
+        boolean ofJob = pod.getMetadata().getOwnerReferences().stream().anyMatch(owner -> "Job".equals(owner.getKind()));
+        if (succeeded || (attempt.result() == RunResult.Interrupted && !ofJob)) {
+            output.event(new EventView(clock.instant(), false, attempt.result().name(), "Pod " + pod.getMetadata().getNamespace() + "/" + attempt.pod(),
+                    succeeded ? "main exited with code 0" : attempt.message(), 1));
+        }
     }
 
     private boolean repeats(EventView event) {

@@ -113,18 +113,17 @@ final class Running implements AutoCloseable {
         CountDownLatch firstPods = new CountDownLatch(1);
         Optional<RunningController> controller = Optional.empty();
         Optional<ChildProcesses> processes = Optional.empty();
+        EventLines events = new EventLines(output, clock);
         if (controllers > 0) {
-            closing.add("exits", ExitLines.watch(client, clock, output));
+            closing.add("exits", events.watchExits(client));
         }
         if (controllers > 1) {
-            closing.add("events", EventLines.watch(client, clock, output));
+            closing.add("events", events.watchEvents(client));
             processes = Optional.of(closing.add("controllers", ChildProcesses.start(
                     new ControllerParts(config, file, cluster.kubeconfig(), group).of(directory.resolve("raft"),
                             closing.add("renewals", new Renewals(time)), clock),
                     directory.resolve("logs"), time, output)));
         } else if (controllers == 1) {
-            EventLines events = new EventLines(output);
-            closing.add("warnings", WorkloadWarnings.redirect(events, clock));
             OwnershipStore store = own.orElseGet(
                     () -> closing.add("ownership",
                             group.usesConfiguredStore()
@@ -143,7 +142,7 @@ final class Running implements AutoCloseable {
                         if (group.usesConfiguredStore()) {
                             output.leadership(clock.instant(), config.id() + " " + said);
                         }
-                    })));
+                    }, events)));
         }
         Shortages shortages = closing.add("shortages", Shortages.watch(directory.path(), time, clock));
         controller.ifPresent(running -> running.reportMachine(shortages::current));

@@ -19,6 +19,7 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.StorageType;
 import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
@@ -88,9 +89,15 @@ public final class RunningController implements AutoCloseable {
      */
     public static RunningController start(Place place, HighlanderConfig config, TimeSource time, InstantSource clock,
             Consumer<EventView> events, Consumer<String> leadership) {
+        return start(place, config, time, clock, events, leadership, new WorkloadListener() {});
+    }
+
+    /** The same, and offers warnings about workloads to {@link WorkloadListener#showWarning} before they are logged. */
+    public static RunningController start(Place place, HighlanderConfig config, TimeSource time, InstantSource clock,
+            Consumer<EventView> events, Consumer<String> leadership, WorkloadListener warnings) {
         Closing closing = new Closing();
         try {
-            return start(closing, place, config, time, clock, events, leadership);
+            return start(closing, place, config, time, clock, events, leadership, warnings);
         } catch (RuntimeException e) {
             closing.close();
             throw e;
@@ -98,7 +105,7 @@ public final class RunningController implements AutoCloseable {
     }
 
     private static RunningController start(Closing closing, Place place, HighlanderConfig config, TimeSource time,
-            InstantSource clock, Consumer<EventView> events, Consumer<String> leadership) {
+            InstantSource clock, Consumer<EventView> events, Consumer<String> leadership, WorkloadListener warnings) {
         Closing afterHandOver = closing.add("after-hand-over", new Closing());
         HighlanderMetrics metrics = new HighlanderMetrics(place.store().type() == StorageType.REDIS);
         ConfiguredCertificate.exportExpiry(ConfiguredCertificate.of(config), metrics.registry());
@@ -106,7 +113,7 @@ public final class RunningController implements AutoCloseable {
         AtomicReference<Runnable> changed = new AtomicReference<>(() -> {});
         SingletonController controller = closing.add("controller", SingletonController.start(config,
                 place.alone() || config.allNamespaces(), place.client(), place.store(), time, clock, metrics,
-                leadership, () -> changed.get().run()));
+                leadership, () -> changed.get().run(), warnings));
         RecentEvents recent = closing.add("events", new RecentEvents(place.client(), clock,
                 place.alone() ? RecentEvents.Scope.ALL : RecentEvents.Scope.of(controller.workloads()), event -> {
                     events.accept(event);

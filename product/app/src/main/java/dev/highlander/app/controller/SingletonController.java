@@ -17,6 +17,7 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.StorageType;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadController;
+import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.clusters.ClusterId;
 import dev.highlander.workloads.clusters.Neighbours;
@@ -77,6 +78,12 @@ public final class SingletonController implements AutoCloseable {
     public static SingletonController start(HighlanderConfig config, boolean alone, KubernetesClient client,
             OwnershipStore store, TimeSource time, InstantSource clock, HighlanderMetrics metrics,
             Consumer<String> announce, Runnable changed) {
+        return start(config, alone, client, store, time, clock, metrics, announce, changed, new WorkloadListener() {});
+    }
+
+    static SingletonController start(HighlanderConfig config, boolean alone, KubernetesClient client,
+            OwnershipStore store, TimeSource time, InstantSource clock, HighlanderMetrics metrics,
+            Consumer<String> announce, Runnable changed, WorkloadListener warnings) {
         WorkloadSettings settings = WorkloadSettings.of(
                 new RenderIdentity(config.id(), config.cluster().name(), config.tenant(),
                         GuardStoreUrl.of(config, store)),
@@ -86,7 +93,7 @@ public final class SingletonController implements AutoCloseable {
         CompletableFuture<Elector> candidate = new CompletableFuture<>();
         AtomicReference<Optional<SingletonController>> started = new AtomicReference<>(Optional.empty());
         WorkloadController workloads = WorkloadController.start(client, settings, config.workloads(), clock, time,
-                new WorkloadMetrics(metrics, changed,
+                new WorkloadMetrics(metrics, warnings, changed,
                         () -> started.get().flatMap(self -> self.clusters).ifPresent(ActiveClusterWatch::wake),
                         (seen, why) -> {
                             announce.accept("was fenced by the API server: " + why);

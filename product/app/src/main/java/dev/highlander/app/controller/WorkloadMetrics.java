@@ -14,6 +14,7 @@ final class WorkloadMetrics implements WorkloadListener {
     private final Runnable changed;
     private final Runnable recorded;
     private final Superseded superseded;
+    private final WorkloadListener warnings;
 
     /**
      * Creates the listener.
@@ -22,11 +23,17 @@ final class WorkloadMetrics implements WorkloadListener {
      * @param recorded told when a run record has changed
      * @param superseded told when the cluster knows a newer owner
      */
-    WorkloadMetrics(HighlanderMetrics metrics, Runnable changed, Runnable recorded, Superseded superseded) {
+    WorkloadMetrics(HighlanderMetrics metrics, WorkloadListener warnings, Runnable changed, Runnable recorded, Superseded superseded) {
         this.recorded = recorded;
         this.metrics = metrics;
         this.changed = changed;
         this.superseded = superseded;
+        this.warnings = warnings;
+    }
+
+    @Override
+    public boolean showWarning(WorkloadKey key, String reason, String message) {
+        return warnings.showWarning(key, reason, message);
     }
 
     @Override

@@ -54,7 +54,7 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
     static LeaderComponents of(ControllerContext context, Authority authority, Events events,
             Consumer<WorkloadKey> requeue) {
         LeaderApi leader = new LeaderApi(new ApiWriter(context.client, authority, context.settings),
-                new ApiReader(context.client), new EventRecorder(events), new WorkloadMemory());
+                new ApiReader(context.client), new EventRecorder(events, context.listener), new WorkloadMemory());
         PodPlacement placement = new PodPlacement(context.guards, context.settings.guard().architectures());
         StorageReader storage = new StorageReader(context.client, VolumeClassifier.of(context.settings.guard()));
         ClusterCache cache = new ClusterCache(storage, context.time);

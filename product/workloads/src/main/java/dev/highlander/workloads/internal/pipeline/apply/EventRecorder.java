@@ -1,6 +1,7 @@
 package dev.highlander.workloads.internal.pipeline.apply;
 
 import dev.highlander.reconcile.Events;
+import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.internal.pipeline.reason.Cause;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
@@ -11,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs what happened to a workload, and records it as an event on its custom resource, or else on one of its objects. */
-public record EventRecorder(Events events) {
+public record EventRecorder(Events events, WorkloadListener listener) {
     private static final Logger log = LoggerFactory.getLogger(EventRecorder.class);
 
     public void normal(Snapshot snapshot, HasMetadata object, Reason reason, String message) {
@@ -30,8 +31,9 @@ public record EventRecorder(Events events) {
     }
 
     public void warning(EventSubject subject, Cause reason, String message) {
-        log.warn("workload needs attention workload=\"{}\" reason={} message=\"{}\"", subject.key(), reason.name(),
-                message);
+        if (!listener.showWarning(subject.key(), reason.name(), message)) {
+ log.warn("workload needs attention workload=\"{}\" reason={} message=\"{}\"", subject.key(), reason.name(), message);
+}
         subject.owner().or(subject::main).ifPresent(object -> events.warning(object, reason.name(), message));
     }
 }
