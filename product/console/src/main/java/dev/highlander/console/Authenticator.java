@@ -54,7 +54,8 @@ final class Authenticator {
     /** Serves {@code /api/session}: returns the caller's role, exchanges a token for a session cookie, or signs out. */
     Answer session(Request request, Response response) {
         return switch (request.getMethod()) {
-            case "GET", "HEAD" -> role(request).map(this::sessionResponse).orElseGet(() -> unauthenticated(request, response));
+            case "GET", "HEAD" ->
+                role(request).map(this::sessionResponse).orElseGet(() -> unauthenticated(request, response));
             case "POST" -> {
                 Optional<String> session = access.open(authorization(request));
                 if (!"session".equals(request.getHeaders().get(ConsoleHandler.INTENT))) {

@@ -86,7 +86,8 @@ final class ConsoleHandler extends Handler.Abstract {
             send(request, response, callback, authenticator.session(request, response));
             return true;
         }
-        Optional<Answer> refusal = requiredRole(request, path).flatMap(role -> authenticator.refusal(request, response, role));
+        Optional<Answer> refusal = requiredRole(request, path)
+                .flatMap(role -> authenticator.refusal(request, response, role));
         if (refusal.isPresent()) {
             send(request, response, callback, refusal.get());
         } else if (path.equals(STEP_DOWN) && !metricsOnly) {
@@ -109,20 +110,24 @@ final class ConsoleHandler extends Handler.Abstract {
             log(request, response, callback, path);
         } else if (WorkloadRoutes.isRuns(path)) {
             Fields query = Request.extractQueryParameters(request);
-            runBlocking(request, response, callback, () -> send(request, response, callback, workloads.runs(path, query)));
+            runBlocking(request, response, callback,
+                    () -> send(request, response, callback, workloads.runs(path, query)));
         } else if (WorkloadRoutes.isTimeline(path)) {
             Fields query = Request.extractQueryParameters(request);
             runBlocking(request, response, callback,
                     () -> send(request, response, callback, workloads.timeline(path, query)));
         } else if (WorkloadRoutes.isOutage(path)) {
             Fields query = Request.extractQueryParameters(request);
-            runBlocking(request, response, callback, () -> send(request, response, callback, workloads.outage(path, query)));
+            runBlocking(request, response, callback,
+                    () -> send(request, response, callback, workloads.outage(path, query)));
         } else if (path.equals("/api/node-loss")) {
             Fields query = Request.extractQueryParameters(request);
-            runBlocking(request, response, callback, () -> send(request, response, callback, workloads.nodeLoss(query)));
+            runBlocking(request, response, callback,
+                    () -> send(request, response, callback, workloads.nodeLoss(query)));
         } else if (workloads.isDetail(path)) {
             Fields query = Request.extractQueryParameters(request);
-            runBlocking(request, response, callback, () -> send(request, response, callback, workloads.detail(path, query)));
+            runBlocking(request, response, callback,
+                    () -> send(request, response, callback, workloads.detail(path, query)));
         } else {
             Fields query = Request.extractQueryParameters(request);
             send(request, response, callback, router.answer(path, Optional.ofNullable(query.getValue("namespace"))));

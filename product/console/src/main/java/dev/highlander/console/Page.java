@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 /** The console's HTML pages and static files, loaded once from the class path. */
 final class Page {
     private static final String SCRIPT = "text/javascript; charset=utf-8";
-    private static final List<String> SCRIPTS = List.of("actions.js", "all-runs.js", "console.js", "controllers.js", "cron.js",
+    private static final List<String> SCRIPTS = List.of("actions.js", "all-runs.js", "console.js", "controllers.js",
+            "cron.js",
             "health.js", "leader.js",
             "link.js", "logs.js", "morph.js", "nodes.js", "ring.js", "runs.js", "shards.js", "table.js", "timeline.js",
             "view.js",

@@ -25,7 +25,8 @@ import java.util.stream.Gatherers;
  */
 record RunSearch(Instant since, Instant until, Set<String> results, int limit) {
     static final String PATH = "/api/runs";
-    static final List<String> RESULTS = List.of("succeeded", "failed", "timedout", "interrupted", "stopped", "running", "waiting");
+    static final List<String> RESULTS = List.of("succeeded", "failed", "timedout", "interrupted", "stopped", "running",
+            "waiting");
     static final int DEFAULT_LIMIT = 1000;
     static final int MAX_LIMIT = 10_000;
     private static final Set<String> FAILURES = Set.of("failed", "timedout", "interrupted");
@@ -54,20 +55,23 @@ record RunSearch(Instant since, Instant until, Set<String> results, int limit) {
     }
 
     Found search(List<WorkloadControl.Name> jobs, WorkloadControl control) {
-        PriorityQueue<Match> newest = new PriorityQueue<>(Comparator.comparing(Match::start).thenComparing(match -> match.run.path("name").asText()));
+        PriorityQueue<Match> newest = new PriorityQueue<>(
+                Comparator.comparing(Match::start).thenComparing(match -> match.run.path("name").asText()));
         Map<String, Integer> counts = new TreeMap<>();
         List<String> problems = new ArrayList<>();
-        jobs.stream().gather(Gatherers.mapConcurrent(CONCURRENT_READS, job -> read(job, control))).forEachOrdered(history -> {
-            if (!history.problem.isEmpty()) {
-                problems.add(history.job + ": " + history.problem);
-            }
-            collect(history, newest, counts);
-        });
+        jobs.stream().gather(Gatherers.mapConcurrent(CONCURRENT_READS, job -> read(job, control)))
+                .forEachOrdered(history -> {
+                    if (!history.problem.isEmpty()) {
+                        problems.add(history.job + ": " + history.problem);
+                    }
+                    collect(history, newest, counts);
+                });
         List<JsonNode> oldestFirst = new ArrayList<>();
         while (!newest.isEmpty()) {
             oldestFirst.add(newest.remove().run);
         }
-        int matches = counts.entrySet().stream().filter(count -> selects(count.getKey())).mapToInt(Map.Entry::getValue).sum();
+        int matches = counts.entrySet().stream().filter(count -> selects(count.getKey())).mapToInt(Map.Entry::getValue)
+                .sum();
         return new Found(oldestFirst.reversed(), matches, counts, problems);
     }
 
@@ -89,7 +93,8 @@ record RunSearch(Instant since, Instant until, Set<String> results, int limit) {
             String result = run.path("result").asText();
             counts.merge(result, 1, Integer::sum);
             if (selects(result)) {
-                newest.add(new Match(start, run.put("namespace", history.job.namespace()).put("workload", history.job.name())));
+                newest.add(new Match(start,
+                        run.put("namespace", history.job.namespace()).put("workload", history.job.name())));
             }
             if (newest.size() > limit) {
                 newest.remove();

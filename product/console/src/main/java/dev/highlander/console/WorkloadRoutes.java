@@ -153,14 +153,18 @@ final class WorkloadRoutes {
         if (!path.equals(RunSearch.PATH)) {
             return control.runs(find(RUNS, path, query), text(query, "run"));
         }
-        Set<String> results = read(query, "result", "some of " + String.join(",", RunSearch.RESULTS) + ", not \"" + query.getValue("result") + "\"", RunSearch::parseResults).orElse(Set.of());
+        Set<String> results = read(query, "result",
+                "some of " + String.join(",", RunSearch.RESULTS) + ", not \"" + query.getValue("result") + "\"",
+                RunSearch::parseResults).orElse(Set.of());
         int limit = Math.min(number(query, "limit").orElse(RunSearch.DEFAULT_LIMIT), RunSearch.MAX_LIMIT);
-        return new RunSearch(time(query, "since").orElse(Instant.MIN), time(query, "until").orElse(Instant.MAX), results, limit).search(searchedJobs(query), control);
+        return new RunSearch(time(query, "since").orElse(Instant.MIN), time(query, "until").orElse(Instant.MAX),
+                results, limit).search(searchedJobs(query), control);
     }
 
     /** The workload with the query's {@code name}, or else the declared cron jobs that match its {@code namespace} and {@code filter}. */
     private List<WorkloadControl.Name> searchedJobs(Fields query) {
-        Optional<String> name = read(query, "name", "a name", text -> text.matches(NAME) ? Optional.of(text) : Optional.empty());
+        Optional<String> name = read(query, "name", "a name",
+                text -> text.matches(NAME) ? Optional.of(text) : Optional.empty());
         if (name.isPresent()) {
             return List.of(find(RUNS, RunSearch.PATH + "/" + name.get(), query));
         }

@@ -42,7 +42,8 @@ class RunSearchTest {
 
     private JsonNode search(String name, String value) throws IOException {
         source.addBackup("TimedOut");
-        LocalRoutes routes = new LocalRoutes(new ControllerWorkloads(source), source, InstantSource.fixed(SampleSource.NOW));
+        LocalRoutes routes = new LocalRoutes(new ControllerWorkloads(source), source,
+                InstantSource.fixed(SampleSource.NOW));
         return new JsonMapper().readTree(routes.respond(false, RunSearch.PATH, Map.of(name, value)).body());
     }
 }

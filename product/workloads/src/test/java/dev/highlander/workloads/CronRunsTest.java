@@ -419,7 +419,8 @@ class CronRunsTest {
         List<RecordedRun> old = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             String time = Instant.ofEpochSecond(i).toString();
-            old.add(new RecordedRun("c-" + i, time, time, time, i == 0 ? RunResult.Failed : RunResult.Succeeded, "", 1, List.of()));
+            old.add(new RecordedRun("c-" + i, time, time, time, i == 0 ? RunResult.Failed : RunResult.Succeeded, "", 1,
+                    List.of()));
         }
         WorkloadRecord record = new WorkloadRecord();
         record.setMetadata(new ObjectMetaBuilder().withNamespace("default").withName("runs.cronjob.c.default").build());

@@ -46,22 +46,23 @@ final class EventLines implements WorkloadListener {
     /** Prints successes and interruptions, which have no event, until it is closed. It reads pods, since no controller may run in this process. */
     AutoCloseable watchExits(KubernetesClient client) {
         Informers informers = new Informers();
-        informers.watch(client, Pod.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER).handler(new ResourceEventHandler<Pod>() {
-            @Override
-            public void onAdd(Pod pod) {
-                // Its exits so far are from before this start.
-            }
+        informers.watch(client, Pod.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
+                .handler(new ResourceEventHandler<Pod>() {
+                    @Override
+                    public void onAdd(Pod pod) {
+                        // Its exits so far are from before this start.
+                    }
 
-            @Override
-            public void onUpdate(Pod before, Pod pod) {
-                printExit(before, pod);
-            }
+                    @Override
+                    public void onUpdate(Pod before, Pod pod) {
+                        printExit(before, pod);
+                    }
 
-            @Override
-            public void onDelete(Pod pod, boolean finalStateUnknown) {
-                // The node reports the exits before it deletes a pod.
-            }
-        }).start();
+                    @Override
+                    public void onDelete(Pod pod, boolean finalStateUnknown) {
+                        // The node reports the exits before it deletes a pod.
+                    }
+                }).start();
         return informers;
     }
 
@@ -90,9 +91,11 @@ final class EventLines implements WorkloadListener {
         }
         boolean succeeded = attempt.result() == RunResult.Succeeded;
         // Only the Job distinguishes an interrupted run from one that was stopped or timed out.
-        boolean ofJob = pod.getMetadata().getOwnerReferences().stream().anyMatch(owner -> "Job".equals(owner.getKind()));
+        boolean ofJob = pod.getMetadata().getOwnerReferences().stream()
+                .anyMatch(owner -> "Job".equals(owner.getKind()));
         if (succeeded || (attempt.result() == RunResult.Interrupted && !ofJob)) {
-            output.event(new EventView(clock.instant(), false, attempt.result().name(), "Pod " + pod.getMetadata().getNamespace() + "/" + attempt.pod(),
+            output.event(new EventView(clock.instant(), false, attempt.result().name(),
+                    "Pod " + pod.getMetadata().getNamespace() + "/" + attempt.pod(),
                     succeeded ? "main exited with code 0" : attempt.message(), 1));
         }
     }

@@ -130,7 +130,8 @@ class AttemptsTest {
         assertThat(cli("logs", "backup", "--run", "other").err).contains("has no run other");
         assertThat(cli("stop", "backup").err).contains("has no active run");
         assertThat(cli("runs").out).startsWith("JOB").contains("default/backup", "Succeeded", "Failed");
-        assertThat(cli("runs", "backup", "--since", "7d", "--result", "failed").out).contains("Failed").doesNotContain("Succeeded");
+        assertThat(cli("runs", "backup", "--since", "7d", "--result", "failed").out).contains("Failed")
+                .doesNotContain("Succeeded");
         assertThat(cli("runs", "--until", "2020-01-01 06:00").err).contains("no such runs");
         assertThat(cli("runs", "loop-service").err).contains("only declared cron jobs");
         assertThat(page("/metrics")).contains("cronjob_last_success_timestamp_seconds{name=\"backup\"",

@@ -54,7 +54,8 @@ public record NotificationConfig(
             @Field(doc = "Its workloads, each as NAME, NAMESPACE/NAME or NAMESPACE/*.", max = 1000) Optional<List<String>> workloads,
             @Field(doc = "The server and the addresses, for the format mail.") Optional<Mail> mail) {
         /** A webhook. */
-        public Receiver(String name, MessageFormat format, Optional<String> urlFile, Optional<String> urlEnv, boolean includeOutput, Optional<List<String>> workloads) {
+        public Receiver(String name, MessageFormat format, Optional<String> urlFile, Optional<String> urlEnv,
+                boolean includeOutput, Optional<List<String>> workloads) {
             this(name, format, urlFile, urlEnv, includeOutput, workloads, Optional.empty());
         }
 

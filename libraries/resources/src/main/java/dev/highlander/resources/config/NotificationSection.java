@@ -20,8 +20,10 @@ import java.util.regex.Pattern;
 final class NotificationSection {
     static final String KEY = "notifications";
     private static final Pattern WORKLOAD = Pattern.compile("([-a-z0-9]+/)?[-.a-z0-9]+|[-a-z0-9]+/\\*");
-    private static final Pattern HOST = Pattern.compile("[-\\w.]{1,253}|[\\p{XDigit}]*:[\\p{XDigit}]*:[\\p{XDigit}:.]+");
-    private static final Pattern ADDRESS = Pattern.compile("(?!\\.|.*\\.[.@])[-\\w.!#$%&'*+/=?^{|}~]{1,64}@\\p{Alnum}([-.\\p{Alnum}]{0,251}\\p{Alnum})?");
+    private static final Pattern HOST = Pattern
+            .compile("[-\\w.]{1,253}|[\\p{XDigit}]*:[\\p{XDigit}]*:[\\p{XDigit}:.]+");
+    private static final Pattern ADDRESS = Pattern
+            .compile("(?!\\.|.*\\.[.@])[-\\w.!#$%&'*+/=?^{|}~]{1,64}@\\p{Alnum}([-.\\p{Alnum}]{0,251}\\p{Alnum})?");
     private static final int MAX_CONSOLE_URL = 200;
 
     private NotificationSection() {}
@@ -57,7 +59,9 @@ final class NotificationSection {
         for (int i = 0; i < receivers.size(); i++) {
             for (String entry : receivers.get(i).workloads().orElse(List.of())) {
                 if (!known.isEmpty() && !entry.endsWith("*") && !known.contains(entry)) {
-                    problems.add(Problem.warning(at, KEY + ".receivers[" + i + "].workloads", "this file has no workload `" + entry + "`; correct the name, unless it is a custom resource or a guarded object"));
+                    problems.add(Problem.warning(at, KEY + ".receivers[" + i + "].workloads",
+                            "this file has no workload `" + entry
+                                    + "`; correct the name, unless it is a custom resource or a guarded object"));
                 }
             }
         }
@@ -66,11 +70,13 @@ final class NotificationSection {
     private static void check(Receiver receiver, Location at, String path, Problems problems) {
         if (receiver.format() == MessageFormat.mail) {
             if (receiver.mail().isEmpty() || receiver.urlFile().isPresent() || receiver.urlEnv().isPresent()) {
-                problems.add(Problem.missing(at, path, "expected `mail` with `host`, `from` and `to`, and neither `urlFile` nor `urlEnv`"));
+                problems.add(Problem.missing(at, path,
+                        "expected `mail` with `host`, `from` and `to`, and neither `urlFile` nor `urlEnv`"));
             }
             receiver.mail().ifPresent(mail -> checkMail(mail, at, path + ".mail", problems));
         } else if (receiver.mail().isPresent()) {
-            problems.add(Problem.error(at, path + ".format", receiver.format().name(), "expected `mail`, since it has the key `mail`"));
+            problems.add(Problem.error(at, path + ".format", receiver.format().name(),
+                    "expected `mail`, since it has the key `mail`"));
         } else if (receiver.urlFile().isPresent() == receiver.urlEnv().isPresent()) {
             problems.add(Problem.missing(at, path, "expected exactly one of `urlFile` and `urlEnv`"));
         }
@@ -84,7 +90,8 @@ final class NotificationSection {
         }
         List<String> listed = receiver.workloads().orElse(List.of());
         if (receiver.isPing() && (listed.size() > 1 || listed.stream().anyMatch(entry -> entry.endsWith("*")))) {
-            problems.add(Problem.warning(at, path + ".workloads", "the pings of one job hide that another has stopped; give each job its own receiver"));
+            problems.add(Problem.warning(at, path + ".workloads",
+                    "the pings of one job hide that another has stopped; give each job its own receiver"));
         }
         listed.stream().filter(WORKLOAD.asMatchPredicate().negate())
                 .forEach(entry -> problems.add(
@@ -93,13 +100,15 @@ final class NotificationSection {
 
     private static void checkMail(Mail mail, Location at, String path, Problems problems) {
         if (!HOST.matcher(mail.host()).matches()) {
-            problems.add(Problem.error(at, path + ".host", mail.host(), "expected a name such as `smtp.example.com`; the port goes into `port`"));
+            problems.add(Problem.error(at, path + ".host", mail.host(),
+                    "expected a name such as `smtp.example.com`; the port goes into `port`"));
         }
         if (mail.username().isPresent() != mail.passwordFile().isPresent()) {
             problems.add(Problem.missing(at, path, "expected both `username` and `passwordFile`, or neither"));
         }
         if (mail.encryption() == Encryption.none && (mail.username().isPresent() || mail.caFile().isPresent())) {
-            problems.add(Problem.error(at, path + ".encryption", "none", "expected `starttls` or `tls` with a login or a `caFile`"));
+            problems.add(Problem.error(at, path + ".encryption", "none",
+                    "expected `starttls` or `tls` with a login or a `caFile`"));
         }
         if (mail.to().isEmpty()) {
             problems.add(Problem.missing(at, path + ".to", "expected at least one address"));
@@ -110,7 +119,8 @@ final class NotificationSection {
 
     private static void checkAddress(String address, Location at, String path, Problems problems) {
         if (!ADDRESS.matcher(address).matches()) {
-            problems.add(Problem.error(at, path, address, "expected one ASCII address without a name, such as `ops@example.com`"));
+            problems.add(Problem.error(at, path, address,
+                    "expected one ASCII address without a name, such as `ops@example.com`"));
         }
     }
 }

@@ -23,7 +23,8 @@ final class WorkloadMetrics implements WorkloadListener {
      * @param recorded told when a run record has changed
      * @param superseded told when the cluster knows a newer owner
      */
-    WorkloadMetrics(HighlanderMetrics metrics, WorkloadListener warnings, Runnable changed, Runnable recorded, Superseded superseded) {
+    WorkloadMetrics(HighlanderMetrics metrics, WorkloadListener warnings, Runnable changed, Runnable recorded,
+            Superseded superseded) {
         this.recorded = recorded;
         this.metrics = metrics;
         this.changed = changed;

@@ -43,7 +43,10 @@ record NotificationCheck(KubernetesClient client, String namespace, String tenan
         });
         state.get().misrouted().forEach(workload -> problems.add(Finding.warn(workload + " names an unknown receiver",
                 "correct its annotation highlander.plexobject.io/notify")));
-        state.get().unmatched().forEach((name, entry) -> problems.add(Finding.warn("receiver " + name + " lists " + entry + ", which matches no workload", "correct its `workloads`")));
+        state.get().unmatched()
+                .forEach((name, entry) -> problems
+                        .add(Finding.warn("receiver " + name + " lists " + entry + ", which matches no workload",
+                                "correct its `workloads`")));
         return Finding.orOk(problems, "no notification is overdue");
     }
 }

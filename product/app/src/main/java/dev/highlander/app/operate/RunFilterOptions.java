@@ -23,16 +23,19 @@ final class RunFilterOptions {
     private static final Pattern DAYS = Pattern.compile("([0-9]{1,5})d");
 
     @Option(names = "--since", paramLabel = "TIME", description = "Only runs that were active since then: 12h or 7d ago, or a local or RFC 3339 time. Default without NAME and --until: 24h.")
-    @Nullable String since;
+    @Nullable
+    String since;
 
     @Option(names = "--until", paramLabel = "TIME", description = "Only runs that had started by then.")
-    @Nullable String until;
+    @Nullable
+    String until;
 
     @Option(names = "--result", paramLabel = "RESULT", split = ",", description = "Only these results: succeeded, failed, timedout, interrupted, stopped, running, waiting. failed includes timedout and interrupted.")
     List<String> results = new ArrayList<>();
 
     @Option(names = "--limit", paramLabel = "N", description = "Only the newest N runs, up to 10000. Default: 1000.")
-    @Nullable Integer limit;
+    @Nullable
+    Integer limit;
 
     boolean hasTime() {
         return since != null || until != null;
@@ -76,7 +79,8 @@ final class RunFilterOptions {
             String local = text.contains(":") ? text.replace(' ', 'T') : text + "T00:00";
             return LocalDateTime.parse(local).atZone(ZoneId.systemDefault()).toInstant();
         } catch (DateTimeParseException _) {
-            throw new UserError(option + " is `" + text + "`; expected a duration such as 12h or 7d, or a time such as \"2027-03-01 22:00\" or 2027-03-01T22:00:00Z");
+            throw new UserError(option + " is `" + text
+                    + "`; expected a duration such as 12h or 7d, or a time such as \"2027-03-01 22:00\" or 2027-03-01T22:00:00Z");
         }
     }
 }

@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 
 /** Lists the runs of one cron job, or of all. */
 @Command(name = "runs", mixinStandardHelpOptions = true, description = "Lists the runs of all cron jobs, or of one, with their attempts, duration and cause, the newest first.", footer = {
-    "", "Examples:", "  highlander runs                              all jobs, in the last 24 hours", "  highlander runs --since 7d --result failed", "  highlander runs backup                       its whole history",
+    "", "Examples:", "  highlander runs                              all jobs, in the last 24 hours",
+    "  highlander runs --since 7d --result failed", "  highlander runs backup                       its whole history",
     "  highlander runs backup -o wide               with a row for each attempt",
     "  highlander logs backup --run backup-29979480", "",
     "Exit code 0, 1 if it is no cron job or a history cannot be read, 2 for a usage error or an unreachable controller."})
@@ -74,13 +75,16 @@ public final class RunsCommand extends ConsoleCommand {
         JsonNode runs = found.path("runs");
         print(runs, none);
         if (found.path("matches").asInt() > runs.size()) {
-            err().println("these are the newest " + runs.size() + " of " + found.path("matches") + " runs; --until, --result or --limit list others");
+            err().println("these are the newest " + runs.size() + " of " + found.path("matches")
+                    + " runs; --until, --result or --limit list others");
         }
-        found.path("problems").forEach(problem -> err().println("highlander: cannot list the runs of " + problem.asText()));
+        found.path("problems")
+                .forEach(problem -> err().println("highlander: cannot list the runs of " + problem.asText()));
         return found.path("problems").isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private JsonNode get(ConsoleClient console, String path, Map<String, String> query) throws IOException, InterruptedException {
+    private JsonNode get(ConsoleClient console, String path, Map<String, String> query)
+            throws IOException, InterruptedException {
         try {
             return console.get(path, query);
         } catch (ConsoleClient.RefusedException e) {
@@ -89,7 +93,8 @@ public final class RunsCommand extends ConsoleCommand {
                 throw e;
             }
             if (name.isEmpty() || error.contains("/api/runs")) {
-                throw new UserError("the controller is too old for this; upgrade it, or name one cron job and no filter");
+                throw new UserError(
+                        "the controller is too old for this; upgrade it, or name one cron job and no filter");
             }
             throw WorkloadChoice.unknown(console, name, error);
         }

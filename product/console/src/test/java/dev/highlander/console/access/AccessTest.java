@@ -71,7 +71,7 @@ class AccessTest {
         assertThat(session(later + session.substring(session.indexOf('.')))).isEmpty();
         assertThat(session("." + session)).isEmpty();
         assertThat(session("x".repeat(5000))).isEmpty();
-        now.set(now.get().plus(Sessions.LIFE));
+        now.set(now.get().plus(Sessions.LIFETIME));
         assertThat(session(session)).isEmpty();
         assertThat(access.open("Bearer nobody-0123456789abcdef")).isEmpty();
     }

@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
 /** Tests the receivers of a config file. */
 @Command(name = "notify", mixinStandardHelpOptions = true, description = {
     "Sends a test message to the receivers of notifications.",
-    "Run it where the controller runs, because it reads their URLs and passwords from the same files and variables."}, footer = {"",
+    "Run it where the controller runs, because it reads their URLs and passwords from the same files and variables."}, footer = {
+        "",
         "Examples:",
         "  highlander notify --test --config my.yaml",
         "  kubectl exec -n k8-highlander deploy/k8-highlander -- highlander notify --test", "",
@@ -47,7 +48,8 @@ public final class NotifyCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         LoadedConfig loaded = Configuration.load(file, Map.of());
-        loaded.warnings().stream().filter(warning -> warning.path().startsWith("notifications")).forEach(spec.commandLine().getErr()::println);
+        loaded.warnings().stream().filter(warning -> warning.path().startsWith("notifications"))
+                .forEach(spec.commandLine().getErr()::println);
         HighlanderConfig config = loaded.config();
         List<Receiver> all = config.notifications().receivers();
         List<Receiver> chosen = all.stream().filter(receiver -> name == null || name.equals(receiver.name())).toList();

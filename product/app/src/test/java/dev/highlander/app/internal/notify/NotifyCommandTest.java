@@ -73,7 +73,8 @@ class NotifyCommandTest {
                 workloads: {cronJobs: [{name: backup, image: app, schedule: "@daily"}]}
                 """);
 
-        assertThat(Configuration.load(config, Map.of()).warnings().toString()).contains("no workload `bakup`", "its own receiver").doesNotContain("no workload `backup`");
+        assertThat(Configuration.load(config, Map.of()).warnings().toString())
+                .contains("no workload `bakup`", "its own receiver").doesNotContain("no workload `backup`");
     }
 
     private static Path config(Path folder, String receivers) throws IOException {

@@ -32,8 +32,9 @@ public record EventRecorder(Events events, WorkloadListener listener) {
 
     public void warning(EventSubject subject, Cause reason, String message) {
         if (!listener.showWarning(subject.key(), reason.name(), message)) {
- log.warn("workload needs attention workload=\"{}\" reason={} message=\"{}\"", subject.key(), reason.name(), message);
-}
+            log.warn("workload needs attention workload=\"{}\" reason={} message=\"{}\"", subject.key(), reason.name(),
+                    message);
+        }
         subject.owner().or(subject::main).ifPresent(object -> events.warning(object, reason.name(), message));
     }
 }

@@ -68,7 +68,8 @@ public final class LogTail implements AutoCloseable {
         synchronized (this) {
             String output = withTerminationMessage(excerpt.text());
             if (!problem.isEmpty()) {
-                return output + note(attempt, "the output is " + (output.isEmpty() ? "unavailable: " : "incomplete: ") + problem);
+                return output + note(attempt,
+                        "the output is " + (output.isEmpty() ? "unavailable: " : "incomplete: ") + problem);
             }
             return output.isEmpty() ? note(attempt, "the program wrote no output") : output;
         }
@@ -105,7 +106,8 @@ public final class LogTail implements AutoCloseable {
     }
 
     /** Returns whether the log is longer than what was read. */
-    private boolean readStart(KubernetesClient client, Pod pod) throws IOException, ExecutionException, InterruptedException {
+    private boolean readStart(KubernetesClient client, Pod pod)
+            throws IOException, ExecutionException, InterruptedException {
         // A kubelet may send a little less than the limit.
         try (InputStream body = open(client, pod, "limitBytes=" + 2 * FIRST_BYTES)) {
             byte[] start = body.readNBytes(FIRST_BYTES);
@@ -126,9 +128,11 @@ public final class LogTail implements AutoCloseable {
         }
     }
 
-    private InputStream open(KubernetesClient client, Pod pod, String part) throws IOException, ExecutionException, InterruptedException {
+    private InputStream open(KubernetesClient client, Pod pod, String part)
+            throws IOException, ExecutionException, InterruptedException {
         HttpClient http = client.getHttpClient();
-        String query = "/log?timestamps=true&container=" + attempt.container() + "&previous=" + isPrevious(pod, attempt) + "&" + part;
+        String query = "/log?timestamps=true&container=" + attempt.container() + "&previous=" + isPrevious(pod, attempt)
+                + "&" + part;
         CompletableFuture<HttpResponse<InputStream>> request = http.sendAsync(http.newHttpRequestBuilder()
                 .uri(client.getMasterUrl().toString().replaceFirst("/$", "") + ObjectName.of(pod).path() + query)
                 .forStreaming().build(), InputStream.class);

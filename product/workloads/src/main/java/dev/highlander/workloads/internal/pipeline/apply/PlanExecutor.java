@@ -146,7 +146,8 @@ public final class PlanExecutor {
         for (Job job : snapshot.observed().jobs()) {
             Run run = new Run(job);
             if (!run.finished()) {
-                leader.events().warning(snapshot, Reason.Stopping, "run " + run.recorded().name() + " is stopped, because its cron job was removed, renamed or moved");
+                leader.events().warning(snapshot, Reason.Stopping, "run " + run.recorded().name()
+                        + " is stopped, because its cron job was removed, renamed or moved");
             }
         }
     }

@@ -100,7 +100,8 @@ public final class Attempts {
             return "";
         }
         boolean isCurrent = attempts.current().filter(current -> current.id().equals(attempt.id())).isPresent();
-        String message = exit(isCurrent ? status.getState() : status.getLastState()).map(end -> text(end.getMessage())).orElse("");
+        String message = exit(isCurrent ? status.getState() : status.getLastState()).map(end -> text(end.getMessage()))
+                .orElse("");
         return attempt.message().endsWith(detail(message)) ? "" : message;
     }
 
@@ -145,7 +146,8 @@ public final class Attempts {
 
     /** A pod can end without an exit: its node rejects it, or it is deleted while its image cannot be pulled. */
     private Optional<Attempt> withoutExit() {
-        if (!pod.ended() && (!pod.pod().isMarkedForDeletion() || containerStatus.flatMap(each -> exit(each.getLastState())).isPresent())) {
+        if (!pod.ended() && (!pod.pod().isMarkedForDeletion()
+                || containerStatus.flatMap(each -> exit(each.getLastState())).isPresent())) {
             return Optional.empty();
         }
         if (pod.phase().equals("Succeeded")) {
@@ -230,7 +232,8 @@ public final class Attempts {
                 ? SIGNALS.getOrDefault(code(end) - SIGNAL_BASE, "")
                 : end.getReason();
         return (signal(end) != 0 ? "was ended by signal " + signal(end) : "exited with code " + code(end))
-                + (label.isEmpty() ? "" : " (" + label + ")") + (byGuard || hasNotStarted(end) ? detail(end.getMessage()) : "");
+                + (label.isEmpty() ? "" : " (" + label + ")")
+                + (byGuard || hasNotStarted(end) ? detail(end.getMessage()) : "");
     }
 
     private static boolean hasNotStarted(ContainerStateTerminated end) {

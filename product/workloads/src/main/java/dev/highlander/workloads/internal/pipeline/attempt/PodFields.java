@@ -30,7 +30,8 @@ public record PodFields(Pod pod) {
         if (statuses == null) {
             return Optional.empty();
         }
-        return statuses.stream().filter(status -> mainName().equals(status.getName()) && status.getState() != null).findFirst();
+        return statuses.stream().filter(status -> mainName().equals(status.getName()) && status.getState() != null)
+                .findFirst();
     }
 
     public int restartsInPlace() {

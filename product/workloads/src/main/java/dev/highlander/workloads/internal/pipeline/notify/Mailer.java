@@ -90,7 +90,7 @@ record Mailer(Mail mail) {
         }
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {PemCertificates.trusting(PemCertificates.read(file))}, null);
+            context.init(null, new TrustManager[]{PemCertificates.trusting(PemCertificates.read(file))}, null);
             return context.getSocketFactory();
         } catch (GeneralSecurityException e) {
             throw new IOException("the caFile " + file + " cannot be used: " + e.getMessage(), e);
@@ -119,16 +119,19 @@ record Mailer(Mail mail) {
         mime.setHeader("Auto-Submitted", "auto-generated");
         // This sets the date, and a random id. Ours stays the same through retries.
         mime.saveChanges();
-        mime.setHeader("Message-ID", "<" + message.id() + "." + Notice.digest(mail.to().toString()) + mail.from().substring(mail.from().indexOf('@')) + ">");
+        mime.setHeader("Message-ID", "<" + message.id() + "." + Notice.digest(mail.to().toString())
+                + mail.from().substring(mail.from().indexOf('@')) + ">");
         return mime;
     }
 
     /** A retry would repeat the message for those who have it, or meet the same verdict on its content. Anything else an operator can repair. */
     private static boolean isFinal(MessagingException error) {
-        if (error instanceof SendFailedException failed && failed.getValidSentAddresses() != null && failed.getValidSentAddresses().length > 0) {
+        if (error instanceof SendFailedException failed && failed.getValidSentAddresses() != null
+                && failed.getValidSentAddresses().length > 0) {
             return true;
         }
-        return error instanceof SMTPSendFailedException failed && failed.getCommand().equals(".") && failed.getReturnCode() >= 500;
+        return error instanceof SMTPSendFailedException failed && failed.getCommand().equals(".")
+                && failed.getReturnCode() >= 500;
     }
 
     private String describe(MessagingException error, Duration timeout) {
@@ -144,7 +147,8 @@ record Mailer(Mail mail) {
                 return server + " rejected the recipient " + failed.getAddress() + ": " + reply(failed);
             }
             if (cause instanceof SocketTimeoutException) {
-                return "no reply from " + server + " within " + Spans.format(timeout) + "; check that encryption suits the port";
+                return "no reply from " + server + " within " + Spans.format(timeout)
+                        + "; check that encryption suits the port";
             }
             if (cause instanceof SSLException) {
                 return "TLS with " + server + " failed; check host, encryption and caFile: " + reply(cause);

@@ -18,8 +18,10 @@ record Notice(String id, NoticeType type, String workload, long time, String cau
     private static final int MAX_OUTPUT = 1000;
     /** Where a cause goes on with output: that of a probe or a hook, or a termination message that version 0.6.0 has stored. */
     private static final Pattern QUOTED_OUTPUT = Pattern.compile(
-            "(probe failed|Hook failed|exited with (?:code )?\\d+|ended by signal \\d+)( \\((?!StartError|ContainerCannotRun)\\w+\\))?: (?<output>.*)", Pattern.DOTALL);
-    private static final Pattern TIMESTAMP = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT[\\d:.]+(Z|[-+][\\d:]+) ", Pattern.MULTILINE);
+            "(probe failed|Hook failed|exited with (?:code )?\\d+|ended by signal \\d+)( \\((?!StartError|ContainerCannotRun)\\w+\\))?: (?<output>.*)",
+            Pattern.DOTALL);
+    private static final Pattern TIMESTAMP = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT[\\d:.]+(Z|[-+][\\d:]+) ",
+            Pattern.MULTILINE);
 
     /** The lines of {@code log} begin with timestamps. */
     static Notice of(NoticeType type, String workload, long time, String cause, String log) {

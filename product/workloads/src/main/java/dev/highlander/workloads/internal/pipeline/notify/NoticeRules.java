@@ -63,7 +63,8 @@ final class NoticeRules {
 
     /** The same for a problem of the server. {@code cause} is null while there is none. */
     static Result apply(WorkloadMark mark, ServerProblem problem, @Nullable String cause, long now) {
-        Observation seen = new Observation("", cause == null ? Health.HEALTHY : Health.UNHEALTHY, requireNonNullElse(cause, ""), List.of(),
+        Observation seen = new Observation("", cause == null ? Health.HEALTHY : Health.UNHEALTHY,
+                requireNonNullElse(cause, ""), List.of(),
                 Observation.Missed.NONE, Observation.Crashes.NONE, GuardStatus.NONE);
         NoticeRules rules = new NoticeRules(mark, seen, now, now);
         long since = rules.healthSince();
@@ -79,7 +80,8 @@ final class NoticeRules {
     private Result evaluate(long unhealthyAfter) {
         long since = healthSince();
         List<Long> crashes = Stream.concat(mark.crashes().stream(), seen.crashes().times().stream()).distinct()
-                .filter(time -> now - time <= LOOP_WINDOW || isOpen(NoticeType.CrashLoop)).sorted(Comparator.reverseOrder())
+                .filter(time -> now - time <= LOOP_WINDOW || isOpen(NoticeType.CrashLoop))
+                .sorted(Comparator.reverseOrder())
                 .limit(LOOP_CRASHES).toList();
         long failover = seconds(seen.guard().lastFailoverTime());
         checkSchedule();
@@ -102,14 +104,16 @@ final class NoticeRules {
         long reported = changes.isEmpty() ? mark.reported() : now;
         return new Result(new WorkloadMark(List.copyOf(open), open.isEmpty() ? 0 : reported, seen.health(),
                 open.isEmpty() && seen.health() == Health.HEALTHY ? 0 : since, mark.runs().after(seen.runs()),
-                Math.max(mark.missed(), seen.missed().time()), Math.max(mark.failover(), failover), crashes, recovered, flapped), changes,
+                Math.max(mark.missed(), seen.missed().time()), Math.max(mark.failover(), failover), crashes, recovered,
+                flapped), changes,
                 pings);
     }
 
     private void checkSchedule() {
         long time = seen.missed().time();
         if (time > mark.missed() && (time >= horizon || seen.missed().current())) {
-            Notice missed = Notice.of(NoticeType.RunMissed, seen.workload(), time, "no run started for the scheduled time " + Instant.ofEpochSecond(time), "");
+            Notice missed = Notice.of(NoticeType.RunMissed, seen.workload(), time,
+                    "no run started for the scheduled time " + Instant.ofEpochSecond(time), "");
             String activeRun = seen.missed().activeRun();
             raise(activeRun.isEmpty() ? missed : missed.withRemark("run " + activeRun + " had not ended"));
         }
@@ -151,7 +155,8 @@ final class NoticeRules {
             remember(failure);
         } else if (recovered > 0 && failure.time() - recovered < FLAP_WINDOW) {
             flapped = failure.time();
-            raise(failure.withRemark("the job is flapping, so its recovery is reported only after an hour without a failure"));
+            raise(failure.withRemark(
+                    "the job is flapping, so its recovery is reported only after an hour without a failure"));
         } else {
             raise(failure);
         }
@@ -162,7 +167,8 @@ final class NoticeRules {
         if (flapped > 0 && recovered > 0 && now - flapped >= FLAP_WINDOW) {
             recovered = Math.max(recovered, flapped + FLAP_WINDOW);
             flapped = 0;
-            resolve(recovered, "its last run succeeded, and none has failed for an hour", NoticeType.RunFailed, NoticeType.RunTimedOut);
+            resolve(recovered, "its last run succeeded, and none has failed for an hour", NoticeType.RunFailed,
+                    NoticeType.RunTimedOut);
         }
     }
 

@@ -24,8 +24,10 @@ record Payload(String path, String query, Map<String, String> headers, String bo
             // Without wait, Discord reports no error for a message that it loses.
             case discord -> json("wait=true", discord(message));
             case ntfy -> new Payload("", "", Map.of("Content-Type", TEXT, "Title", message.title(), "Click",
-                    message.link(), "Priority", message.hasProblem() ? "high" : "default"), message.plainText(PLAIN_BODY));
-            case ping -> new Payload(pingPath(message), "", Map.of("Content-Type", TEXT), message.plainText(PLAIN_BODY));
+                    message.link(), "Priority", message.hasProblem() ? "high" : "default"),
+                    message.plainText(PLAIN_BODY));
+            case ping ->
+                new Payload(pingPath(message), "", Map.of("Content-Type", TEXT), message.plainText(PLAIN_BODY));
             case mail -> throw new IllegalArgumentException("mail is not sent over HTTP");
         };
     }

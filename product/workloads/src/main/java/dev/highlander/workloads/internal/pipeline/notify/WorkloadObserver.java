@@ -100,7 +100,8 @@ public final class WorkloadObserver {
         boolean current = !history.schedule().missed().isEmpty();
         if (time > mark.missed()) {
             for (RecordedRun run : store.current(key)) {
-                if (seconds(run.startedAt()) < time && (run.result() == RunResult.Running || seconds(run.finishedAt()) > time)) {
+                if (seconds(run.startedAt()) < time
+                        && (run.result() == RunResult.Running || seconds(run.finishedAt()) > time)) {
                     return new Observation.Missed(time, current, run.name());
                 }
             }

@@ -22,7 +22,8 @@ class OutageEstimatorTest {
     @ParameterizedTest
     @CsvSource({"a b c, false, true, lease has to expire, false", "a a, false, true, every ready controller, true",
         "a b c, true, true, the only API server, true", "a b c, false, false, too few of the holder's witnesses, true"})
-    void theEstimateDependsOnTheNodesOfControllersWitnessesAndApiServer(String nodes, boolean hostsApiServer, boolean clearable,
+    void theEstimateDependsOnTheNodesOfControllersWitnessesAndApiServer(String nodes, boolean hostsApiServer,
+            boolean clearable,
             String cause, boolean large) {
         List<Pod> controllers = Stream.of(nodes.split(" ", -1))
                 .map(node -> new PodBuilder(GuardedPods.running(HOLDER)).editSpec().withNodeName(node).endSpec()

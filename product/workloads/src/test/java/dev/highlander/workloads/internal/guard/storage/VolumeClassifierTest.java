@@ -39,7 +39,8 @@ class VolumeClassifierTest {
             driver.longhorn.io         | d             | ''                          | UNFENCED  | NEVER
             rbd.csi.ceph.com           | d             | ''                          | UNFENCED  | NEVER
             """)
-    void aVolumeIsClassifiedByDriverHandleAndAttributes(String driver, String handle, String attributes, VolumeClass expected,
+    void aVolumeIsClassifiedByDriverHandleAndAttributes(String driver, String handle, String attributes,
+            VolumeClass expected,
             ClassifiedVolume.Move move) {
         assertThat(CLASSIFIER.classify(bound("csi: {driver: %s, volumeHandle: '%s', volumeAttributes: {%s}}"
                 .formatted(driver, handle, attributes), false)))

@@ -19,13 +19,16 @@ class LogExcerptTest {
     @ParameterizedTest
     @CsvSource({"1,1", "1,100000", "2000,7", "2000,100000"})
     void aLongLogKeepsHeadAndTailAndMarksTheCut(int lineLength, int chunk) {
-        String log = TIME + "no such column\n" + (TIME + "😀".repeat(lineLength) + "\n").repeat(50) + TIME + "the end\n";
+        String log = TIME + "no such column\n" + (TIME + "😀".repeat(lineLength) + "\n").repeat(50) + TIME
+                + "the end\n";
         LogExcerpt excerpt = new LogExcerpt(1000);
         for (int i = 0; i < log.length(); i += chunk) {
             excerpt.append(log.substring(i, Math.min(log.length(), i + chunk)));
         }
 
-        assertThat(excerpt.text()).hasSizeLessThan(1150).startsWith(TIME + "no such column\n").containsOnlyOnce("output omitted").endsWith(TIME + "the end\n");
-        assertThat(excerpt.text().lines()).allMatch(line -> line.startsWith(TIME) && StandardCharsets.UTF_8.newEncoder().canEncode(line));
+        assertThat(excerpt.text()).hasSizeLessThan(1150).startsWith(TIME + "no such column\n")
+                .containsOnlyOnce("output omitted").endsWith(TIME + "the end\n");
+        assertThat(excerpt.text().lines())
+                .allMatch(line -> line.startsWith(TIME) && StandardCharsets.UTF_8.newEncoder().canEncode(line));
     }
 }

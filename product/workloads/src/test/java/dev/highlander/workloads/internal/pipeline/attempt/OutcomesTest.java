@@ -127,7 +127,8 @@ class OutcomesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Error,main exited with code 3,a text", "OOMKilled,main exited with code 3 (OOMKilled),a text", "StartError,main exited with code 3 (StartError): a text,''"})
+    @CsvSource({"Error,main exited with code 3,a text", "OOMKilled,main exited with code 3 (OOMKilled),a text",
+        "StartError,main exited with code 3 (StartError): a text,''"})
     void aTerminationMessageIsOutputUnlessTheProgramHasNotStarted(String reason, String cause, String output) {
         Pod pod = exited("a", 10, 3, 20).build();
         new PodFacts(pod).exit().orElseThrow().setReason(reason);

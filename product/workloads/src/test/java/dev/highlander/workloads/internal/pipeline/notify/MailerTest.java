@@ -42,9 +42,10 @@ class MailerTest {
     private static final String OPS = "ops@example.test";
     private static final String PASSWORD = "a sécret";
     private static final String INJECTION = "\r\nBcc: other@example.test\r\n.\r\nRSET\r\n";
-    private static final Message FAILED = new Message("default", "default", "http://console", List.of(Notice.of(NoticeType.RunFailed,
-            "cronjob/shop/backup" + INJECTION, 60, "code 3" + INJECTION,
-            "2027-03-01T12:00:00.123456789Z first é😀\n" + "x".repeat(5000) + INJECTION + "last line")));
+    private static final Message FAILED = new Message("default", "default", "http://console",
+            List.of(Notice.of(NoticeType.RunFailed,
+                    "cronjob/shop/backup" + INJECTION, 60, "code 3" + INJECTION,
+                    "2027-03-01T12:00:00.123456789Z first é😀\n" + "x".repeat(5000) + INJECTION + "last line")));
 
     @TempDir
     private Path directory;
@@ -62,16 +63,20 @@ class MailerTest {
         assertThat(logins).containsExactly("highlander");
         assertThat(received).hasSize(1);
         MimeMessage mail = new MimeMessage(null, new ByteArrayInputStream(received.getFirst()));
-        assertThat(Collections.list(mail.getAllHeaders())).map(Header::getName).containsExactlyInAnyOrder("Received", "Date", "From", "To", "Subject", "Message-ID",
+        assertThat(Collections.list(mail.getAllHeaders())).map(Header::getName).containsExactlyInAnyOrder("Received",
+                "Date", "From", "To", "Subject", "Message-ID",
                 "MIME-Version", "Content-Type", "Content-Transfer-Encoding", "Auto-Submitted");
         assertThat(mail.getSubject()).startsWith("[Highlander] cronjob shop/backup");
         assertThat(mail.getMessageID()).contains(FAILED.id());
-        assertThat(mail.getContent().toString()).containsSubsequence("code 3", "first é😀", "...", "last line").doesNotContain("123456789");
+        assertThat(mail.getContent().toString()).containsSubsequence("code 3", "first é😀", "...", "last line")
+                .doesNotContain("123456789");
     }
 
     @ParameterizedTest
-    @CsvSource({"none,starttls,127.0.0.1,true", "starttls,starttls,other.test,true", "tls,tls,other.test,true", "starttls,starttls,127.0.0.1,false", "tls,tls,127.0.0.1,false"})
-    void nothingIsSentWithoutVerifiedTls(Encryption offered, Encryption wanted, String certifiedName, boolean trusted) throws Exception {
+    @CsvSource({"none,starttls,127.0.0.1,true", "starttls,starttls,other.test,true", "tls,tls,other.test,true",
+        "starttls,starttls,127.0.0.1,false", "tls,tls,127.0.0.1,false"})
+    void nothingIsSentWithoutVerifiedTls(Encryption offered, Encryption wanted, String certifiedName, boolean trusted)
+            throws Exception {
         start(offered, certifiedName);
         if (!trusted) {
             trustNewAuthority();
@@ -106,13 +111,16 @@ class MailerTest {
 
     private Delivery send(Encryption encryption, String password, String... to) throws IOException {
         Path file = Files.writeString(directory.resolve("password"), password);
-        return new Mailer(new Mail("127.0.0.1", Optional.of(server.getPortAllocated()), encryption, Optional.of(directory.resolve("ca").toString()),
-                Optional.of("highlander"), Optional.of(file.toString()), "cron@example.test", List.of(to))).send(FAILED, Duration.ofMinutes(1));
+        return new Mailer(new Mail("127.0.0.1", Optional.of(server.getPortAllocated()), encryption,
+                Optional.of(directory.resolve("ca").toString()),
+                Optional.of("highlander"), Optional.of(file.toString()), "cron@example.test", List.of(to)))
+                .send(FAILED, Duration.ofMinutes(1));
     }
 
     private void start(Encryption encryption, String certifiedName) throws Exception {
         SSLContext tls = serving(trustNewAuthority().server(List.of(certifiedName)));
-        SMTPServer.Builder builder = SMTPServer.port(0).bindAddress(InetAddress.ofLiteral("127.0.0.1")).hostName("mail.test").requireAuth()
+        SMTPServer.Builder builder = SMTPServer.port(0).bindAddress(InetAddress.ofLiteral("127.0.0.1"))
+                .hostName("mail.test").requireAuth()
                 .simpleMessageListener(new Mailbox())
                 .authenticationHandlerFactory(new EasyAuthenticationHandlerFactory((name, password, _) -> {
                     logins.add(name);
@@ -137,7 +145,7 @@ class MailerTest {
     private static SSLContext serving(Credential credential) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        store.setKeyEntry("server", credential.key(), new char[0], new X509Certificate[] {credential.certificate()});
+        store.setKeyEntry("server", credential.key(), new char[0], new X509Certificate[]{credential.certificate()});
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
         keys.init(store, new char[0]);
         SSLContext context = SSLContext.getInstance("TLS");

@@ -62,7 +62,8 @@ class NoticeRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UNHEALTHY,300,Unhealthy", "WAITING_FOR_GROUP,3600,Unhealthy", "FAILOVER_BLOCKED,30,FailoverBlocked", "RUN_STUCK,30,RunStuck"})
+    @CsvSource({"UNHEALTHY,300,Unhealthy", "WAITING_FOR_GROUP,3600,Unhealthy", "FAILOVER_BLOCKED,30,FailoverBlocked",
+        "RUN_STUCK,30,RunStuck"})
     void aStateIsReportedOnceItHasLasted(Health health, long seconds, NoticeType type) {
         assertThat(after(1, health)).isEmpty();
         assertThat(after(seconds - 1, health)).isEmpty();
@@ -103,7 +104,8 @@ class NoticeRulesTest {
             after(60, fails ? Health.UNHEALTHY : Health.HEALTHY);
         }
 
-        assertThat(changes).map(notice -> notice.type() + " " + (notice.time() - ENABLED) / 60).containsExactly("RunFailed 0", "Recovered 1", "RunFailed 2", "Recovered 260");
+        assertThat(changes).map(notice -> notice.type() + " " + (notice.time() - ENABLED) / 60)
+                .containsExactly("RunFailed 0", "Recovered 1", "RunFailed 2", "Recovered 260");
         assertThat(changes.get(2).cause()).contains("flapping");
         assertThat(pings).hasSize(400);
         runs.addAll(List.of(run(now, RunResult.Failed), run(now + 1, RunResult.Succeeded)));
@@ -112,7 +114,8 @@ class NoticeRulesTest {
 
     @Test
     void aFlappingJobDoesNotRecoverWithoutASuccess() {
-        runs.addAll(List.of(run(now, RunResult.Failed), run(now + 1, RunResult.Succeeded), run(now + 2, RunResult.Failed)));
+        runs.addAll(
+                List.of(run(now, RunResult.Failed), run(now + 1, RunResult.Succeeded), run(now + 2, RunResult.Failed)));
         assertThat(after(5, Health.UNHEALTHY)).hasSize(3);
         assertThat(after(7200, Health.UNHEALTHY)).isEmpty();
         runs.add(run(now, RunResult.Succeeded));
@@ -143,8 +146,10 @@ class NoticeRulesTest {
 
     private List<NoticeType> after(long seconds, Health health) {
         now += seconds;
-        NoticeRules.Result result = NoticeRules.apply(mark, new Observation("cronjob/default/a", health, "cause at " + now, runs,
-                missed, crashes, guard), Duration.ofMinutes(5), ENABLED, now);
+        NoticeRules.Result result = NoticeRules.apply(mark,
+                new Observation("cronjob/default/a", health, "cause at " + now, runs,
+                        missed, crashes, guard),
+                Duration.ofMinutes(5), ENABLED, now);
         mark = result.mark();
         changes.addAll(result.changes());
         pings.addAll(result.pings());

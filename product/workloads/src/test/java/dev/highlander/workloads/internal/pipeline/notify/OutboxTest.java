@@ -64,7 +64,8 @@ class OutboxTest {
             marks.put(notice.workload(), new WorkloadMark(List.of(notice), i, Health.UNHEALTHY, i,
                     new WorkloadMark.RunCursor(i, List.of("job-" + i + "@" + i)), 0, 0, List.of(), 0, 0));
         }
-        NotificationState state = new NotificationState(1, marks, Map.of("ops", outbox), List.of(), Map.of("ops", "bakup"));
+        NotificationState state = new NotificationState(1, marks, Map.of("ops", outbox), List.of(),
+                Map.of("ops", "bakup"));
 
         assertThat(outbox.prepare(CHAT, DAY).dropped().count()).isOne();
         assertThat(StateStore.encode(state).length()).isLessThan(250 * 1024);
@@ -74,7 +75,8 @@ class OutboxTest {
 
     @Test
     void afterAnOutageOnlyTheNewestPingOfEachJobIsSent() {
-        Receiver ping = new Receiver("check", MessageFormat.ping, Optional.empty(), Optional.of("URL"), true, Optional.empty());
+        Receiver ping = new Receiver("check", MessageFormat.ping, Optional.empty(), Optional.of("URL"), true,
+                Optional.empty());
         Outbox outbox = Outbox.EMPTY;
         for (long now = 0; now < 6000; now += 600) {
             Notice success = Notice.of(NoticeType.RunSucceeded, "cronjob/default/job-1", now, "succeeded", "");
@@ -84,16 +86,19 @@ class OutboxTest {
 
         assertThat(outbox.due(6000)).containsExactly(failure(1, 6000));
         assertThat(outbox.overdue(Instant.ofEpochSecond(6000))).isOne();
-        assertThat(outbox.after(ping, Delivery.SUCCESS, 6000).entries()).map(Outbox.Entry::notice).containsExactly(failure(2, 6000));
+        assertThat(outbox.after(ping, Delivery.SUCCESS, 6000).entries()).map(Outbox.Entry::notice)
+                .containsExactly(failure(2, 6000));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"main exited with code 3", "main exited with code 137 (SIGKILL)", "main was killed: Liveness probe failed", "Pod a: Readiness probe failed", "Pod a: PostStartHook failed"})
+    @ValueSource(strings = {"main exited with code 3", "main exited with code 137 (SIGKILL)",
+        "main was killed: Liveness probe failed", "Pod a: Readiness probe failed", "Pod a: PostStartHook failed"})
     void outputThatACauseQuotesNeedsIncludeOutputToo(String cause) {
         Notice notice = Notice.of(NoticeType.RunFailed, "cronjob/default/a", 0, cause + ": private\nrow", "");
 
         assertThat(notice.output()).isEqualTo("private\nrow");
-        assertThat(Outbox.EMPTY.add(CHAT, notice, 0).prepare(CHAT, 10).due(10)).singleElement().returns(cause, Notice::cause).returns("", Notice::output);
+        assertThat(Outbox.EMPTY.add(CHAT, notice, 0).prepare(CHAT, 10).due(10)).singleElement()
+                .returns(cause, Notice::cause).returns("", Notice::output);
     }
 
     private static Notice failure(int job, long time) {

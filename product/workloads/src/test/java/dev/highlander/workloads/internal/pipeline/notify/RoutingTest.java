@@ -33,7 +33,8 @@ class RoutingTest {
 
     @Test
     void aListedWorkloadThatDoesNotExistIsNamed() {
-        assertThat(Routing.unmatched(ALL, Set.of(new WorkloadKey(WorkloadKind.CRON_JOB, "shops", "backup")))).isEqualTo(Map.of("team", "shop/*"));
+        assertThat(Routing.unmatched(ALL, Set.of(new WorkloadKey(WorkloadKind.CRON_JOB, "shops", "backup"))))
+                .isEqualTo(Map.of("team", "shop/*"));
         assertThat(Routing.unmatched(ALL, Set.of(new WorkloadKey(WorkloadKind.CRON_JOB, "shop", "backup")))).isEmpty();
     }
 

@@ -48,7 +48,8 @@ class SenderTest {
         var ntfy = hook.to("ntfy").getFirst();
         assertThat(ntfy.body().getBytes(UTF_8)).hasSizeLessThan(4096);
         assertThat(ntfy.body()).contains("1970-01-01T00:01:00Z").doesNotContain("http://link");
-        assertThat(ntfy.headers().get("Title")).singleElement().asString().startsWith("[Highlander] ").endsWith("failed");
+        assertThat(ntfy.headers().get("Title")).singleElement().asString().startsWith("[Highlander] ")
+                .endsWith("failed");
         assertThat(ntfy.headers()).containsEntry("Authorization", List.of("Basic dXNlcjpzZWNyZXQ="));
         assertThat(hook.to("json").getFirst().json().path("events")).hasSize(count);
     }

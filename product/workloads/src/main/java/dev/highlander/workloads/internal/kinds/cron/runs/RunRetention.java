@@ -56,7 +56,8 @@ final class RunRetention {
         Set<String> withOutput = withOutput(all, notable);
         List<RecordedRun> kept = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
-            RecordedRun run = map(all.get(i), attempt -> withOutput.contains(attempt.id()) ? attempt : attempt.withOutput(""));
+            RecordedRun run = map(all.get(i),
+                    attempt -> withOutput.contains(attempt.id()) ? attempt : attempt.withOutput(""));
             if (i >= all.size() - MAX_RUNS || notable.contains(all.get(i)) || hasOutput(run)) {
                 kept.add(run);
             }
@@ -67,7 +68,8 @@ final class RunRetention {
     /** What is {@linkplain #retain retained}, cut to the size of one record. The oldest runs lose their details first. */
     static List<RecordedRun> trim(List<RecordedRun> all) {
         List<RecordedRun> runs = new ArrayList<>(retain(all));
-        long outputs = runs.stream().flatMap(run -> run.attempts().stream()).filter(attempt -> !attempt.output().isEmpty()).count();
+        long outputs = runs.stream().flatMap(run -> run.attempts().stream())
+                .filter(attempt -> !attempt.output().isEmpty()).count();
         long share = Math.min(MAX_OUTPUT_BYTES, ALL_OUTPUT_BYTES / Math.max(1, outputs));
         runs.replaceAll(run -> map(run, attempt -> attempt.withOutput(fit(attempt.output(), share))));
         int size = bytes(runs);
@@ -100,7 +102,8 @@ final class RunRetention {
 
     /** The ids of the last successful attempt, of the last ones that ended otherwise, and of the last one of each notable run. */
     private static Set<String> withOutput(List<RecordedRun> runs, List<RecordedRun> notable) {
-        List<Attempt> ended = runs.stream().flatMap(run -> run.attempts().stream()).filter(attempt -> attempt.result().hasEnded()).toList();
+        List<Attempt> ended = runs.stream().flatMap(run -> run.attempts().stream())
+                .filter(attempt -> attempt.result().hasEnded()).toList();
         List<Attempt> chosen = new ArrayList<>(last(1, ended, attempt -> attempt.result() == RunResult.Succeeded));
         chosen.addAll(last(FAILURES, ended, attempt -> attempt.result() != RunResult.Succeeded));
         for (RecordedRun run : notable) {

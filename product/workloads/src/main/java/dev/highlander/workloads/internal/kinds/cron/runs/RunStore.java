@@ -96,10 +96,12 @@ public record RunStore(ApiReader reader, InformerCache cache, RecordStore record
         return recent.stream().limit(Math.max(0, recent.size() - 1)).filter(run -> run.result().hasEnded()).toList();
     }
 
-    private static void write(ApiWriter api, String prefix, WorkloadRecord owner, Optional<WorkloadRecord> stored, List<RecordedRun> runs) {
+    private static void write(ApiWriter api, String prefix, WorkloadRecord owner, Optional<WorkloadRecord> stored,
+            List<RecordedRun> runs) {
         WorkloadRecord next = new WorkloadRecord();
         next.setMetadata(stored.map(WorkloadRecord::getMetadata)
-                .orElseGet(() -> new ObjectMetaBuilder().withNamespace(owner.getMetadata().getNamespace()).withName(prefix + owner.getMetadata().getName())
+                .orElseGet(() -> new ObjectMetaBuilder().withNamespace(owner.getMetadata().getNamespace())
+                        .withName(prefix + owner.getMetadata().getName())
                         .addToLabels(Marks.TENANT, new MarkedObject(owner).label(Marks.TENANT)).build()));
         next.setSpec(RunHistory.EMPTY.withRuns(RunRetention.trim(runs)));
         next.getMetadata().setOwnerReferences(List.of(ObjectName.referenceTo(owner)));
@@ -111,7 +113,8 @@ public record RunStore(ApiReader reader, InformerCache cache, RecordStore record
     }
 
     private Optional<WorkloadRecord> read(String prefix, WorkloadRecord owner) {
-        return reader.get(WorkloadRecord.class, owner.getMetadata().getNamespace(), prefix + owner.getMetadata().getName());
+        return reader.get(WorkloadRecord.class, owner.getMetadata().getNamespace(),
+                prefix + owner.getMetadata().getName());
     }
 
     /** A record with another owner is of a deleted workload of the same name. One without an owner comes from a backup. */

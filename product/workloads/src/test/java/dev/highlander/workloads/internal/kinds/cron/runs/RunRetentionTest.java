@@ -29,7 +29,8 @@ class RunRetentionTest {
         assertThat(kept).flatMap(RecordedRun::attempts).filteredOn(attempt -> !attempt.output().isEmpty())
                 .allMatch(attempt -> attempt.output().startsWith("2027-03-01T12:00:00Z ")
                         && attempt.output().endsWith(" the end\n"))
-                .map(Attempt::id).containsExactly("3/6", "115/6", "116/6", "117/6", "118/6", "119/2", "119/3", "119/4", "119/5", "119/6");
+                .map(Attempt::id).containsExactly("3/6", "115/6", "116/6", "117/6", "118/6", "119/2", "119/3", "119/4",
+                        "119/5", "119/6");
     }
 
     @ParameterizedTest
@@ -38,10 +39,12 @@ class RunRetentionTest {
         List<RecordedRun> history = List.of();
         for (int number = 0; number < 120; number++) {
             RecordedRun run = run(number, number < 7 ? RunResult.TimedOut : later, "", "output " + number);
-            history = RunRetention.trim(RunRetention.merge(history, List.of(run.withAttempts(run.attempts().subList(0, 2)))));
+            history = RunRetention
+                    .trim(RunRetention.merge(history, List.of(run.withAttempts(run.attempts().subList(0, 2)))));
         }
 
-        assertThat(history).hasSize(105).filteredOn(run -> run.result().isFailure()).map(run -> run.attempts().getLast().output())
+        assertThat(history).hasSize(105).filteredOn(run -> run.result().isFailure())
+                .map(run -> run.attempts().getLast().output())
                 .containsExactly("output 2", "output 3", "output 4", "output 5", "output 6");
     }
 
