@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.pipeline.notify;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +52,7 @@ class MailerTest {
     @TempDir
     private Path directory;
     @AutoClose("stop")
-    private SMTPServer server;
+    private @Nullable SMTPServer server;
     private final List<byte[]> received = new CopyOnWriteArrayList<>();
     private final List<String> logins = new CopyOnWriteArrayList<>();
 
@@ -111,7 +113,7 @@ class MailerTest {
 
     private Delivery send(Encryption encryption, String password, String... to) throws IOException {
         Path file = Files.writeString(directory.resolve("password"), password);
-        return new Mailer(new Mail("127.0.0.1", Optional.of(server.getPortAllocated()), encryption,
+        return new Mailer(new Mail("127.0.0.1", Optional.of(requireNonNull(server).getPortAllocated()), encryption,
                 Optional.of(directory.resolve("ca").toString()),
                 Optional.of("highlander"), Optional.of(file.toString()), "cron@example.test", List.of(to)))
                 .send(FAILED, Duration.ofMinutes(1));
