@@ -40,7 +40,7 @@ class AccessTest {
     }
 
     @Test
-    void aTokenIsGoodForWhatItsFileIs() {
+    void aTokenGrantsTheRoleOfItsFile() {
         assertThat(role(READS)).contains(Role.READ);
         assertThat(role(OPERATES)).contains(Role.OPERATE);
         assertThat(role(OPERATES + "x")).isEmpty();
@@ -51,7 +51,7 @@ class AccessTest {
     }
 
     @Test
-    void aTokenThatIsTakenOutOfItsFileIsGoodNoMoreNorIsItsSession() throws IOException {
+    void removingATokenRevokesItAndItsSessions() throws IOException {
         String session = access.open("Bearer " + READS).orElseThrow();
         assertThat(session(session)).contains(Role.READ);
         Files.writeString(folder.resolve("read"), "another-0123456789abcdef\n");
@@ -71,13 +71,13 @@ class AccessTest {
         assertThat(session(later + session.substring(session.indexOf('.')))).isEmpty();
         assertThat(session("." + session)).isEmpty();
         assertThat(session("x".repeat(5000))).isEmpty();
-        now.set(now.get().plus(Sessions.LIFE));
+        now.set(now.get().plus(Sessions.LIFETIME));
         assertThat(session(session)).isEmpty();
         assertThat(access.open("Bearer nobody-0123456789abcdef")).isEmpty();
     }
 
     @Test
-    void aFileOfNoUseIsToldWithTheWayToMakeOne() throws IOException {
+    void anUnusableTokenFileIsRejectedWithARemedy() throws IOException {
         Path file = folder.resolve("tokens");
         assertThatThrownBy(() -> TokenFile.open(Role.READ, file)).hasMessageContaining("cannot be read");
         Files.writeString(file, "# nothing\n\n");

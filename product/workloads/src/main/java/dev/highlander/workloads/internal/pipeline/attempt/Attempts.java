@@ -10,8 +10,8 @@ import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Attempt.Cause;
 import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.internal.guard.pod.GateVersion;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
-import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Some causes show only in events, so pass the pod through {@link PodEvents} first.
  */
 public final class Attempts {
+    /** The reason that an exit is given when events show that a probe has caused it. */
+    static final String PROBE_FAILED = "ProbeFailed";
     private static final int NO_EXIT_CODE = -1;
     /** The output of the liveness probe that the gate fails on purpose, so that the kubelet stops a program for a switchover. */
     private static final String HAND_OVER = "the program hands over to another pod";
@@ -50,7 +52,7 @@ public final class Attempts {
     private static final Map<Integer, String> SIGNALS = Map.of(1, "SIGHUP", 2, "SIGINT", 3, "SIGQUIT", 4, "SIGILL", 6,
             "SIGABRT", 7, "SIGBUS", 9, "SIGKILL", 11, "SIGSEGV", 13, "SIGPIPE", 15, "SIGTERM");
 
-    private final PodFacts pod;
+    private final PodFields pod;
     private final PodStatus status;
     private final Optional<Job> job;
     private final String container;
@@ -58,7 +60,7 @@ public final class Attempts {
     private final int restarts;
 
     private Attempts(Pod pod, Optional<Job> job) {
-        this.pod = new PodFacts(pod);
+        this.pod = new PodFields(pod);
         this.status = requireNonNullElseGet(pod.getStatus(), PodStatus::new);
         this.job = job;
         List<ContainerStatus> inits = status.getInitContainerStatuses().stream().filter(init -> !isSidecar(pod, init))
@@ -90,6 +92,19 @@ public final class Attempts {
         return of(pod, Optional.empty()).reversed().stream().filter(attempt -> attempt.result().hasEnded()).findFirst();
     }
 
+    /** What an attempt's program has left as its termination message. That is output, so the attempt's cause omits it. */
+    public static String terminationMessage(Pod pod, Attempt attempt) {
+        Attempts attempts = new Attempts(pod, Optional.empty());
+        ContainerStatus status = attempts.containerStatus.orElse(null);
+        if (status == null) {
+            return "";
+        }
+        boolean isCurrent = attempts.current().filter(current -> current.id().equals(attempt.id())).isPresent();
+        String message = exit(isCurrent ? status.getState() : status.getLastState()).map(end -> text(end.getMessage()))
+                .orElse("");
+        return attempt.message().endsWith(detail(message)) ? "" : message;
+    }
+
     /** The outcome of an attempt whose pod is gone. */
     public static Attempt afterRemoval(Attempt attempt) {
         return attempt.result().hasEnded()
@@ -100,7 +115,7 @@ public final class Attempts {
 
     /** What is wrong with a container in this state: a failure, or why it cannot start. */
     public static Optional<String> problem(@Nullable ContainerState state) {
-        return exit(state).filter(end -> code(end) != 0).map(Attempts::describe)
+        return exit(state).filter(end -> code(end) != 0).map(end -> describe(end, false))
                 .or(() -> Optional.ofNullable(state).map(ContainerState::getWaiting)
                         .filter(waiting -> !Set.of("", "ContainerCreating", "PodInitializing")
                                 .contains(text(waiting.getReason())))
@@ -131,7 +146,8 @@ public final class Attempts {
 
     /** A pod can end without an exit: its node rejects it, or it is deleted while its image cannot be pulled. */
     private Optional<Attempt> withoutExit() {
-        if (!pod.ended() && (!pod.ending() || containerStatus.flatMap(each -> exit(each.getLastState())).isPresent())) {
+        if (!pod.ended() && (!pod.pod().isMarkedForDeletion()
+                || containerStatus.flatMap(each -> exit(each.getLastState())).isPresent())) {
             return Optional.empty();
         }
         if (pod.phase().equals("Succeeded")) {
@@ -147,8 +163,9 @@ public final class Attempts {
     private Attempt exited(ContainerStateTerminated end, int index) {
         Attempt attempt = attempt(index, end.getStartedAt(), end.getFinishedAt(), code(end));
         String reason = text(end.getReason());
-        String message = subject() + " " + describe(end);
-        if (isByGate(pod.pod(), container, end) || text(end.getMessage()).contains(HAND_OVER)) {
+        boolean lostLease = isByGate(pod.pod(), container, end) || text(end.getMessage()).contains(HAND_OVER);
+        String message = subject() + " " + describe(end, lostLease || container.equals(GateVersion.INSTALLER));
+        if (lostLease) {
             return attempt.with(RunResult.Interrupted, Cause.LeaseLost, "its guard gave up the lease; " + message);
         }
         if (reason.equals("ContainerStatusUnknown") || reason.equals("Unknown")) {
@@ -160,7 +177,7 @@ public final class Attempts {
             return attempt.with(RunResult.Interrupted, Cause.Evicted, "its node shut down");
         }
         // The embedded node names the probe itself.
-        if (reason.equals(PodEvents.PROBE_FAILED)
+        if (reason.equals(PROBE_FAILED)
                 || text(end.getMessage()).matches("(?s)(Liveness|Startup) probe failed.*")) {
             return attempt.with(RunResult.Failed, Cause.Probe, subject() + " was killed" + detail(end.getMessage()));
         }
@@ -187,11 +204,13 @@ public final class Attempts {
         if (!container.equals(pod.mainName())) {
             return Cause.InitContainer;
         }
-        return switch (text(end.getReason())) {
-            case "OOMKilled" -> Cause.OOMKilled;
-            case "StartError", "ContainerCannotRun" -> Cause.StartFailed;
-            default -> signal(end) != 0 || SIGNALS.containsKey(code(end) - SIGNAL_BASE) ? Cause.Signal : Cause.ExitCode;
-        };
+        if (text(end.getReason()).equals("OOMKilled")) {
+            return Cause.OOMKilled;
+        }
+        if (hasNotStarted(end)) {
+            return Cause.StartFailed;
+        }
+        return signal(end) != 0 || SIGNALS.containsKey(code(end) - SIGNAL_BASE) ? Cause.Signal : Cause.ExitCode;
     }
 
     /** A container that could not start has no start time, or that of 1970. */
@@ -207,12 +226,18 @@ public final class Attempts {
         return container.equals(pod.mainName()) ? "main" : "init container " + container;
     }
 
-    private static String describe(ContainerStateTerminated end) {
+    /** Quotes the exit's message only if the runtime or the guard has written it. */
+    private static String describe(ContainerStateTerminated end, boolean byGuard) {
         String label = Set.of("", "Error", "Completed").contains(text(end.getReason()))
                 ? SIGNALS.getOrDefault(code(end) - SIGNAL_BASE, "")
                 : end.getReason();
         return (signal(end) != 0 ? "was ended by signal " + signal(end) : "exited with code " + code(end))
-                + (label.isEmpty() ? "" : " (" + label + ")") + detail(end.getMessage());
+                + (label.isEmpty() ? "" : " (" + label + ")")
+                + (byGuard || hasNotStarted(end) ? detail(end.getMessage()) : "");
+    }
+
+    private static boolean hasNotStarted(ContainerStateTerminated end) {
+        return Set.of("StartError", "ContainerCannotRun").contains(text(end.getReason()));
     }
 
     private static boolean isByGate(Pod pod, String container, ContainerStateTerminated end) {

@@ -31,7 +31,7 @@ class SenderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 200})
-    void textStaysTextWithinEachReceiversLimit(int count) {
+    void messagesAreEscapedAndFitEachReceiversLimit(int count) {
         sender.settings().receivers()
                 .forEach(receiver -> assertThat(sender.send(receiver, Collections.nCopies(count, FAILED)))
                         .isEqualTo(Delivery.SUCCESS));
@@ -48,6 +48,8 @@ class SenderTest {
         var ntfy = hook.to("ntfy").getFirst();
         assertThat(ntfy.body().getBytes(UTF_8)).hasSizeLessThan(4096);
         assertThat(ntfy.body()).contains("1970-01-01T00:01:00Z").doesNotContain("http://link");
+        assertThat(ntfy.headers().get("Title")).singleElement().asString().startsWith("[Highlander] ")
+                .endsWith("failed");
         assertThat(ntfy.headers()).containsEntry("Authorization", List.of("Basic dXNlcjpzZWNyZXQ="));
         assertThat(hook.to("json").getFirst().json().path("events")).hasSize(count);
     }
