@@ -88,6 +88,7 @@ class NamespaceRolesTest {
         assertThat(succeeds("edit", "run report")).contains("runs now");
         assertThat(command("edit", "run report").output).contains("still runs");
         String run = succeeds("view", "runs default/report -o name").strip();
+        assertThat(succeeds("view", "runs --since 7d")).contains("default/report", run);
         assertThat(succeeds("view", "describe report")).contains(run, "0 0 29 2 *");
         assertThat(succeeds("edit", "stop report")).contains("is stopping run " + run);
         assertThat(succeeds("edit", "suspend report")).contains("is suspended");
