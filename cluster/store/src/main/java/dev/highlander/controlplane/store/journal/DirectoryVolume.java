@@ -197,8 +197,6 @@ final class DirectoryVolume implements Volume {
     }
 
     private record ChannelFile(FileChannel channel) implements OpenFile {
-        private static final int PAGE = 4096;
-
         @Override
         public long size() throws IOException {
             return channel.size();
@@ -221,14 +219,6 @@ final class DirectoryVolume implements Volume {
             long to = position;
             while (buffer.hasRemaining()) {
                 to += channel.write(buffer, to);
-            }
-        }
-
-        /** Linux caches one large write as a large folio, and counts all of it as dirty after each small write into it. */
-        @Override
-        public void writeByPage(ByteBuffer buffer, long position) throws IOException {
-            for (int offset = 0; offset < buffer.remaining(); offset += PAGE) {
-                write(buffer.slice(buffer.position() + offset, Math.min(PAGE, buffer.remaining() - offset)), position + offset);
             }
         }
 

@@ -16,14 +16,11 @@ final class FrameWriter implements AutoCloseable {
     /** The suffix of temporary file names. */
     static final String UNFINISHED = ".tmp";
 
-    /** Larger frames, as under load, are faster in space that was preallocated in one write. */
-    private static final int SMALL_FRAME = 64 * 1024;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Volume.OpenFile file;
     private final FileHeader header;
     private long position;
-    private int lastLength;
 
     private FrameWriter(Volume.OpenFile file, FileHeader header, long position) {
         this.file = file;
@@ -61,16 +58,11 @@ final class FrameWriter implements AutoCloseable {
         int length = frame.remaining();
         file.write(frame, position);
         position += length;
-        lastLength = length;
     }
 
     /** Preallocates space with zeros, so that later appends do not change the file's length. */
     void reserve(ByteBuffer zeros, long at) throws IOException {
-        if (lastLength < SMALL_FRAME) {
-            file.writeByPage(zeros, at);
-        } else {
-            file.write(zeros, at);
-        }
+        file.write(zeros, at);
     }
 
     /** Durably truncates the file, and continues writing at its new end. */

@@ -52,11 +52,6 @@ interface Volume extends AutoCloseable {
         /** Writes all of the buffer at a position; the file grows if need be. */
         void write(ByteBuffer buffer, long position) throws IOException;
 
-        /** Like {@link #write}, for bytes that many small writes will overwrite. */
-        default void writeByPage(ByteBuffer buffer, long position) throws IOException {
-            write(buffer, position);
-        }
-
         void truncate(long length) throws IOException;
 
         /** Makes all earlier writes and truncations durable. */
