@@ -1,8 +1,8 @@
-# The options of the JVM, for ./highlander and for bin/highlander of the archive. Sourced with the arguments of the command; sets $options,
-# and $cache_name to the file of its start-up cache.
+# The JVM options for ./highlander and for the archive's bin/highlander. Source it with the command's arguments.
+# It sets $options, and $cache_name to the file name of the start-up cache.
 
-# The heap may grow to an eighth of the memory that there is, or that this container may have: 320 MiB at least, and 3 GiB at most, above which references
-# take more time. It stays small as long as that is enough (HeapLimit).
+# The maximum heap is an eighth of the machine's or container's memory: at least 320 MiB, and at most 3 GiB, above which
+# compressed references are slower. HeapLimit keeps the heap smaller while that is enough.
 heap() {
   kib=8388608
   [ -r /proc/meminfo ] && read -r _ kib _ </proc/meminfo
@@ -15,13 +15,14 @@ heap() {
 }
 [ -n "${HIGHLANDER_HEAP:-}" ] || heap
 
-# A small young generation, for pauses of some milliseconds. What outlives one collection may be a request under way; what outlives two has come to stay.
-# What the JIT compilers have used goes back to the system: two arenas instead of one per thread, trimmed now and then.
-# Less inlining and unrolling than usual: the best compiler then has done its work much sooner. What the start-up cache has a profile of is
-# compiled after four times as many calls, and given to the best compiler after eight times as many: else compilers take most of a start.
-# That the room for code fills is no reason to collect the whole heap before it is nearly full.
-# A full heap ends the process: threads that die of it one by one would leave a server that is neither up nor down.
-# Jetty would start the whole of JMX to learn how long a line of the processor's cache is.
+# A small young generation keeps pauses at a few milliseconds. Objects are promoted after two collections, because
+# those of a request in flight may survive one.
+# Two malloc arenas and periodic trimming return the JIT compilers' memory to the system.
+# Less inlining and unrolling lets C2 finish sooner. Methods with a profile in the start-up cache need four times as
+# many calls for C1, and eight times as many for C2; otherwise compilation dominates the start.
+# The code cache triggers a full collection only when it is nearly full.
+# An OutOfMemoryError ends the process, because a server that has lost some of its threads would only partly work.
+# Jetty would otherwise start JMX just to find the CPU's cache line size.
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 cluster_gc="-XX:+UseParallelGC -XX:NewSize=48m -XX:MaxNewSize=48m -Xms88m
   -XX:InitialSurvivorRatio=8 -XX:MinSurvivorRatio=8 -XX:InitialTenuringThreshold=1 -XX:MaxTenuringThreshold=1"
@@ -32,12 +33,12 @@ common="-Xmx${HIGHLANDER_HEAP:-${mib}m}
   -XX:+ExitOnOutOfMemoryError -XX:+UseCompactObjectHeaders -Xss512k -XX:ReservedCodeCacheSize=128m -XX:TrimNativeHeapInterval=10000 -Xlog:disable -Xlog:all=error:stderr --enable-native-access=ALL-UNNAMED
   --sun-misc-unsafe-memory-access=allow ${HIGHLANDER_JAVA_OPTS:-}"
 
-# Large pages where Linux gives them on request: a tenth more writes in a virtual machine, where each page that is looked up costs twice.
+# Transparent huge pages, where Linux grants them on request, give 10% more writes in a VM, where TLB misses cost twice.
 [ ! -r /sys/kernel/mm/transparent_hugepage/enabled ] || cluster_gc="-XX:+UseTransparentHugePages $cluster_gc"
 
 cluster_options="$cluster_gc $common"
 
-# One server's jobs come in short bursts. The best compiler, and the profiling for it, would cost more than they ever save. OldGenerationLimit
+# One server's jobs come in short bursts. C2 and its profiling would cost more than they save. OldGenerationLimit
 # keeps the serial collector's heap in proportion to the live data.
 server_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms48m -Xmn16m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps $common
   -XX:Tier0InvokeNotifyFreqLog=7 -XX:Tier0BackedgeNotifyFreqLog=10"
@@ -51,7 +52,7 @@ is_server() {
   esac
 }
 
-# A lock is started often and then idle: the quick compiler only, a young generation that its start does not fill, and no flight recorder events,
+# A lock is started often and then idle: C1 only, a young generation that its start does not fill, and no flight recorder events,
 # whose registration is slow. Its start-up cache is mapped at the address that it was made for.
 lock_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms48m -Xmn32m -Xmx${HIGHLANDER_HEAP:-256m} -Xss512k -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError
   -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOTRecordTraining -XX:-AOTReplayTraining -XX:CompileThresholdScaling=4
@@ -82,7 +83,7 @@ client_omits() {
   esac
 }
 
-# Whether the arguments only print help or ask a console directly. A port-forward needs the Kubernetes client, which is in the large cache.
+# Whether the arguments only print help or call a console directly. A port-forward needs the Kubernetes client, which is in the large cache.
 is_client() {
   case ${1:-} in
     '' | -h | --help | help | -V | --version | version | --train-client) return 0 ;;

@@ -37,7 +37,7 @@ final class AgentCache {
 
     private AgentCache() {}
 
-    /** Makes the cache for the jars in a folder, unless it is there already. */
+    /** Creates the cache for the jars in a folder, unless it exists. */
     static Path make(Checkout checkout, JavaRuntime java, Path jars)
             throws IOException, InterruptedException, GeneralSecurityException {
         List<Path> all = Folders.files(jars);
@@ -68,7 +68,10 @@ final class AgentCache {
         return cache;
     }
 
-    /** With options that do not fit the cache, no agent would start. Without a subcommand, one that does start prints its usage. */
+    /**
+     * Checks that the JVM's options fit the cache, or no agent would start. Without a subcommand the agent prints its
+     * usage.
+     */
     private static void checkStart(List<String> jvm, Path cache, Path log) throws IOException, InterruptedException {
         Process agent = new ProcessBuilder(
                 Stream.concat(jvm.stream(), Stream.of("-XX:AOTMode=on", "-XX:AOTCache=" + cache, AGENT)).toList())

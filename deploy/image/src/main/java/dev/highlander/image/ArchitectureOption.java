@@ -18,7 +18,7 @@ final class ArchitectureOption {
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec;
 
-    /** Sorted, and at least one. */
+    /** The chosen architectures, sorted; never empty. */
     List<String> values() {
         for (String name : names) {
             if (!CROSS_BUILT.contains(name) && !name.equals(HostPlatform.ARCHITECTURE)) {

@@ -36,7 +36,7 @@ final class ChartPackage {
         try (TarGz tar = new TarGz(file); Stream<Path> all = Files.walk(chart, FileVisitOption.FOLLOW_LINKS)) {
             for (Path each : all.filter(Files::isRegularFile).sorted().toList()) {
                 String path = chart.relativize(each).toString();
-                // What .helmignore names.
+                // Skips the files that .helmignore lists.
                 if (!each.getFileName().toString().matches("\\..*|.*(~|\\.swp|\\.bak|\\.tmp)")) {
                     String text = changed.get(path);
                     tar.add(NAME + "/" + path,

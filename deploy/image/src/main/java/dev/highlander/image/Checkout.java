@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * @param home its root
  */
 record Checkout(Path home) {
-    /** The one that the launcher names. */
+    /** The checkout whose path the launcher has passed. */
     static Checkout current() {
         return new Checkout(Path.of(System.getProperty("highlander.home", ".")).toAbsolutePath());
     }

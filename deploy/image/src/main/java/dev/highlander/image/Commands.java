@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Programs of this machine. */
+/** Runs external programs. */
 final class Commands {
     private Commands() {}
 
     /**
-     * Runs one to its end.
+     * Runs a command and waits for it.
      *
-     * @return what it said
-     * @throws IOException if it is not there or fails, with what it said
+     * @return its output
+     * @throws IOException if the program is missing or fails; the message includes its output
      */
     static String run(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -91,7 +91,7 @@ final class DebianPackage {
         }
     }
 
-    /** At the highest level, as Debian's policy asks for documents. */
+    /** Uses the highest compression level, as Debian's policy requires for documents. */
     private static byte[] gzip(String text) throws IOException {
         GzipParameters parameters = new GzipParameters();
         parameters.setCompressionLevel(Deflater.BEST_COMPRESSION);
@@ -102,7 +102,7 @@ final class DebianPackage {
         return bytes.toByteArray();
     }
 
-    /** The highest version that a runtime's libraries ask of the C library's symbols. */
+    /** The highest glibc symbol version that a runtime's libraries require. */
     static String newestGlibc(Path runtime) throws IOException {
         int newest = 0;
         for (Path file : Folders.files(runtime)) {

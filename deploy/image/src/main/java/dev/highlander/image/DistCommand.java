@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code highlander dist}. */
+/** {@code highlander dist}: builds the files of a release. */
 @Command(name = "highlander dist", description = {
     "Writes the files of a release: for each CPU architecture an archive and a Debian package with their own Java runtime and "
             + "a CycloneDX SBOM; the Helm chart; and checksums. They are for Linux."}, footer = {
@@ -41,7 +41,7 @@ public final class DistCommand implements Callable<Integer> {
     @Spec
     CommandSpec spec;
 
-    /** Where the JVM begins. */
+    /** The entry point. */
     public static void main(String[] arguments) {
         Tool.run(new DistCommand(), "no release was made", arguments);
     }

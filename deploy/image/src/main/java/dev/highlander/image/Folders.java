@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Folders as a whole. */
+/** Recursive operations on folders. */
 final class Folders {
     private Folders() {}
 
@@ -18,7 +18,7 @@ final class Folders {
         }
     }
 
-    /** Removes a folder with what is in it, if it is there. */
+    /** Deletes a folder recursively, if it exists. */
     static void delete(Path folder) throws IOException {
         if (Files.exists(folder)) {
             try (Stream<Path> all = Files.walk(folder)) {

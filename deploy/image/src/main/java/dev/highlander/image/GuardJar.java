@@ -16,7 +16,10 @@ final class GuardJar {
 
     private GuardJar() {}
 
-    /** Writes a copy with another gate. Its time is the later of the two files', because start-up caches know a jar by its time. */
+    /**
+     * Writes a copy with another gate. Its modification time is the later of the two files', because start-up caches
+     * identify a jar by that time.
+     */
     static void copyWithGate(Path jar, Path gate, Path copy) throws IOException {
         try (ZipFile in = new ZipFile(jar.toFile());
                 ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(copy))) {

@@ -8,7 +8,7 @@ import java.util.List;
 record HostPlatform(Checkout checkout) implements Platform {
     static final String ARCHITECTURE = System.getProperty("os.arch").replace("aarch64", "arm64");
 
-    /** A program of the JDK that runs this one. */
+    /** The path of a tool of the running JDK. */
     static String tool(String name) {
         return Path.of(System.getProperty("java.home"), "bin", name).toString();
     }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code highlander image}. */
+/** {@code highlander image}: builds a container image. */
 @Command(name = "highlander image", mixinStandardHelpOptions = true, description = {
     "Builds a container image of Highlander, without a Docker daemon.",
     "It is for Linux; with several CPU architectures it is an OCI index."}, footer = {"", "Examples:",
@@ -63,7 +63,7 @@ public final class ImageCommand implements Callable<Integer> {
     @Spec
     CommandSpec spec;
 
-    /** Where it goes. */
+    /** The image's destination. */
     static final class Target {
         @Option(names = "--tar", paramLabel = "FILE", description = "Write it to a file, for docker load, podman load, kind load image-archive or ctr images import.")
         @Nullable
@@ -74,7 +74,7 @@ public final class ImageCommand implements Callable<Integer> {
         String registry;
     }
 
-    /** Where the JVM begins. */
+    /** The entry point. */
     public static void main(String[] arguments) {
         Tool.run(new ImageCommand(), "no image was made", arguments);
     }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What is in the image, in layers: what changes seldom comes first, so that a new version is a small download. */
+/** Builds the image's layers. Those that rarely change come first, so that a new version is a small download. */
 final class ImageContents {
     private static final FilePermissions PROGRAM = FilePermissions.fromOctalString("755");
     private static final FilePermissions FILE = FilePermissions.fromOctalString("644");
@@ -21,7 +21,7 @@ final class ImageContents {
 
     private ImageContents() {}
 
-    /** The system below Java: the C library, and a shell for the command {@code highlander}, for probes and for who has to look around. */
+    /** The base layer: the C library, and a shell for the {@code highlander} script, probes and debugging. */
     static FileEntriesLayer system(Platform platform, Path java) throws IOException, InterruptedException {
         Path shell = platform.file(SHELL).toRealPath();
         FileEntriesLayer.Builder layer = FileEntriesLayer.builder().setName("system");
@@ -36,7 +36,7 @@ final class ImageContents {
         return layer.build();
     }
 
-    /** Java itself. */
+    /** The layer with the Java runtime. */
     static FileEntriesLayer java(Path java) throws IOException {
         FileEntriesLayer.Builder layer = FileEntriesLayer.builder().setName("java");
         for (Path file : Folders.files(java)) {
@@ -46,9 +46,9 @@ final class ImageContents {
     }
 
     /**
-     * The libraries of others, or our own.
+     * The layer with either Highlander's jars or the third-party ones.
      *
-     * @param jars the folder of all
+     * @param jars the folder that contains both
      */
     static FileEntriesLayer libraries(Path jars, boolean ours) throws IOException {
         FileEntriesLayer.Builder layer = FileEntriesLayer.builder().setName(ours ? "highlander" : "libraries");
@@ -63,14 +63,14 @@ final class ImageContents {
         return layer.build();
     }
 
-    /** What makes it start faster. */
+    /** The layer with the start-up cache. */
     static FileEntriesLayer startup(Path cache) throws IOException {
         FileEntriesLayer.Builder layer = FileEntriesLayer.builder().setName("startup");
         add(layer, cache, "/opt/highlander/highlander.aot", FILE);
         return layer.build();
     }
 
-    /** The same for the guard's agent. */
+    /** The layer with the guard agent's start-up cache. */
     static FileEntriesLayer agentStartup(Path cache) throws IOException {
         FileEntriesLayer.Builder layer = FileEntriesLayer.builder().setName("agent-startup");
         add(layer, cache, "/opt/highlander/guard.aot", FILE);
@@ -78,9 +78,9 @@ final class ImageContents {
     }
 
     /**
-     * The small files that hold it together.
+     * The layer with scripts and configuration files.
      *
-     * @param whole whether there is no base image that has some of them
+     * @param whole whether to include the files that a base image would provide
      */
     static FileEntriesLayer files(Checkout checkout, Platform platform, Edition edition, ReleaseImage release,
             boolean whole) throws IOException {
@@ -109,11 +109,11 @@ final class ImageContents {
     private static void addText(FileEntriesLayer.Builder layer, String text, String place) throws IOException {
         Path file = Files.writeString(Files.createTempFile("highlander", null), text);
         file.toFile().deleteOnExit();
-        Files.setLastModifiedTime(file, FileTime.fromMillis(0)); // the same image each time
+        Files.setLastModifiedTime(file, FileTime.fromMillis(0)); // keeps the image reproducible
         add(layer, file, place, FILE);
     }
 
-    /** With the file's own time, by which {@link StartupCache} knows it. */
+    /** Keeps the file's modification time, by which the {@link StartupCache} identifies it. */
     private static void add(FileEntriesLayer.Builder layer, Path file, String place, FilePermissions permissions)
             throws IOException {
         layer.addEntry(file, AbsoluteUnixPath.get(place), permissions,

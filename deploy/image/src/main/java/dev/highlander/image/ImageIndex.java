@@ -20,7 +20,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
  * The images of several platforms under one OCI index. Jib cannot make one whose platforms have different layers.
  *
  * @param layout a folder as in opencontainers/image-spec, image-layout.md
- * @param digest that of the index, which is one of the folder's blobs
+ * @param digest the digest of the index, which is one of the folder's blobs
  */
 record ImageIndex(Path layout, String digest) {
     static final String INDEX = "application/vnd.oci.image.index.v1+json";

@@ -16,7 +16,7 @@ import java.util.zip.ZipFile;
 final class Installation {
     private static final Pattern LICENCE_IN_JAR = Pattern
             .compile("(?i)(META-INF/)?(licen[sc]es?/)?[^/]*(licen[sc]e|notice|copying)[^/]*(?<!\\.class)");
-    /** What trying the examples leaves in their folder. */
+    /** Build output that running the examples leaves in their folder. */
     private static final Pattern BUILD_OUTPUT = Pattern.compile("(^|/)(target|__pycache__)/");
 
     private final Path home;
@@ -47,7 +47,7 @@ final class Installation {
         return home;
     }
 
-    /** Tells the installation's commands of the image that belongs to it. */
+    /** Records the release's image, for the installation's commands to use. */
     void addRelease(ReleaseImage release) throws IOException {
         Files.writeString(home.resolve("lib/release"), release.javaOptions());
     }

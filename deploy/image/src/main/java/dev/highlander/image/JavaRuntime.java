@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 /** A Java runtime with only those modules that a controller needs. */
 record JavaRuntime(Platform platform, Path home) {
     /**
-     * What Highlander and its libraries use. Without {@code java.desktop}, which Jackson would ask for annotations that nobody uses here, and
-     * which is a third of a JDK.
+     * The modules that Highlander and its libraries use. {@code java.desktop} is left out: it is a third of a JDK, and
+     * Jackson needs it only for annotations that we do not use.
      */
     static final List<String> MODULES = List.of("java.base", "java.instrument", "java.logging",
             "java.management", "java.naming", "java.net.http", "java.security.jgss", "java.security.sasl", "java.sql",
@@ -26,7 +26,7 @@ record JavaRuntime(Platform platform, Path home) {
     private static final Pattern PROVIDER = Pattern.compile("security\\.provider\\.[0-9]+=(.*)");
 
     /**
-     * Links it, unless it is there already.
+     * Runs {@code jlink}, unless the runtime exists.
      *
      * @param folder where runtimes are kept, one for each platform and version
      */

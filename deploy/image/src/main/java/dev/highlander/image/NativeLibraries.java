@@ -11,24 +11,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which libraries of their platform programs need, as the dynamic linker tells: the C library, for the most part.
+ * Finds the shared libraries that programs need, mostly the C library, by asking the dynamic linker.
  *
- * <p>They keep their places, where the linker looks for them in an image, too.
+ * <p>They keep their paths in the image, so that the linker finds them there.
  */
 final class NativeLibraries {
     /** {@code libc.so.6 => /lib/x86_64-linux-gnu/libc.so.6 (0x…)}, or the linker itself, which has no arrow. */
     private static final Pattern FOUND = Pattern.compile("(?m)^\\s+(?:\\S+ => )?(/\\S+) \\(0x[0-9a-f]+\\)$");
-    /** What the C library opens by itself when a name is looked up, and the linker does not tell of. */
+    /** The C library loads these for name lookups at run time, so {@code ldd} does not list them. */
     private static final List<String> OPENED_LATER = List.of("libnss_dns.so.2", "libnss_files.so.2", "libresolv.so.2");
 
     private NativeLibraries() {}
 
     /**
-     * Asks for what some files need.
+     * Finds the shared libraries that some files depend on.
      *
      * @param programs programs and libraries
-     * @param own a folder whose libraries do not count
-     * @return the files by the names under which they are looked for
+     * @param own a folder whose libraries are left out
+     * @return each library's file, by the path at which the linker looks for it
      */
     static SortedMap<Path, Path> of(Platform platform, List<Path> programs, Path own)
             throws IOException, InterruptedException {
@@ -51,7 +51,7 @@ final class NativeLibraries {
         return found;
     }
 
-    /** Reads what {@code ldd} says. */
+    /** Parses the output of {@code ldd}. */
     static List<Path> read(String said) {
         List<Path> libraries = new ArrayList<>();
         Matcher each = FOUND.matcher(said);

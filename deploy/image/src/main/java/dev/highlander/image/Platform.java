@@ -10,7 +10,7 @@ sealed interface Platform permits HostPlatform, ForeignPlatform {
     /** The JDK from which a runtime is linked. */
     record Jdk(String vendor, String version) {}
 
-    /** Those of some architectures, with whatever has to be downloaded or compiled for them. */
+    /** The platforms for these architectures. Downloads or compiles what they need. */
     static List<Platform> of(List<String> architectures, Checkout checkout) throws IOException, InterruptedException {
         List<Platform> platforms = new ArrayList<>();
         for (String architecture : architectures) {
@@ -21,13 +21,13 @@ sealed interface Platform permits HostPlatform, ForeignPlatform {
         return platforms;
     }
 
-    /** As images and Debian name it. */
+    /** The architecture's name in OCI images and in Debian. */
     String architecture();
 
     /** Whether its programs run in an emulator, where they are slow and cannot start each other. */
     boolean emulated();
 
-    /** The file that has an absolute path on a machine of this platform. */
+    /** Maps an absolute path on this platform to the local file. */
     Path file(Path absolute);
 
     /** The command that runs one of its programs. */
@@ -41,7 +41,7 @@ sealed interface Platform permits HostPlatform, ForeignPlatform {
     /** A file name for its Java runtime, which changes with the JDK. */
     String runtimeName();
 
-    /** What {@code jlink} needs to find its modules. */
+    /** The options with which {@code jlink} finds this platform's modules. */
     List<String> linkOptions();
 
     Path gate() throws IOException;

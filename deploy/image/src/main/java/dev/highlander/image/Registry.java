@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where an image is pushed. Credentials are never sent without TLS. */
+/** The registry to which an image is pushed. Credentials are never sent without TLS. */
 final class Registry {
     private final ImageReference image;
     private final boolean plainHttp;
@@ -103,7 +103,7 @@ final class Registry {
 
     private List<CredentialRetriever> retrievers() {
         CredentialRetrieverFactory factory = CredentialRetrieverFactory.forImage(image, _ -> {});
-        // As Docker and Helm find it. Java's user.home ignores HOME.
+        // Looks for credentials where Docker and Helm do. Java's user.home ignores HOME.
         Map<String, String> environment = System.getenv();
         String folder = environment.getOrDefault("DOCKER_CONFIG",
                 environment.getOrDefault("HOME", System.getProperty("user.home")) + "/.docker");

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an installation knows of the image that belongs to it.
+ * The container image that belongs to a release.
  *
  * @param reference the image's full name, unless that is chosen later
- * @param architectures those that the image has
+ * @param architectures the image's CPU architectures
  */
 record ReleaseImage(Optional<ImageReference> reference, List<String> architectures) {
     static ReleaseImage named(String reference, List<String> architectures) throws IOException {

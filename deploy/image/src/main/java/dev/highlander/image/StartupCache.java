@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a JVM has learned in one start, for all later ones (JEP 514): a controller then needs a third of the processor time until it works.
+ * Creates an image's ahead-of-time cache (JEP 514), with which a controller starts in a third of the CPU time.
  *
- * <p>A JVM takes it only with the very files that it was made with, by size and time, in the same order; in which folder they are does not
- * matter.
+ * <p>The JVM accepts the cache only if the jars have the same sizes, modification times and order. Their folder may
+ * differ.
  */
 final class StartupCache {
     static final String MAIN = "dev.highlander.app.Main";
@@ -26,10 +26,10 @@ final class StartupCache {
     private final Consumer<String> warnings;
 
     /**
-     * For images of a checkout.
+     * Prepares to create caches for a checkout's images.
      *
      * @param java the linked runtime
-     * @param warnings told if a cache is incomplete
+     * @param warnings notified if a cache is incomplete
      */
     StartupCache(Checkout checkout, JavaRuntime java, Consumer<String> warnings) {
         this.checkout = checkout;
@@ -37,7 +37,7 @@ final class StartupCache {
         this.warnings = warnings;
     }
 
-    /** Makes the cache of an image with these jars, unless it is there already. A whole cluster runs for a moment. */
+    /** Creates the cache for these jars, unless it exists. The training run briefly starts a whole cluster. */
     Path make(Edition edition, Path jars) throws IOException, InterruptedException {
         Path options = edition.options(checkout);
         Path cache = checkout.work().resolve("startup-" + key(java.home(), options, Folders.files(jars)) + ".aot");
@@ -60,7 +60,7 @@ final class StartupCache {
         return cache;
     }
 
-    /** Changes with whatever makes a cache useless. */
+    /** A key that changes whenever the cache becomes invalid. */
     static String key(Path java, Path options, List<Path> jars) throws IOException {
         StringBuilder inputs = new StringBuilder(java + Files.readString(options));
         for (Path jar : jars) {
@@ -122,7 +122,7 @@ final class StartupCache {
     }
 
     /**
-     * Judges a training run by its exit code and what it has left.
+     * Checks a training run's exit code and output file.
      *
      * @throws IOException if there is no cache
      */
@@ -139,9 +139,9 @@ final class StartupCache {
     }
 
     /**
-     * All libraries in the one order that counts.
+     * The class path, in the fixed order that the cache requires.
      *
-     * @param place the folder in which they will be
+     * @param place the folder that holds the jars at run time
      */
     static String classPath(Path jars, Path place) throws IOException {
         return Folders.files(jars).stream().map(jar -> place.resolve(jar.getFileName()).toString())

@@ -10,7 +10,7 @@ final class Tool {
     /**
      * Runs the command and exits with its code.
      *
-     * @param failed what a failure's message begins with
+     * @param failed the prefix of an error message
      */
     static void run(Object command, String failed, String[] arguments) {
         System.exit(new CommandLine(command).setUsageHelpWidth(110).setExecutionExceptionHandler((failure, line, _) -> {

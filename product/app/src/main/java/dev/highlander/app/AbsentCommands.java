@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Hidden stand-ins for the commands of groups that an installation may lack. Each says where its command is to be had. */
+/** Hidden placeholders for commands that an installation may lack. Each says where to get its command. */
 final class AbsentCommands {
     private static final String CLUSTER = "the embedded cluster, which this installation does not include; "
             + "use the release archive, the Debian package, or an image that was made without --product";

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Prints what a shell needs to complete our commands and options. */
+/** Prints the shell completion script. */
 @Command(name = "completion", mixinStandardHelpOptions = true, description = "Prints completions for bash and zsh.", footer = {
     "", "Examples:", "  source <(highlander completion)                              for this shell",
     "  highlander completion > ~/.local/share/bash-completion/completions/highlander"})

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
-/** The settings that a command line may say, which win over environment and file; for every command that reads a configuration. */
+/** The options of every command that reads a configuration. They override the environment and the file. */
 public final class ConfigOptions {
     @Option(names = "--id", paramLabel = "NAME", description = "This controller's identity. Default: the host name.")
     @Nullable
@@ -78,7 +78,7 @@ public final class ConfigOptions {
     /**
      * Reads the configuration: these options, this process's environment, and a file.
      *
-     * @param file the file, or null for the usual place
+     * @param file the file, or null for the default location
      * @throws UserError with a line for each problem
      */
     public LoadedConfig load(@Nullable Path file) {
@@ -88,8 +88,8 @@ public final class ConfigOptions {
     /**
      * The same with more options.
      *
-     * @param file the file, or null for the usual place
-     * @param more what other options of the command line say, by flag; these options win
+     * @param file the file, or null for the default location
+     * @param more the values of other options, by flag; this class's options override them
      * @throws UserError with a line for each problem
      */
     public LoadedConfig load(@Nullable Path file, Map<String, String> more) {
@@ -124,7 +124,7 @@ public final class ConfigOptions {
         return flags;
     }
 
-    /** Adds an option, if it was given, to what was given by flag. */
+    /** Adds an option to the map of flags, if it was given. */
     public static void put(Map<String, String> flags, String flag, @Nullable String value) {
         if (value != null) {
             flags.put(flag, value);

@@ -20,9 +20,9 @@ public final class Configuration {
     private Configuration() {}
 
     /**
-     * Reads it.
+     * Loads the configuration.
      *
-     * @param file the file, or null for the usual place
+     * @param file the file, or null for the default location
      * @param flags values by flag, with both dashes
      * @throws UserError with a line for each problem
      */
@@ -45,7 +45,7 @@ public final class Configuration {
                 problems.size() == 1 ? "" : subject + " has " + problems.size() + " problems:\n  ", "")));
     }
 
-    /** This host's name, in small letters and without its domain. */
+    /** This host's name, in lower case and without its domain. */
     public static String hostName() {
         try {
             String name = InetAddress.getLocalHost().getHostName();

@@ -60,7 +60,7 @@ final class HighlanderCommand implements Runnable {
             LogsCommand.class, StepDownCommand.class,
             EpochCommand.class, RaftCommand.class, ValidateCommand.class, DoctorCommand.class, ShardsCommand.class,
             ImportCommand.class, VersionCommand.class);
-    /** These look at all others. */
+    /** These commands inspect the others, so they need all of them registered. */
     private static final List<Class<?>> CURIOUS = List.of(CompletionCommand.class, HelpCommand.class);
     /** The help lists it first where it is installed. */
     private static final String QUICK_START = "up";
@@ -70,8 +70,8 @@ final class HighlanderCommand implements Runnable {
     CommandSpec spec;
 
     /**
-     * Returns the root with the commands that these arguments may be about: the one that they name, or all. To read what options a command
-     * has takes longer than many a command.
+     * Returns the root with only the command that the arguments name, or with all if they name none. Introspecting
+     * every command's options would take longer than many commands run.
      */
     static CommandLine with(List<CommandGroup> groups, String... arguments) {
         CommandLine root = new CommandLine(new HighlanderCommand());

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Where the JVM begins. */
+/** The entry point of the {@code highlander} command. */
 public final class Main {
-    /** Examples stand in one line each, as they are typed. */
+    /** Wide enough that no example is wrapped. */
     private static final int HELP_WIDTH = 110;
 
     private Main() {}
@@ -42,7 +42,7 @@ public final class Main {
         return commandLine(new String[0]);
     }
 
-    /** Those that these arguments may be about. */
+    /** A command line with only the commands that these arguments need. */
     private static CommandLine commandLine(String[] arguments) {
         PlainErrors errors = new PlainErrors();
         CommandLine commands = HighlanderCommand.with(groups(arguments), arguments);
@@ -66,7 +66,7 @@ public final class Main {
         return arguments.length > 0 && arguments[0].equals("lock");
     }
 
-    /** A lock needs none, and its class path may lack their libraries. */
+    /** The installed command groups. {@code lock} needs none, and its class path may lack their libraries. */
     private static List<CommandGroup> groups(String[] arguments) {
         if (isLock(arguments)) {
             return List.of();
@@ -91,7 +91,7 @@ public final class Main {
         command.getSubcommands().values().forEach(Main::nameExamples);
     }
 
-    /** Every command has {@code --version}, and all have the same. */
+    /** Gives every subcommand the same {@code --version}. */
     private static void tellVersion(CommandLine command) {
         command.getCommandSpec().versionProvider(new Version());
         command.getSubcommands().values().forEach(Main::tellVersion);

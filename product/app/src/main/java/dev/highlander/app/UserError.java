@@ -1,10 +1,10 @@
 package dev.highlander.app;
 
-/** Something that the caller can mend; told as it is, without a stack trace, with exit code 2. */
+/** An error that the user can fix. Its message is printed without a stack trace, and the exit code is 2. */
 public final class UserError extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** With what is wrong and what to do, in one line (or a few, where several things are wrong). */
+    /** The message gives the problem and the remedy, in one line for each problem. */
     public UserError(String message) {
         super(message, null, false, false);
     }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Says what is wrong with a configuration file or a file of custom resources, all of it, or what it amounts to. */
+/** Validates a config file or a file of custom resources. Prints all problems, or a summary of its content. */
 @Command(name = "validate", mixinStandardHelpOptions = true, description = "Checks a configuration file, or a file of custom resources, reports every problem, and prints the next three times of each cron job.", footer = {
     "", "Examples:", "  highlander validate examples/quickstart.yaml",
     "  highlander validate examples/process.yaml        custom resources, without a cluster",

@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.Properties;
 import picocli.CommandLine;
 
-/** Which Highlander this is. */
+/** Provides Highlander's version. */
 public final class Version implements CommandLine.IVersionProvider {
     /** The version as built. */
     public static String text() {

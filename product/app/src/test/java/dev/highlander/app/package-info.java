@@ -1,4 +1,4 @@
-/** Tests of the whole. */
+/** Tests of the command line's shared parts. */
 @NullMarked
 package dev.highlander.app;
 

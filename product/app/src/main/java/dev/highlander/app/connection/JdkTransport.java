@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The JDK's HTTP client, with a TLS server name and any kind of proxy.
  *
- * @param route the way through a proxy, if there is one
+ * @param route the route through a proxy, if there is one
  */
 record JdkTransport(Optional<ProxyTunnel.Route> route) implements HttpClient.Factory {
     @Override

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Puts a cron job's backlog in the console's terms. */
+/** Converts a cron job's backlog to the console's model. */
 final class BacklogViews {
     private BacklogViews() {}
 

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Where a configured console listens, and whom it lets in. */
+/** Derives the console's address, TLS and authentication from the configuration. */
 public final class ConsoleEntrance {
     private ConsoleEntrance() {}
 
@@ -52,7 +52,7 @@ public final class ConsoleEntrance {
         }
     }
 
-    /** The flags by which another process would have the same console. */
+    /** The flags that give another process the same console settings. */
     public static List<String> flags(HighlanderConfig.Console console) {
         List<String> flags = new ArrayList<>(List.of("--console-bind", console.bind(),
                 "--console-open-metrics=" + console.openMetrics()));
@@ -64,10 +64,10 @@ public final class ConsoleEntrance {
         return flags;
     }
 
-    /** Where people reach it, with a slash at the end. */
+    /** The console's URL, with a trailing slash. */
     public static String url(HighlanderConfig.Console console, int port) {
         String host = switch (console.bind()) {
-            // All addresses: this machine's own is sure to be among them.
+            // The wildcard address includes loopback.
             case "0.0.0.0", "0:0:0:0:0:0:0:0" -> "127.0.0.1";
             default -> console.bind().contains(":") ? "[" + console.bind() + "]" : console.bind();
         };

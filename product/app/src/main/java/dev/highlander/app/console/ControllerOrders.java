@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Passes on to the workload controller what the console is asked to do about workloads. */
+/** Forwards the console's workload commands to the workload controller. */
 public final class ControllerOrders implements WorkloadControl {
     private final WorkloadController workloads;
 
-    /** Passes it on to this one, which may lead or only look on. */
+    /** The controller may be the leader or a standby. */
     public ControllerOrders(WorkloadController workloads) {
         this.workloads = workloads;
     }
@@ -134,7 +134,7 @@ public final class ControllerOrders implements WorkloadControl {
         return new Log(log.pod(), log.pods(), log.text(), log.role());
     }
 
-    /** What the cluster refuses is told in its own words; that it does not answer is a fault. */
+    /** Turns a rejection by the cluster into a refusal with the same message. Connection errors propagate. */
     private static <T> T refusing(Supplier<T> asked) {
         try {
             return asked.get();

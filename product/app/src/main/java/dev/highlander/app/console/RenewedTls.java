@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server's TLS by files that may be renewed while it runs, as cert-manager does it with a mounted Secret.
+ * A server's TLS context that reloads its files when they change, as when cert-manager renews a mounted Secret.
  *
- * <p>Each handshake looks whether the files have changed, which costs some microseconds, and takes the new ones. What can't be read is told
- * once in the log, and the last good certificate is shown on.
+ * <p>Each handshake checks the files, which takes some microseconds. If they cannot be read, that is logged once, and
+ * the last good certificate stays in use.
  */
 final class RenewedTls {
     private static final Logger LOG = LoggerFactory.getLogger(RenewedTls.class);
-    /** A certificate is judged again after this time, also for those who come back: as long as one that was called back may be used. */
+    /** The lifetime of a TLS session. It limits how long a client that is no longer trusted can resume one. */
     private static final int SESSION_SECONDS = 300;
 
     private RenewedTls() {}
@@ -36,7 +36,7 @@ final class RenewedTls {
      * Reads the files.
      *
      * @param folder has {@code tls.crt}, with the whole chain, and {@code tls.key}
-     * @param clientCa the authorities whose certificates clients may show; they are asked for none without
+     * @param clientCa the CAs for client certificates; if empty, none is requested
      * @throws IOException if a file can't be used; the message names it
      */
     static SSLContext open(Path folder, Optional<Path> clientCa) throws IOException {
@@ -71,7 +71,7 @@ final class RenewedTls {
         }
     }
 
-    /** Takes the certificates of clients that an authority among the newest has signed. */
+    /** Accepts client certificates that one of the current CAs has signed. */
     private static final class Clients extends X509ExtendedTrustManager {
         private final ReloadingTls tls;
 

@@ -29,9 +29,9 @@ final class Timelines {
     }
 
     /**
-     * The timeline.
+     * Builds the timeline.
      *
-     * @param concurrent whether the spec allows several pods at once, so that an overlap is none
+     * @param concurrent whether the spec allows several pods at once, so that overlaps are expected
      * @param stale why recent changes may be missing, if they may
      */
     static Timeline of(HolderHistory.Known known, String cluster, boolean guarded, boolean concurrent,
@@ -73,7 +73,7 @@ final class Timelines {
 
     /** Adds the tenures of one slot, oldest first. */
     private void add(List<Tenure> tenures, String cluster) {
-        Tenure latest = tenures.getFirst(); // of those so far, the one that ends last
+        Tenure latest = tenures.getFirst(); // the tenure that ends last so far
         entries.add(held(latest, cluster));
         for (int i = 1; i < tenures.size(); i++) {
             Tenure next = tenures.get(i);

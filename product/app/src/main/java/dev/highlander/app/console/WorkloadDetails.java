@@ -96,7 +96,7 @@ public final class WorkloadDetails {
                         .map(SpecWarnings.Warning::toString).toList());
     }
 
-    /** A workload's status in the console's terms. */
+    /** Converts a workload's status to the console's model. */
     public static WorkloadStatusView view(WorkloadReport report) {
         WorkloadStatus status = report.status();
         return new WorkloadStatusView(kind(report.key().kind()), report.key().namespace(), report.key().name(),
@@ -105,12 +105,12 @@ public final class WorkloadDetails {
                 guard(report));
     }
 
-    /** A pause in the console's terms. */
+    /** Converts a pause to the console's model. */
     public static PauseView view(Pause pause) {
         return new PauseView(Timestamps.parse(pause.since()), pause.reason());
     }
 
-    /** An event of that time in the console's terms. */
+    /** Converts an event to the console's model, with the given time. */
     public static EventView view(Event event, Instant at) {
         ObjectReference about = event.getInvolvedObject();
         String place = about.getNamespace() == null || about.getNamespace().isEmpty() ? "" : about.getNamespace() + "/";
@@ -120,7 +120,7 @@ public final class WorkloadDetails {
                 isOwn(event));
     }
 
-    /** A workload's key in the console's terms. */
+    /** Converts a workload's key to the console's model. */
     public static WorkloadControl.Name name(WorkloadKey key) {
         return new WorkloadControl.Name(kind(key.kind()), key.namespace(), key.name());
     }
@@ -145,7 +145,7 @@ public final class WorkloadDetails {
         };
     }
 
-    /** A pod's phase, or the word that tells more: what a container waits for, or that the pod is terminating. */
+    /** A pod's phase, or a more specific state: what a container waits for, or that the pod is terminating. */
     public static String state(Pod pod) {
         if (pod.isMarkedForDeletion()) {
             return "Terminating";
@@ -165,7 +165,7 @@ public final class WorkloadDetails {
         };
     }
 
-    /** What stands for the spec of an injected workload; empty for another. */
+    /** The summary that an injected workload shows instead of a spec; empty for other workloads. */
     private static Map<String, Object> injected(WorkloadReport report) {
         Map<String, Object> settings = new LinkedHashMap<>();
         if (report.details().get(InjectedWorkload.DETAIL) instanceof Map<?, ?> map) {
@@ -267,7 +267,7 @@ public final class WorkloadDetails {
                         saved.message()));
     }
 
-    /** Events outlive their objects, so these are told by name. */
+    /** Matches objects by name, because events outlive them. */
     private static Predicate<ObjectReference> concerning(WorkloadInspection seen) {
         WorkloadKey key = seen.report().key();
         Set<String> pods = Stream.concat(seen.pods().stream().map(pod -> pod.getMetadata().getName()),

@@ -1,7 +1,8 @@
 /**
- * The way from a configuration to a console: whom it lets in, its certificate, and what it may tell the workload controller.
+ * Connects the console to a controller: authentication, TLS and workload commands.
  *
- * <p>In: a configuration and a running controller. Out: what {@link dev.highlander.console.Console} is started with.
+ * <p>In: a configuration and a running controller. Out: the arguments for starting {@link
+ * dev.highlander.console.Console}.
  */
 @NullMarked
 package dev.highlander.app.console;

@@ -59,7 +59,7 @@ final class ActiveClusterWatch implements AutoCloseable {
     private volatile String waitsFor = "";
     private volatile String trouble = "";
     private volatile boolean passive;
-    // Guarded by this: all of them.
+    // The fields below are guarded by this.
     private @Nullable Ownership ownership;
     private Mode mode = Mode.STANDBY;
     private boolean invited;
@@ -73,10 +73,10 @@ final class ActiveClusterWatch implements AutoCloseable {
      * Its dependencies, which it does not close.
      *
      * @param store where leases are kept
-     * @param fence this cluster's
+     * @param fence this cluster's fence
      * @param leaderless whether nobody has led for longer than a failover takes
      * @param stepDown gives up the leader lease; must not block
-     * @param announce told what happens, a line each; must not block
+     * @param announce receives a line for each event; must not block
      */
     record Parts(WorkloadController workloads, LeaseStore store, Fence fence, TimeSource time,
             HighlanderMetrics metrics, BooleanSupplier leaderless, Runnable stepDown, Consumer<String> announce) {}
@@ -217,7 +217,7 @@ final class ActiveClusterWatch implements AutoCloseable {
             case Stance.Idle _ -> mode == Mode.EVACUATING || owned != null ? SOON : interval;
             case Stance.Waiting _ -> {
                 if (!invited) {
-                    parts.stepDown().run(); // it got the lease while the right was changing hands
+                    parts.stepDown().run(); // it got the lease while the active cluster was changing
                 }
                 yield SOON;
             }

@@ -44,7 +44,7 @@ final class ClusterReach implements AutoCloseable {
     private volatile String trouble = "";
 
     /**
-     * Probes nothing before {@link #start}.
+     * Sends no probe before {@link #start}.
      *
      * @param probe a request that ends by itself, with a timeout at the latest
      * @param unreachable run when the cluster counts as unreachable, and again while it stays so; must not block

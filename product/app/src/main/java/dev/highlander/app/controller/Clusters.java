@@ -33,10 +33,10 @@ public final class Clusters {
     private Clusters() {}
 
     /**
-     * A client that has reached the cluster.
+     * Creates a client and checks the connection.
      *
      * @param cluster its kubeconfig, or none for KUBECONFIG, ~/.kube/config or the service account of the pod
-     * @throws UserError if there is no way to it, or it does not answer
+     * @throws UserError if no cluster is configured, or it does not respond
      */
     public static KubernetesClient connect(HighlanderConfig.Cluster cluster) {
         return connect(cluster, ElectorConfig.DEFAULT_TTL);
@@ -72,10 +72,10 @@ public final class Clusters {
     }
 
     /**
-     * A client that has reached the cluster.
+     * Creates a client and checks the connection.
      *
-     * @param kubeconfig the way to it; none for KUBECONFIG, ~/.kube/config or the service account of the pod
-     * @throws UserError if there is no way to it, or it does not answer
+     * @param kubeconfig the file; empty for KUBECONFIG, ~/.kube/config or the service account of the pod
+     * @throws UserError if no cluster is configured, or it does not respond
      */
     public static KubernetesClient connect(Optional<Path> kubeconfig) {
         return connect(kubeconfig, Optional.empty());
@@ -127,7 +127,7 @@ public final class Clusters {
 
     private static Config withTimeouts(Config config) {
         return new ConfigBuilder(config).withRequestTimeout(REQUEST_MILLIS).withConnectionTimeout(REQUEST_MILLIS)
-                // Each write that fails is tried again by the loop it belongs to, with the state of then.
+                // Each reconciliation loop retries its own failed writes, from fresh state.
                 .withRequestRetryBackoffLimit(0).build();
     }
 

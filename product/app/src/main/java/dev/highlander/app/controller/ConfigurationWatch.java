@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the configuration file while a controller runs: workloads that it adds, changes or takes out are started, changed and stopped.
+ * Reloads the configuration file while a controller runs, and applies added, changed and removed workloads.
  *
- * <p>The file's content is compared once a second with what was last read. That works on every file system, through the links of a mounted
- * ConfigMap, and whatever size and timestamp say. New content is used once it has been the same for a second, so that none is used half
- * written. A file with an error is refused as a whole, and so is one that looks cut off and would remove a workload; the last good one
- * stays in force. Settings other than workloads and notifications count from the next start. Thread-safe.
+ * <p>The file's content is compared once a second with what was last read. That works on every file system, through the
+ * links of a mounted ConfigMap, and whatever size and timestamp say. New content is used once it has been the same for
+ * a second, so that none is used half written. A file with an error is refused as a whole, and so is one that looks
+ * truncated and would remove a workload; the last good one stays in force. Settings other than workloads and
+ * notifications apply from the next start. Thread-safe.
  */
 final class ConfigurationWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWatch.class);
@@ -37,7 +38,7 @@ final class ConfigurationWatch implements AutoCloseable {
     private final Consumer<String> said;
     private volatile LoadedConfig followed;
     private volatile Optional<ConfigurationView> view;
-    // Guarded by this: the digests of the content last read (whatever came of it) and last polled, and the rest.
+    // Guarded by this, as are the fields below. The digest of the content last read, whether it was valid or not.
     private String read;
     private String polled;
     private @Nullable Periodic polling;
@@ -65,11 +66,11 @@ final class ConfigurationWatch implements AutoCloseable {
     }
 
     /**
-     * Begins to follow a file, or to wait for one.
+     * Starts watching a file, or waiting for one to appear.
      *
-     * @param first what the controller started with
-     * @param apply takes each configuration that is accepted
-     * @param said told what has come of a changed file, a line each
+     * @param first the configuration at start-up
+     * @param apply receives each accepted configuration
+     * @param said receives a line with the result of each reload
      */
     static ConfigurationWatch start(LoadedConfig first, Source source, TimeSource time, InstantSource clock,
             Consumer<LoadedConfig> apply, Consumer<String> said) {
@@ -159,7 +160,7 @@ final class ConfigurationWatch implements AutoCloseable {
         WorkloadChanges changes = WorkloadChanges.checked(followed, loaded);
         requireSame(file, "namespace", next.namespace(), started.namespace());
         if (followed.file().isEmpty()) {
-            // A file that turns up for another tenant would have its workloads run by two.
+            // If the new file is another tenant's, two controllers would run its workloads.
             requireSame(file, "tenant", next.tenant(), started.tenant());
         }
         apply.accept(loaded);

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public record ConfiguredCertificate(String setting, Path file, boolean bundle) {
     private static final Logger LOG = LoggerFactory.getLogger(ConfiguredCertificate.class);
 
-    /** Those that are in use. */
+    /** The certificate files that the configuration uses. */
     public static List<ConfiguredCertificate> of(HighlanderConfig config) {
         List<ConfiguredCertificate> all = new ArrayList<>();
         config.console().tlsDir()

@@ -169,7 +169,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
         if (controller.activeClusterTrouble().isPresent()) {
             return Readiness.not("error: the store " + store.type() + " has not reported which cluster is active");
         }
-        // Who waits while another leads is ready, too: it takes over when it must.
+        // A standby is ready too, because it can take over.
         if (controller.leader().isPresent() || controller.passive()) {
             return Readiness.READY;
         }
@@ -274,7 +274,10 @@ public final class ControllerView implements StatusSource, LeaderControl {
         return controller.handOver(successor).thenApply(_ -> leads);
     }
 
-    /** A cluster that stores nothing, or is out of reach, cannot tell that a pod has ended. */
+    /**
+     * Marks a status as unknown. A cluster that is unreachable or cannot store writes does not report that a pod has
+     * ended.
+     */
     private static WorkloadStatusView unknown(WorkloadStatusView last, String why) {
         return new WorkloadStatusView(last.kind(), last.namespace(), last.name(), false, false, Phase.Unknown.name(),
                 last.restarts(),

@@ -29,7 +29,9 @@ public final class Definitions {
     private static final Logger LOG = LoggerFactory.getLogger(Definitions.class);
     private static final long ESTABLISHED_SECONDS = 60;
     private static final int CONFLICT_RETRIES = 5;
-    /** Of a request that times out, or gets a 429 or a 5xx. With the client's backoff, they span about 20 s. */
+    /**
+     * The retries of a request that times out, or gets a 429 or a 5xx. With the client's backoff, they span about 20 s.
+     */
     private static final int REQUEST_RETRIES = 10;
     private static final String BY_HAND = "kubectl apply --server-side -f deploy/crds";
 
@@ -41,7 +43,8 @@ public final class Definitions {
     private Definitions() {}
 
     /**
-     * Creates or updates them and waits until they are served. An account that may not read or change those that are there goes on with them.
+     * Creates or updates the CRDs and waits until they are served. An account that may not read or change existing ones
+     * uses them as they are.
      *
      * @param group the API group of which they are installed, one of {@link CustomResources#definitions(String)}
      * @throws UserError if one is missing and this account may not create it

@@ -60,7 +60,7 @@ public final class EpochCommand implements Runnable {
         @Mixin
         StorageOptions storage = new StorageOptions();
 
-        /** A request about the lease. */
+        /** An operation on the lease. */
         interface Question {
             CompletionStage<Lease> ask(LeaseStore store, LeaseName lease);
         }
@@ -73,7 +73,8 @@ public final class EpochCommand implements Runnable {
                 LeaseStore leases = closing.add("ownership", OwnershipStores.lookInto(config,
                         () -> closing.add("client", Clusters.connect(config.cluster(), storage.context())), time,
                         InstantSource.system()));
-                // Of a lease that is held in a session, only the session tells how long, and its holder must learn of the repair.
+                // For a session-bound lease, only the session knows the remaining time, and the holder must be notified
+                // of the repair.
                 LeaseStore store = SessionLeaseStore.over(leases, time, "epoch");
                 return question.ask(store, name).toCompletableFuture().get(TIMEOUT.toSeconds(),
                         TimeUnit.SECONDS);

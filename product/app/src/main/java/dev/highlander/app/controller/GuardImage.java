@@ -75,7 +75,7 @@ final class GuardImage {
             return Optional.empty();
         }
         try {
-            // A list, because that is what a controller may do in every namespace.
+            // Uses list, because a controller has that right in every namespace.
             return client.pods().inNamespace(client.getNamespace()).withField("metadata.name", Configuration.hostName())
                     .list().getItems().stream().findFirst();
         } catch (KubernetesClientException e) {

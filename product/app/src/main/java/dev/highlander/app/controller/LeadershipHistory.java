@@ -22,12 +22,12 @@ final class LeadershipHistory {
     private final InstantSource clock;
     private final TimeSource time;
     private final HighlanderMetrics metrics;
-    // Guarded by this: all of them.
+    // The fields below are guarded by this.
     private final Deque<LeadershipChange> changes = new ArrayDeque<>();
     private long count;
     private long failovers;
     private long gainedAt;
-    /** Who leads, or led last, as far as is known; empty for nobody. */
+    /** The current or last known leader; empty if there is none. */
     private String leader = "";
     private long leaderEpoch;
     /** When the leader was last known to live; when this controller lost leadership, if it was the leader. */
@@ -55,7 +55,7 @@ final class LeadershipHistory {
         Duration ago = timeToLive.minus(lease.remaining());
         aliveAt = time.nanos() - (ago.isNegative() ? 0 : ago.toNanos());
         if (lease.epoch().value() != leaderEpoch) {
-            // Who led before this controller came has not changed now.
+            // The leader that this controller finds at its start does not count as a change.
             if (count > 0 || leaderEpoch > 0) {
                 add(new LeadershipChange(clock.instant(), leader, holder.name(), "seen", lease.epoch().value()));
             }
@@ -66,9 +66,9 @@ final class LeadershipHistory {
     }
 
     /**
-     * This controller leads.
+     * Records that this controller has become the leader.
      *
-     * @return whom it follows, if that was another, of whom it is yet to be {@linkplain #followed said} whether it went on purpose
+     * @return the previous leader, if that was another controller; pass it to {@link #followed} later
      */
     synchronized Optional<Predecessor> gained(long epoch) {
         Duration since = time.since(aliveAt);

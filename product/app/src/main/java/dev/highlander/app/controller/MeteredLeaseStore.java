@@ -24,7 +24,7 @@ final class MeteredLeaseStore implements LeaseStore {
     /**
      * Wraps a store.
      *
-     * @param seen told of each lease that was asked for and is another's; must be quick
+     * @param seen receives each requested lease that another process holds; must not block
      */
     MeteredLeaseStore(LeaseStore store, TimeSource time, HighlanderMetrics metrics, Consumer<Lease> seen) {
         this.store = store;
@@ -36,7 +36,7 @@ final class MeteredLeaseStore implements LeaseStore {
     @Override
     public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch) {
         long sent = time.nanos();
-        // What comes back is the stage after the counting, so whoever has an answer finds it counted.
+        // Returns the dependent stage, so that the metrics are updated before the caller sees the response.
         return store.submit(batch).whenComplete((answers, failure) -> {
             for (int i = 0; i < batch.size(); i++) {
                 if (failure == null) {

@@ -61,10 +61,10 @@ final class MismatchWatch implements AutoCloseable {
     private Optional<String> mismatch = Optional.empty();
 
     /**
-     * Starts it.
+     * Starts watching.
      *
      * @param followed the configuration in force
-     * @param changed told when a mismatch begins, changes or ends; must not block
+     * @param changed called when a mismatch begins, changes or ends; must not block
      */
     MismatchWatch(KubernetesClient client, Supplier<LoadedConfig> followed, TimeSource time,
             Consumer<Optional<String>> changed) {
@@ -127,7 +127,9 @@ final class MismatchWatch implements AutoCloseable {
         return entries;
     }
 
-    /** Peers count in step, so a write is often based on a stale cache; then it is tried once more on the current object. */
+    /**
+     * Peers write at the same moments, so the cache is often stale. A conflict is retried once on the current object.
+     */
     private void write(@Nullable ConfigMap cached, Optional<Entry> own, Set<String> remove) {
         if (!tryWrite(cached, own, remove)) {
             boolean _ = tryWrite(current(), own, remove);

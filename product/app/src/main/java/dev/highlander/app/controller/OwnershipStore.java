@@ -13,12 +13,12 @@ import java.util.function.BooleanSupplier;
 /**
  * A controller's open lease store.
  *
- * @param leases the store; closed with this
- * @param fence what a new owner shows its epoch to before it acts
- * @param type of which kind it is
- * @param address where it is, without secrets; empty if in this process
- * @param connected whether it answers at this moment; answers from memory
- * @param place whether it matters to the store which process owns; closed after the store
+ * @param leases the store, which is closed with this record
+ * @param fence the fence that a new leader raises before it acts
+ * @param type the kind of store
+ * @param address its address without secrets; empty for an in-process store
+ * @param connected whether the store is reachable; must not block
+ * @param place the store's constraint on which process leads; closed after the store
  */
 public record OwnershipStore(LeaseStore leases, Fence fence, StorageType type, String address,
         BooleanSupplier connected, Place place) implements AutoCloseable {
@@ -56,9 +56,9 @@ public record OwnershipStore(LeaseStore leases, Fence fence, StorageType type, S
         /**
          * Transfers the Raft leadership before a hand-over. Does nothing if this process does not have it.
          *
-         * @param successor which; any if empty
-         * @return complete once another is, or nobody else could be found; fails with
-         *         {@link dev.highlander.console.model.RefusedException} if the named one can't be
+         * @param successor the new leader; any member if empty
+         * @return completes when another member leads, or none is available; fails with {@link
+         *     dev.highlander.console.model.RefusedException} if the named member cannot lead
          */
         CompletionStage<Void> giveWay(Optional<String> successor);
 

@@ -40,9 +40,10 @@ public final class OwnershipStores {
     private OwnershipStores() {}
 
     /**
-     * An in-memory store whose epochs continue above the fence's. Only for a process that is known to be the only controller.
+     * An in-memory store whose epochs continue above the fence's. Only for a process that is known to be the only
+     * controller.
      *
-     * @param fence remembers the highest epoch over the end of this process
+     * @param fence keeps the highest epoch across restarts
      */
     public static OwnershipStore inProcess(LeaseName lease, Fence fence, TimeSource time) {
         InProcessLeaseStore store = new InProcessLeaseStore(time);
@@ -53,7 +54,7 @@ public final class OwnershipStores {
     /**
      * Kubernetes Leases, whatever the configuration says. For a cluster that other controllers act in too.
      *
-     * @param client reaches the cluster; stays the caller's
+     * @param client the cluster's client; the caller closes it
      */
     public static OwnershipStore inCluster(HighlanderConfig config, KubernetesClient client, TimeSource time,
             InstantSource clock) {
@@ -64,7 +65,7 @@ public final class OwnershipStores {
     /**
      * The configured store, with the cluster's fence.
      *
-     * @param client reaches the cluster; stays the caller's
+     * @param client the cluster's client; the caller closes it
      * @throws UserError if the store cannot be used as configured
      */
     public static OwnershipStore open(HighlanderConfig config, Supplier<KubernetesClient> client, TimeSource time,
@@ -78,13 +79,13 @@ public final class OwnershipStores {
     /**
      * The configured store without a fence, for commands that do not lead.
      *
-     * @param client reaches the cluster; asked for only if the leases are there, and stays the caller's
+     * @param client called only for Kubernetes Leases; the caller closes the client
      * @throws UserError if the store cannot be used as configured, or is another process's memory
      */
     public static LeaseStore lookInto(HighlanderConfig config, Supplier<KubernetesClient> client, TimeSource time,
             InstantSource clock) {
         return config.storageType() == StorageType.RAFT
-                // As a member it would have a vote, so it asks from outside.
+                // Connects as a client, because a member would get a vote.
                 ? new LeasesFromOutside(RaftSettings.admin(config, time))
                 : open(config, Fence.none(), client, time, clock).leases();
     }

@@ -10,13 +10,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether the controllers of a tenant run the same workloads, from entries that each publishes. No I/O; belongs to one thread.
+ * Decides whether the controllers of a tenant run the same workloads, from entries that each publishes. No I/O; not
+ * thread-safe.
  *
  * <ol>
  * <li>Each controller publishes an entry with the digest of its workloads. While all agree, nothing more is written.
- * <li>A controller that sees another digest counts its own entry up every {@link #HEARTBEAT}. So does its peer, if it is alive.
- * <li>An entry that should count and does not for {@link #EXPIRY} is of a controller that died, and is removed.
- * <li>A peer that counts and still differs after the grace period is a mismatch. An edit on either side restarts that period.
+ * <li>A controller that sees another digest increments its own entry's counter every {@link #HEARTBEAT}. So does its
+ * peer, if it is alive.
+ * <li>An entry whose counter then stalls for {@link #EXPIRY} belongs to a dead controller, and is removed.
+ * <li>A live peer that still differs after the grace period is a mismatch. An edit on either side restarts that period.
  * </ol>
  *
  * <p>Only the local monotonic clock is read, so clocks need not agree.
@@ -24,7 +26,7 @@ import java.util.stream.Collectors;
 final class PeerConfigurations {
     static final Duration HEARTBEAT = Duration.ofSeconds(5);
     static final Duration EXPIRY = Duration.ofSeconds(30);
-    /** With more entries everybody counts, so that those of crashed controllers cannot pile up. */
+    /** Above this many entries all controllers send heartbeats, so that the entries of crashed ones expire. */
     static final int MOST_IDLE_ENTRIES = 64;
 
     private final String key;
@@ -60,13 +62,13 @@ final class PeerConfigurations {
      */
     record Decision(Optional<Entry> publish, Set<String> expired, List<Entry> differing) {}
 
-    /** A peer that is expected to count: since when, and when it last did. */
+    /** A peer from which heartbeats are expected: since when, and when the last one came. */
     private record Peer(Entry entry, long since, long heardAt, boolean reported) {}
 
     /**
-     * For one controller.
+     * Creates the state of one controller.
      *
-     * @param key of its own entry; unique to this process, as two on one host may have the same id
+     * @param key the key of its own entry; unique to this process, as two on one host may have the same id
      */
     PeerConfigurations(String key, String id) {
         this.key = key;
@@ -74,7 +76,7 @@ final class PeerConfigurations {
     }
 
     /**
-     * Takes the entries as they are now.
+     * Processes the current entries.
      *
      * @param own the digest of this controller's workloads
      * @param grace how long an edit may take to reach every controller

@@ -34,7 +34,7 @@ final class PeerControllers implements AutoCloseable {
         return all.stream().anyMatch(pod -> pod.getMetadata().getName().equals(self)) ? all : List.of();
     }
 
-    /** All of them as standbys, this one and the leader included. */
+    /** All controllers, including this one and the leader, each listed as a standby. */
     List<Controller> list() {
         List<Pod> all = pods();
         if (all.isEmpty()) {

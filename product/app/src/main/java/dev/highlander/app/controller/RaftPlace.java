@@ -26,7 +26,7 @@ record RaftPlace(RaftNode node, RaftReplica replica) implements OwnershipStore.P
         replica.onAnotherLeads(handOver);
     }
 
-    /** A successor that is named must be able to lead, and take over; without a name it is enough that this one lets go. */
+    /** Fails if a named successor cannot take over. Without a name, a failed transfer is only logged. */
     @Override
     public CompletionStage<Void> giveWay(Optional<String> successor) {
         RaftStatus status = replica.status();
@@ -49,7 +49,7 @@ record RaftPlace(RaftNode node, RaftReplica replica) implements OwnershipStore.P
             if (!(cause instanceof RaftException)) {
                 throw new CompletionException(cause);
             }
-            // The only one, or the last one; or another leads already.
+            // No other member is available, or another one already leads.
             LOG.info("event=raft-not-handed-over reason=\"{}\"", cause.getMessage());
             if (successor.isPresent() && !successor.get().equals(replica.leader())) {
                 throw new CompletionException(new RefusedException(

@@ -38,7 +38,7 @@ public final class RaftSettings {
     /**
      * The node that this configuration describes.
      *
-     * @throws UserError if a part of it is of another form; says which
+     * @throws UserError if a setting is malformed
      */
     static RaftConfig.Builder node(HighlanderConfig config) {
         HighlanderConfig.Raft raft = config.raft();
@@ -76,7 +76,7 @@ public final class RaftSettings {
     /**
      * The configured members, resolved now.
      *
-     * @throws UserError if they can't be found, or are written in another form
+     * @throws UserError if they cannot be resolved, or are malformed
      */
     public static List<RaftMember> members(HighlanderConfig config) {
         try {

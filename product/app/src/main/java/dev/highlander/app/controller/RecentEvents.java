@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A tenant's recent events, cached for the console and passed to a listener. Thread-safe. */
 public final class RecentEvents implements AutoCloseable {
-    /** Of the workloads' own events, and again of their pods'. */
+    /** Applies separately to the workloads' events and to their pods' events. */
     private static final int LIMIT = 200;
     /** Kept in case their objects have yet to reach the controller's cache. */
     private static final int MAX_FOREIGN = 1000;
@@ -39,7 +39,7 @@ public final class RecentEvents implements AutoCloseable {
     private final Scope scope;
     private final Informers informers = new Informers();
     private final Informer<Event> all;
-    // Guarded by recent: all below.
+    // The fields below are guarded by {@code recent}.
     private final Deque<Noted> recent = new ArrayDeque<>();
     private final Deque<Noted> recentOfPods = new ArrayDeque<>();
     private long arrivals;
@@ -84,15 +84,15 @@ public final class RecentEvents implements AutoCloseable {
     }
 
     /**
-     * Follows the events of a cluster.
+     * Watches the events of a cluster.
      *
-     * @param scope which of them matter
-     * @param listener told of events since this moment; must not block
+     * @param scope selects the events to keep
+     * @param listener receives new events; must not block
      */
     RecentEvents(KubernetesClient client, InstantSource clock, Scope scope, Consumer<EventView> listener) {
         this.scope = scope;
         this.clock = clock;
-        // Events tell whole seconds, so those of the present one count as new.
+        // Event times have whole seconds, so events of the current second count as new.
         this.begin = clock.instant().minusSeconds(1);
         this.listener = listener;
         this.all = informers.watch(client, Event.class).limitAfter(scope.known())
@@ -110,7 +110,7 @@ public final class RecentEvents implements AutoCloseable {
 
                     @Override
                     public void onDelete(Event event, boolean finalStateUnknown) {
-                        // an event that has expired has still happened
+                        // expired events stay in the list
                     }
                 }).start();
     }

@@ -39,12 +39,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A singleton controller with its console and the cluster's events, running. */
+/** A running singleton controller, with its console and its watch of the cluster's events. */
 public final class RunningController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningController.class);
 
     private final Closing closing;
-    /** What is closed last, so that it does not delay the hand-over. */
+    /** Resources that are closed last, so that they do not delay the hand-over. */
     private final Closing afterHandOver;
     private final KubernetesClient client;
     private final SingletonController controller;
@@ -70,22 +70,22 @@ public final class RunningController implements AutoCloseable {
     }
 
     /**
-     * Where a controller works.
+     * A controller's cluster and lease store.
      *
-     * @param client reaches the cluster; stays the caller's
-     * @param alone whether it is the only tenant's in the cluster
-     * @param store where its ownership is kept; stays the caller's
-     * @param trouble what is wrong with the cluster, if that is known; answers from memory
+     * @param client the cluster's client; the caller closes it
+     * @param alone whether its tenant is the only one in the cluster
+     * @param store the lease store; the caller closes it
+     * @param trouble a known problem of the cluster; must not block
      */
     public record Place(KubernetesClient client, boolean alone, OwnershipStore store,
             Supplier<Optional<String>> trouble) {}
 
     /**
-     * Starts it. What was started is closed again if something cannot be.
+     * Starts the controller and its console. After a failure, it closes the parts that have started.
      *
-     * @param events told of the cluster's events from now on; must not block
-     * @param leadership told of changes of leadership, a line each; must not block
-     * @throws UserError if the console's port is taken, or a file can't be used by which it lets people in
+     * @param events receives the cluster's new events; must not block
+     * @param leadership receives a line for each change of leadership; must not block
+     * @throws UserError if the console's port is taken, or a token or certificate file is unusable
      */
     public static RunningController start(Place place, HighlanderConfig config, TimeSource time, InstantSource clock,
             Consumer<EventView> events, Consumer<String> leadership) {
@@ -109,7 +109,7 @@ public final class RunningController implements AutoCloseable {
         Closing afterHandOver = closing.add("after-hand-over", new Closing());
         HighlanderMetrics metrics = new HighlanderMetrics(place.store().type() == StorageType.REDIS);
         ConfiguredCertificate.exportExpiry(ConfiguredCertificate.of(config), metrics.registry());
-        // The console comes after what tells it of changes; until then there is nobody to tell.
+        // The console starts after the components that notify it, so this listener is set later.
         AtomicReference<Runnable> changed = new AtomicReference<>(() -> {});
         SingletonController controller = closing.add("controller", SingletonController.start(config,
                 place.alone() || config.allNamespaces(), place.client(), place.store(), time, clock, metrics,
@@ -145,7 +145,7 @@ public final class RunningController implements AutoCloseable {
                 consoleUrl, notifications, problems);
     }
 
-    /** The elector logs a denied lease or fence as it does a store that is away; this adds the rule that is missing. */
+    /** The elector logs a denied request like an unreachable store. This adds the missing RBAC rule. */
     private static Runnable logDenials(SingletonController controller) {
         Set<MissingPermission> logged = ConcurrentHashMap.newKeySet();
         return () -> {
@@ -168,11 +168,11 @@ public final class RunningController implements AutoCloseable {
     }
 
     /**
-     * Follows the file from which its configuration is, or one that appears in a default place, until this is closed; also when the process gets
-     * SIGHUP. From now on it also compares its workloads with those of the tenant's other controllers.
+     * Reloads the configuration when its file changes or appears in a default location, and on SIGHUP. Also starts
+     * comparing its workloads with those of the tenant's other controllers.
      *
-     * @param again reads it again; throws {@link UserError} if it can't be used
-     * @param said told what has come of a changed file, a line each; must not block
+     * @param again reloads the configuration; throws {@link UserError} if it is invalid
+     * @param said receives a line with the result of each reload; must not block
      */
     public void follow(LoadedConfig loaded, Supplier<LoadedConfig> again, TimeSource time, InstantSource clock,
             Consumer<String> said) {
@@ -241,7 +241,10 @@ public final class RunningController implements AutoCloseable {
         port.open();
     }
 
-    /** In the cluster the tenant's fence stands for it: a file has no events. */
+    /**
+     * Records an event about the config file. It goes on the tenant's fence, because the file is not a Kubernetes
+     * object.
+     */
     private void record(Events events, HighlanderConfig config, boolean warning, String reason, String line) {
         ObjectReference fence = new ObjectReferenceBuilder().withApiVersion("v1").withKind("ConfigMap")
                 .withNamespace(config.namespace()).withName(KubernetesFence.name(config.tenant())).build();
@@ -249,7 +252,7 @@ public final class RunningController implements AutoCloseable {
         console.changed();
     }
 
-    /** Where its console is, with a slash at the end. */
+    /** The console's URL, with a trailing slash. */
     public String consoleUrl() {
         return consoleUrl;
     }
@@ -260,7 +263,7 @@ public final class RunningController implements AutoCloseable {
     }
 
     /**
-     * Waits a while until it is known who leads.
+     * Waits until a leader is known, up to a timeout.
      *
      * @return the leader's id; empty if nobody is known to lead after that time
      */
@@ -268,7 +271,7 @@ public final class RunningController implements AutoCloseable {
         return controller.awaitLeader(longest);
     }
 
-    /** Hands leadership over, if this controller has it, and stops; what runs in the cluster goes on running. Idempotent. */
+    /** Hands leadership over, if this controller has it, and stops; the workloads keep running. Idempotent. */
     @Override
     public void close() {
         closing.close();

@@ -15,7 +15,7 @@ final class SharedListing<T> implements Supplier<List<T>> {
 
     private final Supplier<List<T>> source;
     private final InstantSource clock;
-    // Guarded by this: all below.
+    // The fields below are guarded by this.
     private List<T> last = List.of();
     private Instant listedAt = Instant.EPOCH;
     private Duration cost = Duration.ZERO;

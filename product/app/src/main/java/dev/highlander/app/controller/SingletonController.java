@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The singleton controller with its elector: it acts while it owns its tenant. */
+/** The singleton controller with its elector. It reconciles while it holds the tenant's leader lease. */
 public final class SingletonController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SingletonController.class);
 
@@ -67,13 +67,14 @@ public final class SingletonController implements AutoCloseable {
     }
 
     /**
-     * Starts it.
+     * Starts the controller.
      *
-     * @param alone whether no other tenant's controller looks after the cluster, so that custom resources of every namespace are its own
-     * @param client stays the caller's
-     * @param store where its ownership is kept; stays the caller's
-     * @param announce told of changes of leadership, a line each; must not block
-     * @param changed told of every change that the console shows; must not block
+     * @param alone whether its tenant is the only one in the cluster, and so serves the custom resources of all
+     *     namespaces
+     * @param client the cluster's client; the caller closes it
+     * @param store the lease store; the caller closes it
+     * @param announce receives a line for each change of leadership; must not block
+     * @param changed called on every change that the console shows; must not block
      */
     public static SingletonController start(HighlanderConfig config, boolean alone, KubernetesClient client,
             OwnershipStore store, TimeSource time, InstantSource clock, HighlanderMetrics metrics,
@@ -101,7 +102,7 @@ public final class SingletonController implements AutoCloseable {
                         }));
         workloads.pruneFileWorkloads(config.removesUnlisted());
         workloads.readImagesFrom(GuardImage.registries(config.guard().registries()));
-        // A new owner shows its epoch first; it need not wait for connections and classes then.
+        // Warms up the connection and the classes that a new leader needs to raise the fence.
         store.fence().highest(lease(config.tenant())).whenComplete((_, failure) -> {
             if (failure != null) {
                 LOG.info("event=fence-not-read reason=\"{}\"", MissingPermission.explain(failure.toString()));
@@ -202,7 +203,7 @@ public final class SingletonController implements AutoCloseable {
         if (elector.isOwner()) {
             announce.accept("steps down: " + reach.trouble().orElse("cannot reach the cluster"));
         }
-        // Also without the lease: in a Raft group only the member that leads it can own.
+        // Even without the lease, because only the Raft leader can acquire it.
         var _ = handOver(Optional.empty()).whenComplete((_, failure) -> {
             if (failure != null) {
                 LOG.warn("event=step-down-failed reason=\"{}\"", failure.toString());
@@ -286,9 +287,9 @@ public final class SingletonController implements AutoCloseable {
     }
 
     /**
-     * Waits a while until it is known who leads.
+     * Waits until a leader is known, up to a timeout.
      *
-     * @return whoever it is, this controller included; empty if nobody is known to after that time
+     * @return the leader's id, which may be this controller's; empty after the timeout
      */
     Optional<String> awaitLeader(Duration longest) throws InterruptedException {
         return elector.await(longest).map(Ownership::holder).map(HolderId::name).or(this::leader);
@@ -297,8 +298,8 @@ public final class SingletonController implements AutoCloseable {
     /**
      * Hands leadership over and goes on as a candidate.
      *
-     * @param successor who is to have the first chance; anybody if empty
-     * @return completes when the lease is released, or was lost on the way
+     * @param successor the preferred next leader; any if empty
+     * @return completes when the lease is released, or was lost meanwhile
      */
     CompletionStage<Void> handOver(Optional<String> successor) {
         CompletionStage<?> invited = successor.filter(_ -> elector.isOwner())

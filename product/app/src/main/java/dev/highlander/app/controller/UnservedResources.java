@@ -91,7 +91,7 @@ final class UnservedResources implements Runnable {
         return Objects.requireNonNullElse(resource.getMetadata().getGeneration(), 0L);
     }
 
-    /** Another for each edit of the spec or of the tenant label, which is another attempt to have it served. */
+    /** The name changes with each edit of the spec or the tenant label, so that each attempt gets its own warning. */
     private static String eventName(WorkloadResource resource) {
         String name = resource.getMetadata().getName();
         return name.substring(0, Math.min(name.length(), LONGEST_NAME)).replaceFirst("[-.]+$", "") + ".not-served-"

@@ -131,7 +131,7 @@ final class WitnessPort implements AutoCloseable {
         if (System.getenv("KUBERNETES_SERVICE_HOST") == null || client.getNamespace() == null) {
             return Optional.empty();
         }
-        // A list, because that is what a controller may do in every namespace.
+        // Uses list, because a controller has that right in every namespace.
         return Stream.of(Configuration.hostName(), id).distinct()
                 .flatMap(name -> client.pods().inNamespace(client.getNamespace()).withField("metadata.name", name)
                         .list().getItems().stream())

@@ -19,9 +19,9 @@ final class WorkloadMetrics implements WorkloadListener {
     /**
      * Creates the listener.
      *
-     * @param changed told of every change that the console shows
-     * @param recorded told when a run record has changed
-     * @param superseded told when the cluster knows a newer owner
+     * @param changed called on every change that the console shows
+     * @param recorded called when a run record has changed
+     * @param superseded called when the cluster knows a newer owner
      */
     WorkloadMetrics(HighlanderMetrics metrics, WorkloadListener warnings, Runnable changed, Runnable recorded,
             Superseded superseded) {
@@ -105,8 +105,8 @@ final class WorkloadMetrics implements WorkloadListener {
         /**
          * Called on the workload controller's thread; must be quick.
          *
-         * @param seen the epoch at which the cluster's fence stands, if it is known
-         * @param why the cluster's words
+         * @param seen the fence's epoch, if it is known
+         * @param why the API server's message
          */
         void by(OptionalLong seen, String why);
     }

@@ -1,8 +1,8 @@
 /**
- * {@code highlander controller} and its relatives: the singleton controller with its elector, the store its ownership is kept in, and
- * what the console shows of it.
+ * {@code highlander controller} and related commands: the singleton controller, its elector, its lease store, and the
+ * console's view of it.
  *
- * <p>In: a configuration and a client of the cluster. Out: one controller that acts while it owns its tenant.
+ * <p>In: a configuration and a Kubernetes client. Out: a controller that reconciles while it leads its tenant.
  */
 @NullMarked
 package dev.highlander.app.controller;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Whether the {@code up} on a data directory has accepted its config file as it is now. */
+/** Checks whether the {@code up} on a data directory has accepted its config file as it is now. */
 record AcceptedConfigCheck(Path dataDirectory, Path file) implements Check {
     @Override
     public List<Finding> run() {

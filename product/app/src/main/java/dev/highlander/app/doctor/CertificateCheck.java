@@ -20,7 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The certificates that the configuration names can be read, are valid, and will be for a while. */
+/** Checks that the configured certificates are readable, valid, and not about to expire. */
 record CertificateCheck(HighlanderConfig config, InstantSource clock) implements Check {
     private static final Duration NOTICE = Duration.ofDays(30);
 
@@ -53,7 +53,9 @@ record CertificateCheck(HighlanderConfig config, InstantSource clock) implements
         return judge(setting + " (" + file + ")", null, file.toString(), bundle);
     }
 
-    /** Of a bundle of CAs the one that lasts longest counts, since an old one may be left in it; of a chain the one that ends first. */
+    /**
+     * A CA bundle is judged by its last expiry, since it may still contain an old CA. A chain is judged by its first.
+     */
     private Finding judge(String what, @Nullable String data, @Nullable String file, boolean bundle) {
         List<X509Certificate> certificates;
         try {

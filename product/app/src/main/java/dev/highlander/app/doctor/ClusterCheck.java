@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
 
-/** The API server answers, and has the controller's namespace. */
+/** Checks that the API server responds, and has the controller's namespace. */
 record ClusterCheck(KubernetesClient client, String namespace) implements Check {
     @Override
     public List<Finding> run() {

@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The CRDs are installed, and of this version. */
+/** Checks that this version's CRDs are installed. */
 record CrdCheck(KubernetesClient client) implements Check {
     private static final String APPLY = "kubectl apply --server-side -f deploy/crds";
 

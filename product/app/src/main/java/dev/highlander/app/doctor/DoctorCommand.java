@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** Checks the set-up that a controller with the same options would meet. */
+/** {@code highlander doctor}: checks the environment of a controller with the same options. */
 @Command(name = "doctor", mixinStandardHelpOptions = true, description = {
     "Checks a controller's store, permissions, CRDs, fencing and certificates, and gives a remedy for each finding.",
     "Estimates the outage of each guarded workload after the loss of its node.",

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What the loss of its node would take, for each guarded workload that has a pod.
+ * Estimates the outage after a node loss, for each guarded workload that has a pod.
  *
  * @param given the configuration, if it comes from a file
  */

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The API server refuses an old leader's writes. Tried by dry runs, which a controller's own permissions allow, and which also find a
- * policy that is installed but not bound to this namespace.
+ * Checks that the API server rejects an old leader's writes. It uses dry runs, which a controller's own permissions
+ * allow, and which also find a policy that is installed but not bound to this namespace.
  */
 record FencingCheck(KubernetesClient client, String namespace, String tenant) implements Check {
     @Override

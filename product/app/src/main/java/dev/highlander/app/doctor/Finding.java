@@ -8,9 +8,9 @@ import java.util.List;
  * @param remedy what to do about it; empty if nothing
  */
 public record Finding(Level level, String message, String remedy) {
-    /** How much it matters. */
+    /** The severity. */
     public enum Level {
-        /** As it should be. */
+        /** The check has passed. */
         OK,
         /** Could not be checked. */
         SKIP,

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** No pod has the Bash gate of version 0.2.0, whether it belongs to a workload or to a manifest that {@code inject} wrote. */
+/**
+ * Checks that no pod has the Bash gate of version 0.2.0, whether it belongs to a workload or to a manifest that {@code
+ * inject} wrote.
+ */
 record GateCheck(KubernetesClient client, String namespace) implements Check {
     private static final String INJECTED = "scale their Deployment or StatefulSet to 0, wait until the pods are gone"
             + " and their grace period has passed, inject the original manifest with the current image, apply it,"

@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The controllers that a kubeconfig leads to, and their fencing. A controller is ready only while it reaches its store and the API server.
+ * Checks the controllers in a kubeconfig's cluster, and their fencing. A controller is ready only while it reaches its
+ * store and the API server.
  *
  * @param tenant empty for all
  */

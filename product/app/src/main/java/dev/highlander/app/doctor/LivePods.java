@@ -16,7 +16,7 @@ final class LivePods {
 
     private LivePods() {}
 
-    /** Those that pass a test and have not ended. */
+    /** The pods that match a predicate and have not ended. */
     static List<Pod> matching(Listable<PodList> pods, Predicate<Pod> test) {
         List<Pod> found = new ArrayList<>();
         ListOptions options = new ListOptionsBuilder().withLimit(PAGE_SIZE).build();

@@ -23,7 +23,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The account may do what a controller does, as the API server's access reviews say. The Helm chart grants the rights from the same file. */
+/**
+ * Checks by access reviews that the account has a controller's permissions. The Helm chart grants the rights from the
+ * same file.
+ */
 public record PermissionCheck(KubernetesClient client, HighlanderConfig config) implements Check {
     /**
      * An entry of {@code rights/controller.yaml}.

@@ -4,7 +4,7 @@ import dev.highlander.ownership.postgres.PostgresDoctor;
 import dev.highlander.ownership.postgres.PostgresLeaseStoreConfig;
 import java.util.List;
 
-/** PostgreSQL's TLS, rights, durability and replication. */
+/** Checks PostgreSQL's TLS, rights, durability and replication. */
 record PostgresServerCheck(PostgresLeaseStoreConfig database) implements Check {
     @Override
     public List<Finding> run() {

@@ -3,7 +3,7 @@ package dev.highlander.app.doctor;
 import dev.highlander.ownership.redis.RedisLeaseStoreConfig;
 import java.util.regex.Pattern;
 
-/** What to do about an error of Redis. */
+/** Suggests remedies for Redis errors. */
 final class RedisRemedies {
     private static final String ACL = "ACL SETUSER <user> ";
 

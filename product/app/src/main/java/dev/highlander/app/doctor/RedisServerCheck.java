@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Redis keeps what it has acknowledged.
+ * Checks that Redis does not lose acknowledged writes.
  *
  * @param replicasAwaited {@code redis.replicas}
  */

@@ -19,7 +19,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The store lets this user take, renew and release a lease of the check's own, and use those by which clusters take turns. */
+/**
+ * Checks that this user may acquire, renew and release a test lease, and use the leases that select the active cluster.
+ */
 record StoreAccessCheck(LeaseStore store, HighlanderConfig config) implements Check {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final int SUBSCRIBE_SECONDS = 5;

@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Waits for a store's answers. */
+/** Sends requests to a store, with retries. */
 final class StoreCalls {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    /** A store's own timeouts are made for a process that runs, not for the first request of a JVM. */
+    /** A store's timeouts suit a warm process, so a JVM's first request may exceed them. */
     private static final int TRIES = 3;
 
     private StoreCalls() {}

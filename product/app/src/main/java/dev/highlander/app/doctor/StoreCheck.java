@@ -9,7 +9,7 @@ import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.resources.config.HighlanderConfig;
 import java.util.List;
 
-/** The store answers, and tells who leads. */
+/** Checks that the store responds, and reports the leader. */
 record StoreCheck(LeaseStore store, HighlanderConfig config) implements Check {
     @Override
     public List<Finding> run() throws InterruptedException {

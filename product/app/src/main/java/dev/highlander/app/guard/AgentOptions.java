@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The containers that {@code inject} adds. */
+/** The options for the containers that {@code inject} adds. */
 final class AgentOptions {
     @Option(names = "--image", paramLabel = "IMAGE", description = "Highlander's image, which supplies agent and gate. Default: the release's; in a build from the sources, k8-highlander:VERSION.")
     String image = GuardSettings.DEFAULT_IMAGE;

@@ -124,7 +124,7 @@ public final class LockCommand implements Callable<Integer> {
             int code = init || forceRelease
                     ? administer(lease)
                     : run(supervised.isPresent() ? supervised.get() : childGate(), lease, time);
-            // The start-up cache is written when the JVM exits in good order.
+            // The start-up cache is written when the JVM exits normally.
             if (!train) {
                 supervised.ifPresent(gate -> gate.finish(code));
             }

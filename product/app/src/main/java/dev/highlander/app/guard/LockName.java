@@ -10,7 +10,10 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** The name of a lock, and of its lease in each store. It has no colon, so it cannot meet the store's {@code NAME:epoch} of another lock. */
+/**
+ * The name of a lock, and of its lease in each store. It has no colon, so it cannot collide with the store's {@code
+ * NAME:epoch} of another lock.
+ */
 record LockName(String value) {
     private static final Pattern VALID = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,199}");
     private static final Pattern DNS_NAME = Pattern.compile("[a-z0-9]+([-.][a-z0-9]+)*");

@@ -44,10 +44,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Labels objects while they are created, so that their replica sees them at once and nobody is asked to label them later.
+ * A mutating webhook that labels objects at creation, so that their replica sees them at once.
  *
- * <p>It never refuses an object, and where it can't say whose it is it changes nothing: the label then comes a moment later. Only the API server is believed, by
- * nothing but its knowing the address: what is answered is no secret.
+ * <p>It never rejects an object. If the owner is unknown, the sharder adds the label a moment later. Callers are not
+ * authenticated, because the responses contain no secret.
  */
 final class BirthWebhook implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BirthWebhook.class);
@@ -58,14 +58,14 @@ final class BirthWebhook implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
 
     /**
-     * What it is for, and where.
+     * The webhook's scope and address.
      *
      * @param config the ShardConfig's name
-     * @param host by which the API server reaches it
-     * @param port 0 for any that is free
+     * @param host the host name by which the API server reaches it
+     * @param port 0 for any free port
      */
     record Place(String namespace, String config, List<Selection> selections, String host, int port) {
-        /** Of the configuration by which the API server knows it. */
+        /** The name of its webhook configuration. */
         String name() {
             return "labels." + config + "." + namespace + ".shard.io";
         }
@@ -82,9 +82,9 @@ final class BirthWebhook implements AutoCloseable {
     }
 
     /**
-     * Listens, with a certificate made for this life of it, and tells the API server.
+     * Starts the server with a new certificate, and registers it with the API server.
      *
-     * @throws UncheckedIOException it cannot listen there
+     * @throws UncheckedIOException if the address cannot be bound
      */
     static BirthWebhook start(KubernetesClient client, LabelSharder sharder, Place place, InstantSource clock) {
         try {
@@ -156,7 +156,7 @@ final class BirthWebhook implements AutoCloseable {
         return JSON.writeValueAsBytes(review);
     }
 
-    /** The label and the annotation, beside those that are there. */
+    /** A JSON patch that adds the label and the annotation, and keeps the existing ones. */
     static ArrayNode patch(JsonNode metadata, LabelNames names, String replica) {
         ArrayNode patch = JSON.createArrayNode();
         put(patch, metadata, "labels", names.shard(), replica);
@@ -172,7 +172,7 @@ final class BirthWebhook implements AutoCloseable {
                 .put("value", value);
     }
 
-    /** Objects are labelled after their creation again. */
+    /** Stops the webhook. Objects are then labelled only after their creation. */
     @Override
     public void close() {
         try {

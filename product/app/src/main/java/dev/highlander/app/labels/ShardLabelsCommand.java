@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Labels objects with the replica that is to look after them. */
+/** Labels each object with the replica that reconciles it. */
 @Command(name = "labels", mixinStandardHelpOptions = true, description = {
     "Assigns a ShardConfig's objects, by labels, to the replicas of an operator in any language.",
     "Of several instances, one leads and the others are standbys."}, footer = {"",

@@ -8,23 +8,23 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * What goes on beside the main path of a start, so that no processor waits for another. Closing waits for all of it: whoever undoes a
- * failed start then knows all that was started.
+ * Runs start-up steps in parallel. Closing waits for all of them, so that the clean-up after a failed start sees
+ * everything that was started.
  */
 public final class Aside implements AutoCloseable {
     // A start mostly loads classes, which would pin a virtual thread to one of the few carriers.
     private final ExecutorService threads = Executors
             .newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("start-", 0).factory());
 
-    /** Begins with nothing. */
+    /** Creates an instance without steps. */
     public Aside() {}
 
-    /** Begins something; its outcome is to be asked for with {@link #of}. */
+    /** Starts a step in the background; {@link #of} returns its result. */
     public <T> Future<T> begin(Callable<T> step) {
         return threads.submit(step);
     }
 
-    /** Waits for what was begun; what it threw is thrown here. */
+    /** Waits for a step, and returns its result or rethrows its exception. */
     public static <T> T of(Future<T> begun) throws IOException, InterruptedException {
         try {
             return begun.get();

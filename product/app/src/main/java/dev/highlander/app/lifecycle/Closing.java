@@ -5,19 +5,19 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What has been started, closed in reverse order; what fails to close does not keep the others open. */
+/** Closes resources in reverse order. If one fails to close, the others are still closed. */
 public final class Closing implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Closing.class);
 
     // Guarded by this.
     private final Deque<Part> parts = new ArrayDeque<>();
 
-    /** Begins with nothing to close. */
+    /** Creates an instance without resources. */
     public Closing() {}
 
     private record Part(String name, AutoCloseable closeable) {}
 
-    /** Adds something to be closed before all that was added earlier, and returns it. */
+    /** Adds a resource, which is closed before those added earlier, and returns it. */
     public synchronized <T extends AutoCloseable> T add(String name, T part) {
         parts.push(new Part(name, part));
         return part;

@@ -10,25 +10,25 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.ExitCode;
 
 /**
- * A command that stays until Ctrl-C or SIGTERM, stops cleanly, and leaves with code 0 then.
+ * Runs a command until Ctrl-C or SIGTERM, then stops it cleanly and exits with code 0.
  *
- * <p>A job is starting until it first waits for its stop latch, or reads it. A slow start is reported on standard error. If a start does not
- * finish soon after a signal, the process exits with code 1.
+ * <p>A job is starting until it first waits for its stop latch, or reads it. A slow start is reported on standard
+ * error. If a start does not finish soon after a signal, the process exits with code 1.
  */
 public final class Foreground {
-    /** What the JDK calls it. */
+    /** The name of the JDK's thread. */
     private static final String RECORDING_HOOK = "JFR Shutdown Hook";
     private static final Duration RECORDING_PATIENCE = Duration.ofSeconds(10);
 
     private Foreground() {}
 
-    /** What is done in the foreground. */
+    /** The work of a long-running command. */
     @FunctionalInterface
     public interface Job {
         /**
-         * Does it.
+         * Runs until it is stopped, and returns once everything is closed.
          *
-         * @param stop opens when it is to stop; returns once everything is closed
+         * @param stop opens when the job must stop
          */
         void run(CountDownLatch stop) throws IOException, InterruptedException;
     }
@@ -52,7 +52,7 @@ public final class Foreground {
         CompletableFuture<Integer> ended = new CompletableFuture<>();
         Thread hook = Thread.ofPlatform().name("stop").unstarted(() -> {
             stop.countDown();
-            // After a signal the JVM would leave with the signal's code, however well all was closed.
+            // After a signal the JVM would exit with the signal's code, even after a clean stop.
             int code = watchdog.endStart() ? ended.join() : ExitCode.SOFTWARE;
             awaitRecording();
             Runtime.getRuntime().halt(code);
@@ -69,7 +69,7 @@ public final class Foreground {
         return code;
     }
 
-    /** A flight recording, if there is one, is written by a hook of its own, which the end would cut off. */
+    /** Waits for the shutdown hook that writes a flight recording, because halting would truncate the file. */
     private static void awaitRecording() {
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
             if (thread.getName().equals(RECORDING_HOOK)) {
@@ -82,7 +82,7 @@ public final class Foreground {
         }
     }
 
-    /** Lets a shutdown that has begun go on with this code, or takes the hook away, because nothing is left to stop. */
+    /** Passes the exit code to a shutdown that is in progress, or else removes the shutdown hook. */
     private static void leave(Thread hook, CompletableFuture<Integer> ended, int code) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
@@ -91,7 +91,7 @@ public final class Foreground {
         }
     }
 
-    /** Tells the watchdog when the job begins to look out for a stop by itself. */
+    /** Notifies the watchdog when the job first checks for a stop. */
     private static final class StopLatch extends CountDownLatch {
         private final StartupWatchdog watchdog;
 

@@ -4,26 +4,23 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
 
-/**
- * The signal SIGHUP, which means two things: to a server that it shall read its configuration again, and to a program in a terminal that the
- * terminal has gone.
- */
+/** Handles SIGHUP, which either asks for a reload of the configuration or reports that the terminal has closed. */
 public final class Hangup {
     private static final String TERMINAL = "/dev/tty";
-    /** One handler for the process, as a signal has: what it does changes. */
+    /** A process has one handler for each signal, so only its action is replaced. */
     private static final AtomicReference<Runnable> ACTION = new AtomicReference<>(() -> {});
 
     private Hangup() {}
 
     /**
-     * From now on the signal reads the configuration again; if this process had a terminal, and it has gone, the signal ends the process as
-     * ever. Where there is no such signal, nothing happens.
+     * Makes SIGHUP reload the configuration. If the process's terminal has closed, the signal still ends it. Does
+     * nothing on a platform without SIGHUP.
      */
     public static void reloads(Runnable reload) {
         boolean inTerminal = hasTerminal();
         ACTION.set(() -> {
             if (inTerminal && !hasTerminal()) {
-                // The shutdown hooks wait for who is in the foreground; a signal's thread need not.
+                // The shutdown hooks wait for the foreground job, which must not block the signal's thread.
                 Thread.ofPlatform().name("hangup").start(() -> System.exit(129));
             } else {
                 reload.run();

@@ -11,13 +11,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import org.slf4j.LoggerFactory;
 
-/** Writes the log as programs read it: an object a line, with {@code time}, {@code level}, {@code logger}, {@code message} and {@code error}. */
+/**
+ * Writes the log as one JSON object per line, with {@code time}, {@code level}, {@code logger}, {@code message} and
+ * {@code error}.
+ */
 public final class JsonLines extends EncoderBase<ILoggingEvent> {
     private static final byte[] NOTHING = {};
 
     private JsonLines() {}
 
-    /** From now on everything that is logged is written so. Idempotent. */
+    /** Switches the log to JSON. Idempotent. */
     public static void begin() {
         if (LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
             LoggerContext context = root.getLoggerContext();

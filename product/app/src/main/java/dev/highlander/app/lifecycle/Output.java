@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a command that stays says to the person in front of it. Thread-safe. */
+/** Prints the messages of a long-running command. Thread-safe. */
 public final class Output {
     private static final Logger LOG = LoggerFactory.getLogger("highlander");
     private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("HH:mm:ss");
     private static final DateTimeFormatter MILLIS = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
 
-    // Guarded by this; null if all is said in the log.
+    // Guarded by this; null if all messages go to the log.
     private final @Nullable PrintWriter out;
     // Guarded by this; null unless lines are held back.
     private @Nullable List<String> held;
 
-    /** Says it there. */
+    /** Prints to this writer. */
     public Output(PrintWriter out) {
         this.out = out;
     }
@@ -31,7 +31,7 @@ public final class Output {
         this.out = null;
     }
 
-    /** Says it as records of the log, for who collects them; events of the cluster are left out, as the cluster has them. */
+    /** Writes the messages to the log instead. Cluster events are left out, because the cluster stores them. */
     public static Output logged() {
         return new Output();
     }
@@ -41,7 +41,7 @@ public final class Output {
         held = new ArrayList<>();
     }
 
-    /** Prints what {@code first} says, then the lines that were held back. */
+    /** Runs {@code first}, and then prints the lines that were held back. */
     public synchronized void release(Runnable first) {
         List<String> lines = held == null ? List.of() : held;
         held = null;
@@ -49,7 +49,7 @@ public final class Output {
         lines.forEach(this::line);
     }
 
-    /** Says a line. */
+    /** Prints a line. */
     public synchronized void line(String text) {
         if (held != null) {
             held.add(text);
@@ -61,7 +61,7 @@ public final class Output {
         }
     }
 
-    /** Tells of an event of the cluster. */
+    /** Prints a cluster event. */
     public void event(EventView event) {
         if (out == null) {
             return;
@@ -72,7 +72,7 @@ public final class Output {
                 event.subject(), Printable.line(event.message()), times));
     }
 
-    /** Tells of a change of leadership, to the millisecond. */
+    /** Prints a change of leadership, with its time in milliseconds. */
     public void leadership(Instant at, String text) {
         line(out == null ? text : at(MILLIS, at) + "  " + text);
     }

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a task again and again on a virtual thread, with a pause between runs. A failure is logged once, and ends nothing. */
+/**
+ * Runs a task repeatedly on a virtual thread, with a pause between runs. A failure is logged once, and does not stop
+ * later runs.
+ */
 public final class Periodic implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Periodic.class);
 

@@ -14,11 +14,11 @@ import dev.highlander.app.internal.log.BriefExceptions;
 import java.util.Map;
 
 /**
- * What is logged, and how: to standard error, so that what a command says stays apart from what it notes. {@code HIGHLANDER_LOG_LEVEL} says from
- * which level on.
+ * Configures Logback to write to standard error, apart from a command's output. {@code HIGHLANDER_LOG_LEVEL} sets the
+ * level.
  *
- * <p>Logback finds it as a service. To read the same from XML would take a fifth of a second of every start; with
- * {@code -Dlogback.configurationFile} it still does.
+ * <p>Logback loads this class as a service, because parsing XML would add 0.2 s to every start. {@code
+ * -Dlogback.configurationFile} still works.
  */
 public final class PlainLog extends ContextAwareBase implements Configurator {
     private static final String OTHER_CONFIGURATION = "logback.configurationFile";
@@ -26,16 +26,16 @@ public final class PlainLog extends ContextAwareBase implements Configurator {
     private static final Map<String, Level> LEVELS = Map.of(
             "org.eclipse.jetty", Level.WARN,
             "io.fabric8", Level.WARN,
-            // It tells every try of every informer; our own wiring tells once that the API server is lost, and once that it is back.
+            // It logs every retry of every informer. We log the loss and the return of the API server once each.
             "io.fabric8.kubernetes.client.informers", Level.ERROR,
             // It warns, with a stack, of closing a port-forward that the other side has closed; the command reports why.
             "io.fabric8.kubernetes.client.jdkhttp.JdkWebSocketImpl", Level.ERROR,
-            // Every refused connection to a node that is away, with its stack; who leads and who is missing is told by ours.
+            // It logs a stack trace for each refused connection. We log the leader and missing members ourselves.
             "org.apache.ratis", level("HIGHLANDER_RATIS_LOG_LEVEL", Level.ERROR),
             "org.apache.ratis.util.ExitUtils", Level.OFF,
-            // Each command that finds no leader, with its stack, while one is elected; who had sent it is told.
+            // It logs a stack trace for each request during an election. The caller gets that error anyway.
             "org.apache.ratis.client", Level.OFF,
-            // What a command says to the person in front of it, where there is none: with HIGHLANDER_LOG_FORMAT=json.
+            // The logger for a command's own messages under HIGHLANDER_LOG_FORMAT=json.
             "highlander", Level.INFO);
 
     /** For Logback. */

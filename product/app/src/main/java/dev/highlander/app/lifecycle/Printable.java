@@ -4,7 +4,10 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.HexFormat;
 
-/** Keeps text from workloads from steering a terminal: control characters are shown as escapes, in a form that is also valid inside a JSON string. */
+/**
+ * Escapes control characters, so that text from workloads cannot control a terminal. The escapes are also valid in a
+ * JSON string.
+ */
 public final class Printable {
     private Printable() {}
 
@@ -27,7 +30,7 @@ public final class Printable {
         return text(text.stripTrailing().replaceAll("\\r?\\n|\\t", " "));
     }
 
-    /** A writer that passes all through {@link #text}. */
+    /** A writer that passes its output through {@link #text}. */
     public static PrintWriter writer(PrintWriter target) {
         return new PrintWriter(new Writer() {
             @Override

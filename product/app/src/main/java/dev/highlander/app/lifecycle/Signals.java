@@ -4,17 +4,17 @@ import java.lang.reflect.Proxy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this process does on a signal. Supported by every JDK, but javac warns of its use, and that warning can't be switched off. */
+/** Installs signal handlers by reflection. Every JDK has the API, but javac's warning about it cannot be suppressed. */
 public final class Signals {
     private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
 
     private Signals() {}
 
     /**
-     * From now on does something else on a signal than a process does; where there is no such signal, nothing happens.
+     * Replaces the handler of a signal. Does nothing if the platform lacks the signal.
      *
-     * @param name without its SIG, such as {@code HUP}
-     * @param action on a thread of the JVM's
+     * @param name the name without SIG, such as {@code HUP}
+     * @param action runs on one of the JVM's threads
      */
     // A proxy equals itself alone.
     @SuppressWarnings("ReferenceEquality")

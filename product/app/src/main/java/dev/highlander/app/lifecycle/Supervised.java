@@ -6,19 +6,19 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a process does differently that another of ours keeps running: it leaves Ctrl-C, which a terminal sends to both, to that one, and it
- * ends when that one is gone, as nobody would end it later.
+ * The behaviour of a child process that another Highlander process supervises. It ignores Ctrl-C, which the terminal
+ * sends to both, and exits when its supervisor is gone.
  */
 public final class Supervised {
     private static final String PROPERTY = "highlander.supervised";
-    /** The option of its JVM that makes a process one of these; its standard input must be a pipe from whoever keeps it. */
+    /** The JVM option that marks a supervised process. Its standard input must be a pipe from the supervisor. */
     public static final String OPTION = "-D" + PROPERTY + "=true";
-    /** As of a process that was ended by force. */
+    /** The exit code after SIGKILL. */
     private static final int KILLED = 137;
 
     private Supervised() {}
 
-    /** Begins to be one, if this process was started so. */
+    /** Enables this behaviour if the process was started with {@link #OPTION}. */
     static void begin() {
         if (Boolean.getBoolean(PROPERTY)) {
             Signals.on("INT", () -> {});
@@ -28,8 +28,8 @@ public final class Supervised {
     }
 
     /**
-     * Waits a moment, if this is one of these: what it needs is started by the same one, so it is tried again. False at once if not: a
-     * person would rather be told.
+     * Whether to retry a failed connection. A supervised process sleeps briefly and retries, because its supervisor may
+     * still be starting the server. Any other returns false at once.
      */
     public static boolean waits() {
         if (!Boolean.getBoolean(PROPERTY)) {
@@ -43,7 +43,7 @@ public final class Supervised {
         }
     }
 
-    /** A byte forces a stop that is in progress. The end of the pipe is the end of whoever held it. */
+    /** A byte on standard input forces a stop that is in progress. End of input means that the supervisor has died. */
     private static void awaitOrphaned() {
         try {
             int read = System.in.read();
@@ -52,9 +52,9 @@ public final class Supervised {
                 read = System.in.read();
             }
         } catch (IOException _) {
-            // It is gone in another way.
+            // A read error also means that the supervisor is gone.
         }
-        // Who kept us was killed. So are we: what we run is found and taken over by the next start.
+        // The supervisor was killed, so halt too. The next start adopts the running programs.
         Runtime.getRuntime().halt(KILLED);
     }
 }

@@ -1,7 +1,4 @@
-/**
- * What commands that stay have in common: beginning things side by side, closing them in reverse order, saying what happens, and leaving
- * with the right code when told to stop.
- */
+/** Support for long-running commands: parallel start-up, ordered shutdown, signals, output and exit codes. */
 @NullMarked
 package dev.highlander.app.lifecycle;
 

@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 
-/** Times as people read them. */
+/** Formats times for display. */
 public final class Ages {
     private static final DateTimeFormatter LOCAL = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
 
     private Ages() {}
 
-    /** How long ago an instant was, as {@code kubectl} says it: {@code 45s}, {@code 12m}, {@code 5h}, {@code 3d}. */
+    /** How long ago an instant was, as {@code kubectl} prints it: {@code 45s}, {@code 12m}, {@code 5h}, {@code 3d}. */
     public static String since(String instant, Instant now) {
         if (instant.isEmpty() || instant.equals("null")) {
             return "-";

@@ -33,7 +33,7 @@ final class ApiServerConnection implements ConsoleClient.Connection {
                 new ControllerOrders(observer), clock);
     }
 
-    /** Throws {@link UserError} if the caller may not read the namespace. The client stays the caller's. */
+    /** Throws {@link UserError} if the caller may not read the namespace. The caller closes the client. */
     static ApiServerConnection open(KubernetesClient client, String namespace, Optional<String> tenant)
             throws InterruptedException {
         SystemTime time = new SystemTime("cli-time");

@@ -36,7 +36,7 @@ final class ConsoleClient implements AutoCloseable {
     private final Connector connector;
     private @Nullable Connection connection;
 
-    /** The console has refused, or could not do, what it was asked for; the message is its own. */
+    /** An error response from the console, with its message. */
     static final class RefusedException extends RuntimeException {
         private static final long serialVersionUID = 1;
         private final int code;
@@ -60,7 +60,7 @@ final class ConsoleClient implements AutoCloseable {
         default void close() {}
     }
 
-    /** The way to a console's routes. */
+    /** A transport for the console's routes. */
     interface Connection extends AutoCloseable {
         /** A GET, or the POST of an order. */
         Response send(String path, Map<String, String> query, Optional<String> order)
@@ -88,7 +88,7 @@ final class ConsoleClient implements AutoCloseable {
         }
     }
 
-    /** The way to one controller's console. */
+    /** An HTTP connection to one controller's console. */
     static final class HttpConnection implements Connection {
         private final URI base;
         private final String name;
@@ -100,7 +100,7 @@ final class ConsoleClient implements AutoCloseable {
         /**
          * Connects with the first request.
          *
-         * @param name what messages call it
+         * @param name its name in error messages
          * @param token empty for none
          * @param tunnel closed with this
          * @param unreachable explains a failure of the network
@@ -181,24 +181,24 @@ final class ConsoleClient implements AutoCloseable {
         };
     }
 
-    /** Finds the console, unless that is done. Every request does so too. */
+    /** Connects, unless it is connected. Every request calls this. */
     Connection connect() throws InterruptedException {
         Connection open = connection == null ? connector.connect() : connection;
         connection = open;
         return open;
     }
 
-    /** The data at a path. */
+    /** Sends a GET, and returns the response's data. */
     JsonNode get(String path, Map<String, String> query) throws IOException, InterruptedException {
         return call(open -> data(open.send(path, query, Optional.empty())));
     }
 
-    /** Gives an order. */
+    /** Sends a command as a POST, and returns the response's data. */
     JsonNode order(String path, String order, Map<String, String> query) throws IOException, InterruptedException {
         return call(open -> data(open.send(path, query, Optional.of(order))));
     }
 
-    /** A text, to be closed by whoever reads it. */
+    /** Sends a GET for text. The caller closes the body. */
     Response text(String path, Map<String, String> query) throws IOException, InterruptedException {
         return call(open -> open.send(path, query, Optional.empty()));
     }

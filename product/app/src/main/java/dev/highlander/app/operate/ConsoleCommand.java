@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command that asks a console. */
+/** The base of commands that call a console. */
 public abstract class ConsoleCommand implements Callable<Integer> {
     @Mixin
     ConsoleTarget target = new ConsoleTarget();
@@ -38,7 +38,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
             err().println("highlander: " + e.getMessage());
             return ExitCode.SOFTWARE;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // told to stop, as by Ctrl-C
+            Thread.currentThread().interrupt(); // interrupted, for example by Ctrl-C
             return ExitCode.OK;
         }
     }
@@ -52,7 +52,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         return Optional.empty();
     }
 
-    /** Asks, prints what is answered, and returns the exit code. */
+    /** Sends the requests, prints the result, and returns the exit code. */
     abstract int ask(ConsoleClient console) throws IOException, InterruptedException;
 
     final PrintWriter out() {

@@ -29,10 +29,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which console is asked, and what is shown to it; what the command line leaves out, the environment says. */
+/** The options for a console's address and credentials. Environment variables supply their defaults. */
 final class ConsoleTarget {
     private static final String PORT = "HIGHLANDER_PORT";
-    /** Of the controller in whose pod this runs, so that nothing need be said there. */
+    /** Set in a controller's pod, so that commands need no options there. */
     static final String OWN_TOKENS = "HIGHLANDER_CONSOLE_OPERATE_TOKEN_FILE";
     static final String OWN_TLS = "HIGHLANDER_CONSOLE_TLS_DIR";
 
@@ -81,12 +81,12 @@ final class ConsoleTarget {
     private Optional<String> defaultNamespace = Optional.empty();
 
     /**
-     * A console and what is shown to it.
+     * A console's address and credentials.
      *
-     * @param base with a slash at the end
+     * @param base the URL, with a trailing slash
      * @param token empty for none
-     * @param pinned the one certificate that the console must show, whatever its name
-     * @param authorities who may have signed it else; whom Java trusts if left out
+     * @param pinned the certificate that the console must present; its names are not checked
+     * @param authorities the CAs to trust otherwise; Java's trust store if empty
      */
     record Resolved(URI base, String token, Optional<Path> pinned, Optional<Path> authorities,
             Optional<Path> certificate, Optional<Path> key) {
@@ -98,8 +98,9 @@ final class ConsoleTarget {
     }
 
     /**
-     * A client of the console that is meant. A cluster is used if an option says so. Where no console is named, a kubectl plugin always uses one;
-     * otherwise only if {@code KUBECONFIG} is set and no console is on this machine, and never by {@code ~/.kube/config} alone, lest an order for a stopped local cluster reach another one.
+     * A client of the selected console. A cluster is used if an option says so. Where no console is named, a kubectl
+     * plugin always uses one; otherwise only if {@code KUBECONFIG} is set and no console is on this machine, and never
+     * by {@code ~/.kube/config} alone, so that a command for a stopped local cluster cannot reach another one.
      */
     ConsoleClient client(Map<String, String> environment, PrintWriter err) {
         Resolved resolved = resolve(environment);
@@ -170,7 +171,7 @@ final class ConsoleTarget {
                 Optional.empty());
     }
 
-    /** Before {@link #client}. */
+    /** Call this before {@link #client}. */
     void defaultControllerNamespace(String namespace) {
         controllerNamespace = Objects.requireNonNullElse(controllerNamespace, namespace);
     }
@@ -207,7 +208,7 @@ final class ConsoleTarget {
         }
     }
 
-    /** Puts together what was given here and what the environment says. */
+    /** Merges the options with the environment. */
     Resolved resolve(Map<String, String> environment) {
         if (url != null && port != null) {
             throw new UserError("--url " + url + " already includes the port; leave out --port " + port);
@@ -229,7 +230,7 @@ final class ConsoleTarget {
 
     private int port(Map<String, String> environment) {
         String text = environment.getOrDefault(PORT, "");
-        // Of a Service called highlander, Kubernetes puts another thing there.
+        // For a Service named highlander, Kubernetes sets this variable to a URL.
         int number = port != null ? port : text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 8080;
         if (number < 1 || number > 65535) {
             throw new UserError((port != null ? "--port " : PORT + "=") + number + ": expected a port from 1 to 65535");
@@ -245,7 +246,7 @@ final class ConsoleTarget {
                 return uri;
             }
         } catch (URISyntaxException e) {
-            // told below
+            // reported below
         }
         throw new UserError(
                 "the console's URL is '" + text + "'; expected one such as https://highlander.example:8080");

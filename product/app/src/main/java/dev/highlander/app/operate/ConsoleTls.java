@@ -23,7 +23,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** How a client judges a console's certificate, and which it shows itself. */
+/** Builds the TLS contexts for console clients: the trusted certificates and the client certificate. */
 final class ConsoleTls {
 
     private ConsoleTls() {}

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 
-/** Says who leads. */
+/** Prints the current leader. */
 @Command(name = "leader", mixinStandardHelpOptions = true, description = "Prints the leader's id.", footer = {
     "",
     "Examples:", "  highlander leader", "  highlander leader -o json                   with its epoch, and since when",

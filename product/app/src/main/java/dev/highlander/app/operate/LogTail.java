@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Prints a log that is read again and again, from the second of its last line on, so that each line appears once. Lines carry their times. Several may
- * have the same, and those of standard output and standard error may be slightly out of order.
+ * Prints a log that is polled, from the second of its last line on, so that each line appears once. Lines carry their
+ * times. Several may have the same, and those of standard output and standard error may be slightly out of order.
  */
 final class LogTail {
     private static final Pattern COLOUR_OR_RETURN = Pattern.compile("\\e\\[[0-9;:]*[mK]|\\r");

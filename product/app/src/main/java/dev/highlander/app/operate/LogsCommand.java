@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Prints what a workload writes. */
+/** Prints a workload's output. */
 @Command(name = "logs", mixinStandardHelpOptions = true, description = {
     "Prints the output of a workload's current or last attempt.",
     "With -f it follows into the next pod, and across a failover of the controller."}, footer = {"", "Examples:",
@@ -111,7 +111,7 @@ public final class LogsCommand extends ConsoleCommand {
         LogTail.printAll(answer.body(), rawOut());
     }
 
-    /** Reads the log again and again from where it has come to; so no connection has to last, and any pod may come next. */
+    /** Polls the log from its last position. That needs no lasting connection, and continues with the next pod. */
     private void follow(ConsoleClient console, Map<String, String> first, Map<String, String> query)
             throws IOException, InterruptedException {
         LogTail tail = new LogTail(rawOut(), timestamps);
@@ -144,7 +144,7 @@ public final class LogsCommand extends ConsoleCommand {
         }
     }
 
-    /** There may be a pod, a container or an answer in a moment; a controller only if there was one already. */
+    /** Whether a failure may be transient. An unreachable controller counts only if it has responded before. */
     private static boolean isPassing(Exception failure, boolean begun) {
         return failure instanceof ConsoleClient.RefusedException refused
                 ? refused.code() == CONFLICT || refused.code() >= 500

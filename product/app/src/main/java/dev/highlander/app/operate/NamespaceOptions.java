@@ -35,7 +35,7 @@ final class NamespaceOptions {
         return selected().map(namespace::equals).orElse(true);
     }
 
-    /** What an empty list says of where it has looked. */
+    /** The message for an empty list, which names the namespace. */
     Optional<String> noneIn(String what) {
         return selected().map(namespace -> "no " + what + " in namespace " + namespace + "; -A lists all namespaces");
     }

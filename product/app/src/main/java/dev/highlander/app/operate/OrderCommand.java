@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Tells workloads something, by name. */
+/** The base of commands that act on named workloads. */
 public abstract class OrderCommand extends ConsoleCommand {
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "The workloads, as heartbeat or default/heartbeat.")
     List<String> names = new ArrayList<>();
@@ -25,7 +25,7 @@ public abstract class OrderCommand extends ConsoleCommand {
     @Mixin
     WorkloadChoice choice = new WorkloadChoice();
 
-    /** The word of the console for what is asked. */
+    /** The action's name in the console's route. */
     abstract String order();
 
     /** The parameters of the request, beside those that choose the workload. */

@@ -7,21 +7,21 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.PrintWriter;
 import picocli.CommandLine.Option;
 
-/** For whom an answer is printed. */
+/** The option that selects the output format. */
 public final class OutputOptions {
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** The forms of an answer. */
+    /** The output formats. */
     public enum Form {
         /** A table for people. */
         table,
         /** The same with more columns. */
         wide,
-        /** For programs. */
+        /** JSON. */
         json,
-        /** For programs and people. */
+        /** YAML. */
         yaml,
-        /** Names alone, one a line. */
+        /** Only names, one per line. */
         name
     }
 
@@ -29,12 +29,12 @@ public final class OutputOptions {
         "--output"}, paramLabel = "FORM", defaultValue = "table", description = "table, wide, json, yaml or name. Default: table.")
     Form form = Form.table;
 
-    /** The form that is wanted. */
+    /** The selected format. */
     public Form form() {
         return form;
     }
 
-    /** Prints an answer if it is for programs; else false, and nothing is printed. */
+    /** Prints the document if the format is JSON or YAML, and returns whether it did. */
     public boolean printed(JsonNode document, PrintWriter out) {
         switch (form) {
             case json -> out.println(json(document));

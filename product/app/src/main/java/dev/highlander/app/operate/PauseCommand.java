@@ -31,7 +31,7 @@ public abstract class PauseCommand extends ConsoleCommand {
         return Map.of();
     }
 
-    /** Does it without a controller, and says what came of it. */
+    /** Changes the Leases directly, without a controller, and returns a message for the user. */
     abstract String onLeases(LeasePauses pauses, WorkloadKey key, List<String> leases) throws IOException;
 
     @Override

@@ -12,7 +12,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Says how a controller stands. */
+/** Prints a controller's status. */
 @Command(name = "status", mixinStandardHelpOptions = true, description = "Shows a controller's state: the leader, its store, its cluster, its workloads.", footer = {
     "", "Examples:", "  highlander status", "  highlander status --watch                   a line for each change",
     "  highlander status -o json | jq .readyForTraffic",

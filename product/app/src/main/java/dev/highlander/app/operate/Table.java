@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A table as {@code kubectl} prints them: columns as wide as they must be, three blanks apart. */
+/** A table in the style of {@code kubectl}: columns fit their content, and are three spaces apart. */
 public final class Table {
     private static final int GAP = 3;
 
@@ -30,7 +30,7 @@ public final class Table {
         rows.add(cells);
     }
 
-    /** Prints what was added since the last time, the head at first; later rows stand under earlier ones as far as they fit. */
+    /** Prints the new rows, and on the first call the header. Later rows align with earlier ones if they fit. */
     public void print(PrintWriter out) {
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();

@@ -5,23 +5,23 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 
-/** Looks again and again. A controller that does not answer is waited for: it may be starting again. */
+/** Polls a console. It retries while the controller does not respond, because that may be restarting. */
 public final class Watch {
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
     private Watch() {}
 
-    /** One look, which prints what is new. */
+    /** One poll. */
     @FunctionalInterface
     public interface Look {
-        /** Looks. */
+        /** Reads the current state, and prints what has changed. */
         void look() throws IOException, InterruptedException;
     }
 
     /**
-     * Looks every second until the thread is interrupted. What fails at the first look is thrown.
+     * Polls every second until the thread is interrupted. A failure of the first poll is thrown.
      *
-     * @param err told once when nobody answers any more
+     * @param err receives one message when the controller stops responding
      */
     public static void everySecond(PrintWriter err, Look look) throws IOException, InterruptedException {
         look.look();

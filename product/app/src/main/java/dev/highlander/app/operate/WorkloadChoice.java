@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Tells workloads of one name apart. */
+/** The options that choose between workloads of the same name. */
 final class WorkloadChoice {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][-a-z0-9.]*(/[a-z0-9][-a-z0-9.]*)?");
     private static final int MOST_TOLD = 8;
@@ -27,12 +27,12 @@ final class WorkloadChoice {
     @Nullable
     Kind kind;
 
-    /** The kinds, by the words of the status API. */
+    /** The kinds, as the status API names them. */
     enum Kind {
         process, cronjob, service, persistent
     }
 
-    /** What a request says of it beside its name. A namespace in the name wins over the context's. */
+    /** The query parameters that select the workload. A namespace in the name wins over the context's. */
     Map<String, String> query(String name) {
         Map<String, String> query = new LinkedHashMap<>();
         (name.contains("/") ? namespace.explicit() : namespace.selected())
@@ -71,7 +71,7 @@ final class WorkloadChoice {
         }
     }
 
-    /** The name, if it can be one. */
+    /** Validates a workload's name, and returns it. */
     static String checked(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new UserError(
@@ -81,7 +81,7 @@ final class WorkloadChoice {
         return name;
     }
 
-    /** What to say to who asked for a workload that there is none of, with what was probably meant. */
+    /** The error for an unknown workload, with a similar name as a suggestion. */
     static UserError unknown(ConsoleClient console, String name, String said)
             throws IOException, InterruptedException {
         List<String> known = new ArrayList<>();
@@ -90,7 +90,7 @@ final class WorkloadChoice {
         }
         String bare = name.substring(name.indexOf('/') + 1);
         if (known.contains(bare)) {
-            return new UserError(said); // it says where
+            return new UserError(said); // the message already lists the matches
         }
         return new UserError(said + NearestName.of(bare, known)
                 .map(meant -> "; did you mean " + meant + "?")

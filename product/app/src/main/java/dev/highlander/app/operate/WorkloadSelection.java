@@ -10,7 +10,7 @@ record WorkloadSelection(List<String> names, NamespaceOptions options) {
     /**
      * The one namespace to read through the API server.
      *
-     * @param err told if a list would otherwise pass for that of all namespaces
+     * @param err receives a note if a list would otherwise pass for that of all namespaces
      * @throws UserError if the command line asks for several
      */
     String namespace(String ofContext, PrintWriter err) {

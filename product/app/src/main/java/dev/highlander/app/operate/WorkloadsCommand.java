@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists workloads and how they stand. */
+/** Lists workloads with their status. */
 @Command(name = "workloads", mixinStandardHelpOptions = true, description = "Lists the workloads of a tenant, from file and custom resources, with their state.", footer = {
     "", "Examples:", "  highlander workloads", "  highlander workloads heartbeat -o yaml",
     "  highlander workloads --watch                a line for each change",

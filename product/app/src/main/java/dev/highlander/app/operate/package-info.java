@@ -1,8 +1,8 @@
 /**
- * The everyday commands: they ask a running controller's console, on this machine or elsewhere.
+ * The everyday commands, which call a running controller's console.
  *
- * <p>In: a command line, and where the console is. Out: tables for people, JSON and YAML for programs, and an exit code: 0 done, 1 refused
- * or failed, 2 something must be mended first.
+ * <p>In: a command line and the console's address. Out: a table, JSON or YAML, and an exit code: 0 for success, 1 for a
+ * refusal or failure, 2 for a usage error.
  */
 @NullMarked
 package dev.highlander.app.operate;

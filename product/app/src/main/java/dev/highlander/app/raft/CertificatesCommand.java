@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Makes the files of mutual TLS, for groups whose certificates nobody else makes. */
+/** Creates the mTLS certificates of a Raft group that has no other issuer. */
 @Command(name = "certificates", mixinStandardHelpOptions = true, description = {
     "Writes ca.crt, tls.crt and tls.key for mTLS between Raft members (raft.tlsDir).",
     "Run again, it reissues a certificate that expires within a month or lacks a host, with the same CA."}, footer = {
@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         "The CA's key can create voting members: keep it safe, and off the nodes.",
         "Exit code 0, or 2 for a usage or configuration error."})
 public final class CertificatesCommand implements Callable<Integer> {
-    /** A DNS name whose first label may be a wild card. */
+    /** A DNS name whose first label may be a wildcard. */
     private static final Pattern NAME = Pattern
             .compile("(\\*\\.)?[A-Za-z0-9][-A-Za-z0-9]{0,62}(\\.[A-Za-z0-9][-A-Za-z0-9]{0,62})*");
     private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
@@ -60,7 +60,7 @@ public final class CertificatesCommand implements Callable<Integer> {
 
     private final InstantSource clock;
 
-    /** By the time of day. */
+    /** Uses the system clock. */
     public CertificatesCommand() {
         this(InstantSource.system());
     }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What an operator asks and does of the nodes that agree by Raft. */
+/** {@code highlander raft}: inspects and administers a Raft group. */
 @Command(name = "raft", mixinStandardHelpOptions = true, description = "Shows and changes the members of a Raft group.", footer = {
     "", "Examples:",
     "  highlander raft status                     the controllers of \"up --controllers 3\" on this machine",
@@ -49,7 +49,7 @@ public final class RaftCommand implements Runnable {
         spec.commandLine().usage(spec.commandLine().getOut());
     }
 
-    /** Asks the group for something and prints what came of it. */
+    /** The base of subcommands that send a request to the group and print its result. */
     abstract static class Request implements Callable<Integer> {
         @Mixin
         RaftTarget target = new RaftTarget();
@@ -66,7 +66,7 @@ public final class RaftCommand implements Runnable {
         abstract int carryOut(RaftAdmin admin, PrintWriter out, PrintWriter err) throws InterruptedException;
     }
 
-    /** What each node says. */
+    /** Prints each member's status. */
     @Command(name = "status", mixinStandardHelpOptions = true, description = {"Shows each Raft member's role.",
         "SILENT is the time since its last response to the leader, BEHIND its lag in log entries."}, footer = {"",
             "Examples:",
@@ -111,7 +111,7 @@ public final class RaftCommand implements Runnable {
         }
     }
 
-    /** Who belongs to the group. */
+    /** Lists the members. */
     @Command(name = "members", mixinStandardHelpOptions = true, description = "Lists the group's members, as its leader sees them.", footer = {
         "", "Examples:", "  highlander raft members", "", "Exit code 0, 1 if there is no leader."})
     static final class Members extends Request {
@@ -130,7 +130,7 @@ public final class RaftCommand implements Runnable {
         }
     }
 
-    /** Lets a node learn. */
+    /** Adds a member. */
     @Command(name = "add", mixinStandardHelpOptions = true, description = {
         "Adds a member, which votes once it has caught up. An existing member keeps its vote, and gets the given address.",
         "The node must be running, with some existing members in raft.members; it then also asks to join automatically."}, footer = {
@@ -155,7 +155,7 @@ public final class RaftCommand implements Runnable {
         }
     }
 
-    /** Takes a node out. */
+    /** Removes a member. */
     @Command(name = "remove", mixinStandardHelpOptions = true, description = {
         "Removes a member that is permanently gone.",
         "A member that still runs discards its log and leaves; it rejoins when it is restarted."}, footer = {
@@ -179,7 +179,7 @@ public final class RaftCommand implements Runnable {
         }
     }
 
-    /** Lets another lead. */
+    /** Transfers the leadership. */
     @Command(name = "transfer", mixinStandardHelpOptions = true, description = "Transfers Raft leadership, and with it the lease, to another member.", footer = {
         "", "Examples:", "  highlander raft transfer b", "", "Exit code 0 once it leads, 2 if it can't."})
     static final class Transfer extends Request {
@@ -194,7 +194,7 @@ public final class RaftCommand implements Runnable {
         }
     }
 
-    /** Trims a log. */
+    /** Takes a snapshot, which compacts the log. */
     @Command(name = "snapshot", mixinStandardHelpOptions = true, description = "Makes nodes take a snapshot and truncate their logs. They do so automatically every 4,096 entries or 4 MiB.", footer = {
         "", "Examples:", "  highlander raft snapshot        every node", "  highlander raft snapshot b", "",
         "Exit code 0, 2 if a node can't."})
@@ -238,7 +238,7 @@ public final class RaftCommand implements Runnable {
         }
     }
 
-    /** Mends what a group can't mend itself. */
+    /** Recovers a stopped node when the group cannot recover by itself. */
     @Command(name = "recover", mixinStandardHelpOptions = true, description = {
         "Recovers a stopped node when the group cannot recover by itself.",
         "Use --forget if this node's log is damaged and the others have a quorum: it rejoins at its next start.",

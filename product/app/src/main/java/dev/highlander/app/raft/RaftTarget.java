@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which nodes are meant: those of a configuration, or those that {@code up --controllers} has started on this machine. */
+/**
+ * The options that select the Raft members: those of a configuration, or those that {@code up --controllers} has
+ * started on this machine.
+ */
 final class RaftTarget {
     private static final String OF_UP = "raft.yaml";
 
@@ -36,7 +39,7 @@ final class RaftTarget {
     @Mixin
     StorageOptions storage = new StorageOptions();
 
-    /** Something asked of the nodes. */
+    /** A request to the group. */
     interface Question<T> {
         T ask(RaftAdmin admin) throws InterruptedException;
     }
@@ -52,7 +55,7 @@ final class RaftTarget {
         return config;
     }
 
-    /** Without any word about the nodes, those of this machine are meant. */
+    /** If no members are configured, this machine's are used. */
     private @Nullable Path source(Map<String, String> given) {
         if (file != null || given.containsKey("--raft-members")
                 || System.getenv("HIGHLANDER_RAFT_MEMBERS") != null) {

@@ -1,4 +1,4 @@
-/** {@code highlander raft}: what an operator asks and does of the nodes that agree by Raft. */
+/** {@code highlander raft}: the commands that inspect and administer a Raft group. */
 @NullMarked
 package dev.highlander.app.raft;
 

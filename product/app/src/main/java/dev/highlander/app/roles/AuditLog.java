@@ -7,8 +7,8 @@ import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /**
- * Who owns what since when, and why: a line of JSON for each decision of a shard manager. Each has its own {@code epoch}, by which the workers' logs can be found. Thread-safe
- * if what takes the lines is.
+ * Writes a line of JSON for each decision of a shard manager. Each line has an {@code epoch}, which also appears in the
+ * workers' logs. Thread-safe if the consumer is.
  */
 final class AuditLog implements ManagerListener {
     private final String manager;
@@ -16,10 +16,10 @@ final class AuditLog implements ManagerListener {
     private final Consumer<String> lines;
 
     /**
-     * A log.
+     * Creates the log.
      *
-     * @param manager who decides
-     * @param lines takes each line, without its end
+     * @param manager the shard manager's name
+     * @param lines receives each line, without a line break
      */
     AuditLog(String manager, InstantSource clock, Consumer<String> lines) {
         this.manager = manager;

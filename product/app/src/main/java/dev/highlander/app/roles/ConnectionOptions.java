@@ -16,9 +16,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where the API server is, for those who are clients of one. */
+/** The options for connecting to an API server. */
 final class ConnectionOptions {
-    /** More than any part asks for by itself: what one may ask is the API server's to say. */
+    /** Disables client-side limits, and leaves rate limiting to the API server. */
     private static final int UNLIMITED = 1_000_000;
     private static final int REQUEST_MILLIS = 70_000;
     private static final Path SERVICE_ACCOUNT_TOKEN = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/token");
@@ -31,7 +31,7 @@ final class ConnectionOptions {
     @Nullable
     String context;
 
-    /** What the kubeconfig says, or without one the service account of the pod. */
+    /** The client configuration from the kubeconfig, or else from the pod's service account. */
     Config config() {
         return new ConfigBuilder(read())
                 .withRequestRetryBackoffLimit(0).withRequestTimeout(REQUEST_MILLIS)

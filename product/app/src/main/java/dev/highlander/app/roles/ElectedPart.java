@@ -16,13 +16,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A part of the control plane of which one works at a time: it runs while this process owns its Lease, and a standby takes over when that ends.
+ * Runs a control plane component while this process holds its Lease. A standby takes over when that ends.
  *
- * <p>Everything it writes shows the Lease and its epoch in two headers, by which the embedded API server refuses the writes of one that
- * was paused and replaced.
+ * <p>Each write carries the Lease and its epoch in two headers. The embedded API server uses them to reject the writes
+ * of a replaced leader.
  */
 public final class ElectedPart implements AutoCloseable {
-    /** Where Kubernetes' own parts keep theirs. */
+    /** The namespace of the Leases of Kubernetes' own components. */
     static final String NAMESPACE = "kube-system";
     private static final String LEASE_HEADER = "Highlander-Lease";
     private static final String EPOCH_HEADER = "Highlander-Epoch";
@@ -34,13 +34,13 @@ public final class ElectedPart implements AutoCloseable {
     }
 
     /**
-     * Becomes a candidate.
+     * Joins the election.
      *
      * @param lease for example {@code kube-scheduler}
-     * @param id this process among the candidates
-     * @param client reaches the cluster; stays the caller's
-     * @param part starts the part, with the client by which it acts, and returns what ends it
-     * @param said told when this process begins and ceases to act, a line each
+     * @param id this candidate's identity
+     * @param client the cluster's client; the caller closes it
+     * @param part starts the component with a fenced client, and returns a handle that stops it
+     * @param said receives a line when this process gains or loses leadership
      */
     static ElectedPart start(String lease, String id, KubernetesClient client,
             Function<KubernetesClient, AutoCloseable> part, TimeSource time, InstantSource clock,
@@ -51,7 +51,7 @@ public final class ElectedPart implements AutoCloseable {
     /**
      * The same for clients that are not made from a configuration alone.
      *
-     * @param connector makes the client by which the part acts; each of its requests must have the headers that this is given
+     * @param connector creates the component's client, which must send the given headers with each request
      */
     public static ElectedPart start(String lease, String id, KubernetesClient client,
             Function<Map<String, String>, KubernetesClient> connector, Function<KubernetesClient, AutoCloseable> part,
@@ -83,7 +83,7 @@ public final class ElectedPart implements AutoCloseable {
             try (KubernetesClient acting = connector.apply(headers);
                     AutoCloseable _ = part.apply(acting)) {
                 said.accept(id + " acts as " + lease + " with epoch " + ownership.epoch());
-                // Until the ownership is over, which interrupts.
+                // Blocks until the end of the ownership interrupts it.
                 waiting.run(ownership);
             } finally {
                 said.accept(id + " acts as " + lease + " no more");

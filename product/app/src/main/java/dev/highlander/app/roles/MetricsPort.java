@@ -12,16 +12,16 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** Metrics under {@code /metrics}, for a scraper on the same machine or in the same pod: it listens on loopback alone. */
+/** Serves {@code /metrics} on loopback, for a scraper on the same machine or in the same pod. */
 final class MetricsPort implements AutoCloseable {
     private static final ExpositionFormats FORMATS = ExpositionFormats.init();
     private final HttpServer server;
 
     /**
-     * Listens.
+     * Starts the server.
      *
-     * @param port 0 for any that is free
-     * @throws UserError the port is taken
+     * @param port 0 for any free port
+     * @throws UserError if the port is taken
      */
     MetricsPort(int port, PrometheusRegistry registry) throws IOException {
         try {

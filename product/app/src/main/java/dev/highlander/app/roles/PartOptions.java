@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What every part that is a client of the API server is told, and how it lives: connected, elected, until it is stopped. */
+/**
+ * The options and the life cycle that control plane components share: connect, join the election, run until stopped.
+ */
 public final class PartOptions {
     @Mixin
     ConnectionOptions connection = new ConnectionOptions();
@@ -30,27 +32,27 @@ public final class PartOptions {
     @Nullable
     String id;
 
-    /** Starts a part. */
+    /** A component that runs while it leads. */
     @FunctionalInterface
     public interface Part {
         /**
-         * Starts it.
+         * Starts the component.
          *
-         * @param acting reaches the API server for as long as the part may act
-         * @return what ends it
+         * @param acting a client that is valid for this term
+         * @return a handle that stops the component
          */
         AutoCloseable start(KubernetesClient acting, TimeSource time, InstantSource clock);
     }
 
-    /** The name of this process among its standbys. */
+    /** This process's identity in the election. */
     String name() {
         return id != null ? id : Configuration.hostName() + "-" + ProcessHandle.current().pid();
     }
 
     /**
-     * Asks the cluster something before anything begins, so that a mistake is told at once.
+     * Runs a check against the cluster before the election, so that a mistake is reported at once.
      *
-     * @param question throws {@link dev.highlander.app.UserError} if there is one
+     * @param question throws {@link dev.highlander.app.UserError} if the check fails
      */
     public void check(Consumer<KubernetesClient> question) {
         try (KubernetesClient client = ConnectionOptions.connect(connection.config())) {

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
 
-/** What a shard manager does and sees, as metrics. Thread-safe. */
+/** The shard manager's metrics. Thread-safe. */
 public final class ShardMetrics implements ManagerListener {
     private static final String PREFIX = "shard_controller_";
     private static final String[] CONFIG = {"namespace", "config"};
@@ -27,7 +27,7 @@ public final class ShardMetrics implements ManagerListener {
     private final Counter scalings;
     private final Histogram moves;
 
-    /** Registers them. */
+    /** Registers the metrics. */
     public ShardMetrics(PrometheusRegistry registry) {
         this(registry, InstantSource.system());
     }
@@ -40,7 +40,7 @@ public final class ShardMetrics implements ManagerListener {
                 .help("Duration of each phase of a move; keys are paused during the transfer phase.")
                 .labelNames("phase")
                 .classicOnly().classicExponentialUpperBounds(0.002, 2, 15).register(registry);
-        // A counter by its name, which is agreed upon, though it goes down as well.
+        // The published name makes this a counter, although its value can decrease.
         CounterWithCallback.builder().name(PREFIX + "shards").help("Ready workers. It can decrease, despite its type.")
                 .labelNames(CONFIG).callback(to -> configs.forEach((config, shards) -> to
                         .call((double) shards.stream().filter(Shard::isReady).count(), config.namespace(),

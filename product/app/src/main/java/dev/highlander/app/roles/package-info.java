@@ -1,7 +1,8 @@
 /**
- * The parts of a control plane as commands of their own. The shard manager and what all share are here, the others in {@code cluster/app}.
+ * Commands that run one control plane component each. The shard manager and the shared code are here, the others in
+ * {@code cluster/app}.
  *
- * <p>Each is an ordinary client of the API server. Of those that must not act twice, one acts and the others stand by.
+ * <p>Each is an ordinary client of the API server. Those that must not run twice use leader election.
  */
 @NullMarked
 package dev.highlander.app.roles;

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command that asks an API server about shards, with the rights of whoever runs it. */
+/** The base of shard commands, which call the API server with the user's own rights. */
 abstract class ClusterCommand implements Callable<Integer> {
     private static final int FORBIDDEN = 403;
     private static final int UNAUTHORIZED = 401;
@@ -36,7 +36,7 @@ abstract class ClusterCommand implements Callable<Integer> {
             out().flush();
             return code;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // told to stop, as by Ctrl-C
+            Thread.currentThread().interrupt(); // interrupted, for example by Ctrl-C
             return ExitCode.OK;
         } catch (KubernetesClientException e) {
             err().println("highlander: " + said(e));
@@ -44,7 +44,7 @@ abstract class ClusterCommand implements Callable<Integer> {
         }
     }
 
-    /** Asks, prints what is answered, and returns the exit code. */
+    /** Sends the requests, prints the result, and returns the exit code. */
     abstract int ask(KubernetesClient client) throws IOException, InterruptedException;
 
     final PrintWriter out() {
@@ -55,7 +55,7 @@ abstract class ClusterCommand implements Callable<Integer> {
         return spec.commandLine().getErr();
     }
 
-    /** Tells in a line what happens, where it does not mix with what is answered. */
+    /** Prints a progress line to standard error. */
     final void tell(String line) {
         err().println(line);
         err().flush();
@@ -72,7 +72,7 @@ abstract class ClusterCommand implements Callable<Integer> {
                 client.resources(ShardInstance.class).inNamespace(namespace).list().getItems());
     }
 
-    /** The same of all namespaces. */
+    /** The same for all namespaces. */
     static List<Division> divisions(KubernetesClient client) {
         return divisions(client.resources(ShardConfig.class).inAnyNamespace().list().getItems(),
                 client.resources(ShardInstance.class).inAnyNamespace().list().getItems());
@@ -83,7 +83,7 @@ abstract class ClusterCommand implements Callable<Integer> {
                 .sorted(Comparator.comparing(Division::fullName)).toList();
     }
 
-    /** Reads; what the caller can mend is told as that. */
+    /** Runs a request, and turns the errors that the user can fix into a {@code UserError}. */
     final <T> T read(Callable<T> reading) {
         try {
             return reading.call();
@@ -101,7 +101,7 @@ abstract class ClusterCommand implements Callable<Integer> {
         }
     }
 
-    /** The one config that is meant: that of the name, or the only one if none is said. */
+    /** The config with this name, or the only config if no name is given. */
     static Division choose(List<Division> divisions, String name, String namespace) {
         if (name.isEmpty() && divisions.size() == 1) {
             return divisions.getFirst();

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which cluster is asked, and about which namespace: what is not said here is as kubectl has it. */
+/** The options for the cluster and the namespace, with kubectl's defaults. */
 final class ClusterTarget {
     private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/token");
 
@@ -40,7 +40,7 @@ final class ClusterTarget {
                 Optional.ofNullable(context));
     }
 
-    /** The kubeconfig; nothing if this is a pod that was told none. */
+    /** The kubeconfig; empty in a pod where none is configured. */
     Optional<Path> file(Map<String, String> environment, Path accountHome) {
         if (kubeconfig != null) {
             return Optional.of(kubeconfig);
@@ -56,7 +56,7 @@ final class ClusterTarget {
                 .findFirst();
     }
 
-    /** The namespace that is meant. */
+    /** The selected namespace. */
     String namespace(KubernetesClient client) {
         return namespace != null ? namespace : KubectlPlugin.namespace(client);
     }

@@ -16,7 +16,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Says of shards whether they may own keys, by a label that their manager heeds. */
+/** Drains or undrains shards, by a label that their manager reads. */
 abstract class DrainCommand extends ClusterCommand {
     @Parameters(arity = "1..*", paramLabel = "SHARD", description = "The shards, as \"highlander shards get\" names them.")
     List<String> names = new ArrayList<>();
@@ -24,10 +24,10 @@ abstract class DrainCommand extends ClusterCommand {
     @Mixin
     Progress progress = new Progress();
 
-    /** Whether they are to own nothing. */
+    /** Whether the shards must give up their keys. */
     abstract boolean drains();
 
-    /** How a shard stands. */
+    /** The progress of one shard. */
     abstract Progress.Stand stand(Division division, ShardInstance shard);
 
     @Override
@@ -37,7 +37,7 @@ abstract class DrainCommand extends ClusterCommand {
         List<Division> before = read(() -> divisions(client, namespace));
         names.forEach(name -> find(before, name));
         for (String name : names) {
-            // Only the label: worker and manager write to the object all the time.
+            // Patches only the label, because worker and manager update the object constantly.
             read(() -> client.resources(ShardInstance.class).inNamespace(namespace).withName(name)
                     .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\":{\"labels\":{\"" + ShardNames.DRAIN
                             + "\":" + (drains() ? "\"true\"" : "null") + "}}}"));

@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Says whose a key is. */
+/** Shows which shard owns a key. */
 @Command(name = "explain", mixinStandardHelpOptions = true, description = {
     "Shows a key's position on the ring, its owner and epoch, and the reason.",
     "A key is an object, as kind/name or kind/namespace/name, or a value of the config's keyBy."}, footer = {
@@ -43,7 +43,7 @@ final class ExplainCommand extends ClusterCommand {
     @Mixin
     OutputOptions output = new OutputOptions();
 
-    /** A key that was found, in the words of whoever asked, and where it lies. */
+    /** A key as the user named it, with its position on the ring. */
     private record Found(String name, String text, long position) {}
 
     @Override
@@ -61,7 +61,7 @@ final class ExplainCommand extends ClusterCommand {
         return explanation.owner().isEmpty() ? ExitCode.SOFTWARE : ExitCode.OK;
     }
 
-    /** The objects that are meant, if the key names one of those that a config divides. */
+    /** The config's selection that the key's object belongs to, if the key names an object. */
     private Optional<Selection> selection(Division division) {
         String kind = key.contains("/") ? key.substring(0, key.indexOf('/')).toLowerCase(Locale.ROOT) : "";
         return division.spec().map(ShardConfigSpec::sharded).orElse(List.of()).stream()
@@ -89,7 +89,7 @@ final class ExplainCommand extends ClusterCommand {
                 rule.position(object));
     }
 
-    /** Where an object lies of which a worker would find this text. */
+    /** The ring position of an object with this {@code keyBy} value. */
     private long position(String keyBy) {
         return keyBy.equals("uid")
                 ? new KeyRule.Uid()

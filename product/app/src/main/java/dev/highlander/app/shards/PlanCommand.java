@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Says what would move. */
+/** Prints which slots a change would move. */
 @Command(name = "plan", mixinStandardHelpOptions = true, description = {
     "Shows which parts of the ring would move, and why: now, or if workers joined or left. Changes nothing.",
     "It applies the manager's algorithm to the cluster's current state."}, footer = {"", "Examples:",
@@ -131,7 +131,7 @@ final class PlanCommand extends ClusterCommand {
         out().println(summary(division, plan));
     }
 
-    /** About so many, for they are spread evenly over their shard's slots. */
+    /** An estimate, which assumes that keys are spread evenly over their shard's slots. */
     private static String keys(Division division, Plan.Move move) {
         int slots = division.held(move.from()).size();
         return slots == 0

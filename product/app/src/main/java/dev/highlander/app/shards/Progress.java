@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Follows something until it is done, and says so whenever it stands otherwise than before. */
+/** Waits for an operation, and prints its progress whenever that changes. */
 final class Progress {
     private static final Duration PERIOD = Duration.ofMillis(300);
 
@@ -16,13 +16,13 @@ final class Progress {
     String timeout = "5m";
 
     /**
-     * How something stands.
+     * The state of the operation.
      *
-     * @param text in a line
+     * @param text a one-line description
      */
     record Stand(String text, boolean done) {}
 
-    /** Whether anybody is to wait. */
+    /** Whether the command should wait. */
     boolean isWanted() {
         return !longest().isZero();
     }
@@ -38,13 +38,13 @@ final class Progress {
         }
     }
 
-    /** Makes sure that the time can be read before anything is changed. */
+    /** Validates the timeout, before anything is changed. */
     void check() {
         longest();
     }
 
     /**
-     * Looks until it is done or the time is up.
+     * Polls until the operation is done or the timeout has passed.
      *
      * @return whether it is done
      */
@@ -67,7 +67,7 @@ final class Progress {
         }
     }
 
-    /** An API server that does not answer for a moment is asked again. */
+    /** Returns null after a transient API error, so that the next poll retries. */
     private static @Nullable Stand look(Supplier<Stand> look) {
         try {
             return look.get();

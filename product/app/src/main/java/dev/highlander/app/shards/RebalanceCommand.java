@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Evens the ring out. */
+/** Rebalances the ring. */
 @Command(name = "rebalance", mixinStandardHelpOptions = true, description = {
     "Waits until the ring matches the config's strategy, and reports its balance.",
     "The manager rebalances automatically. If the strategy itself is uneven, "
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
                 "Exit code 0 once nothing moves any more, 1 if that takes longer than --timeout, 2 for a usage or",
                 "configuration error."})
 final class RebalanceCommand extends ClusterCommand {
-    /** Above this another strategy is worth a word. */
+    /** Above this peak-to-mean ratio, the command suggests another strategy. */
     private static final double UNEVEN = 1.1;
 
     @Parameters(arity = "0..1", paramLabel = "CONFIG", description = "The ShardConfig. Default: the only one.")

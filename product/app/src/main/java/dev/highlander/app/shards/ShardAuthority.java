@@ -17,11 +17,11 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right of a worker to act on the workloads of its slots. Each turn has a permit, whose epoch stands on everything that the turn writes: whoever owned the workload
- * before has a lower one, and what it has still under way is refused.
+ * A worker's authority over the workloads of its slots. Each reconciliation holds a permit, and its writes carry the
+ * permit's epoch. A previous owner has a lower epoch, so its writes in flight are rejected.
  *
- * @param slots the slot of a workload
- * @param around runs each turn
+ * @param slots maps a workload to its slot
+ * @param around wraps each reconciliation
  */
 record ShardAuthority(Tenure tenure, ToIntFunction<WorkloadKey> slots,
         Function<Supplier<Outcome>, Outcome> around) implements Authority {
@@ -33,7 +33,7 @@ record ShardAuthority(Tenure tenure, ToIntFunction<WorkloadKey> slots,
         int slot = slots.applyAsInt(workload);
         Optional<Permit> asked = tenure.enter(slot);
         if (asked.isEmpty()) {
-            // Another's; or still this worker's, which cannot prove it now.
+            // Another worker owns the slot, or this one cannot prove its ownership now.
             return tenure.owned().contains(slot) ? Outcome.again(UNTIL_PROVEN) : Outcome.done();
         }
         try (Permit permit = asked.get()) {
@@ -41,7 +41,7 @@ record ShardAuthority(Tenure tenure, ToIntFunction<WorkloadKey> slots,
         }
     }
 
-    /** Of the turn that this thread carries out; 0 outside of turns, where nothing is written. */
+    /** The epoch of this thread's reconciliation; 0 outside one, where nothing is written. */
     @Override
     public long epoch() {
         return TURN.isBound() ? TURN.get().epoch().value() : 0;
@@ -51,7 +51,7 @@ record ShardAuthority(Tenure tenure, ToIntFunction<WorkloadKey> slots,
     public <T extends @Nullable Object> T within(Duration bound, Ownership.Action<T, RuntimeException> action) {
         Permit permit = TURN.get();
         Duration left = tenure.remaining();
-        // A slot that is to leave is not owned any more, and yet this turn may end what it has begun: the next owner waits for it.
+        // A departing slot is no longer owned, but this reconciliation may finish: the next owner waits for it.
         if (left.compareTo(bound) < 0) {
             throw new OwnershipLostException(LeaseName.of("shard.io/slot-" + permit.slot()), new Epoch(epoch()), bound,
                     left.isPositive() ? left : Duration.ZERO);

@@ -129,7 +129,7 @@ public final class ShardWorkerCommand implements Callable<Integer> {
         }
     }
 
-    /** Who this is, as far as it is not said: by the variables that the shard manager gives its pods. */
+    /** This worker's identity, from the options or else from the variables that the shard manager sets in its pods. */
     private Identity identity(Map<String, String> variables) {
         String name = shard != null
                 ? shard

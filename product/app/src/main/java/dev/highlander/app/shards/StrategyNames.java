@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.stream.Collectors;
 
-/** The strategies by the names that a config has for them. */
+/** The names of the strategies, as a ShardConfig spells them. */
 final class StrategyNames implements Iterable<String> {
     static final String FIELD = "loadBalanceStrategy";
 
@@ -27,12 +27,12 @@ final class StrategyNames implements Iterable<String> {
                                 .collect(Collectors.joining(", "))));
     }
 
-    /** What a config wants. */
+    /** A config's parsed spec. */
     static ShardConfigSpec spec(Division division) {
         return division.spec().orElseThrow(() -> new UserError(division.trouble()));
     }
 
-    /** What a config would want with another strategy. */
+    /** A config's spec with another strategy. */
     static ShardConfigSpec spec(Division division, LoadBalanceStrategy strategy) {
         ShardConfig other = new ShardConfig();
         other.setMetadata(division.config().getMetadata());

@@ -25,11 +25,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Looks after Highlander's own workloads as a singleton controller does, but only after those whose slots are this worker's. It sees them all, since one may wait for
- * another's.
+ * Reconciles Highlander's own workloads like a singleton controller, but only those in this worker's slots. It watches
+ * all of them, because one may have to wait for another.
  */
 final class WorkloadDuty implements Duty {
-    /** As the singleton controller calls it when it is not told. */
+    /** The singleton controller's default cluster name. */
     private static final String CLUSTER = "default";
 
     private final Tenure tenure;
@@ -42,9 +42,9 @@ final class WorkloadDuty implements Duty {
     private SlotSet followed = SlotSet.NONE;
 
     /**
-     * Begins.
+     * Starts watching.
      *
-     * @param client stays the caller's
+     * @param client the cluster's client; the caller closes it
      * @param lease for how long the worker may act after a report
      */
     WorkloadDuty(KubernetesClient client, Identity identity, Workloads workloads, Duration lease, Tenure tenure,
@@ -65,7 +65,9 @@ final class WorkloadDuty implements Duty {
         controller.lead(new ShardAuthority(tenure, WorkloadDuty::slotOf, this::measured));
     }
 
-    /** By the name alone, so that a workload keeps its place when its custom resource has gone before its pods. */
+    /**
+     * Depends only on the name, so that a workload keeps its slot when its custom resource has gone before its pods.
+     */
     private static int slotOf(WorkloadKey workload) {
         return SlotSet.slotOf(KeyRule.FullName.position(workload.namespace(), workload.name()));
     }

@@ -1,4 +1,6 @@
-/** The commands for shards: workers, and what is asked of them. The manager's command is a part of the control plane like others. */
+/**
+ * The commands that run, inspect and administer shard workers. The manager's command is in the package {@code roles}.
+ */
 @NullMarked
 package dev.highlander.app.shards;
 

@@ -127,7 +127,7 @@ class KubernetesClientsTest {
                 .endMetadata().build()).create();
     }
 
-    /** The administrator's, with these lines in place of the server's. */
+    /** The administrator's kubeconfig, with these lines in place of the server's. */
     private Path kubeconfig(String... lines) throws IOException {
         return Files.writeString(folder.resolve("kubeconfig"), Files.readString(cluster.kubeconfig()).replaceFirst(
                 "( *)server: .*", Arrays.stream(lines).map(line -> "$1" + line).collect(Collectors.joining("\n"))));
@@ -145,7 +145,7 @@ class KubernetesClientsTest {
         return new String(Base64.getDecoder().decode(data), StandardCharsets.UTF_8);
     }
 
-    /** Whom the API server takes the client for. */
+    /** The user as whom the API server authenticates the client. */
     private static String user(Path kubeconfig) throws IOException {
         Config config = new ConfigBuilder(Kubeconfigs.read(kubeconfig)).withRequestRetryBackoffLimit(0).build();
         try (KubernetesClient client = KubernetesClients.open(config)) {

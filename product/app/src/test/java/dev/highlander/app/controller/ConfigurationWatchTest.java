@@ -198,11 +198,11 @@ class ConfigurationWatchTest {
         assertThat(pruning).containsExactly(true);
     }
 
-    /** Lets seconds pass; the file is looked at in each. */
+    /** Advances the clock by this many seconds, with one poll of the file in each. */
     private void looks(int times) {
         for (int i = 0; i < times; i++) {
             time.pass(Duration.ofSeconds(1));
-            // The look sets the next timer when it is done.
+            // A poll sets the next timer when it is done.
             await().until(() -> time.timers() == 1);
         }
     }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole controllers with their files, before a real API server. */
+/** Complete controllers with their config files, against a real API server. */
 @Timeout(180)
 @Tag("integration")
 class ConfiguredControllersTest {

@@ -60,7 +60,7 @@ final class CrowdedApiServer implements AutoCloseable {
         throttles = true;
     }
 
-    /** Those whose last page nobody has asked for. */
+    /** The lists whose last page was never requested. */
     List<String> unlisted() {
         return crowds.stream().filter(crowd -> !listed.contains(crowd)).map(crowd -> crowd.path + " " + crowd.selector)
                 .toList();

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What a command asks of controllers that agree by Raft: three nodes in plain text on loopback. */
+/** Admin commands against a Raft group of three nodes on loopback, without TLS. */
 @Tag("long")
 class RaftOwnershipTest {
     private static final Duration BOUND = Duration.ofSeconds(60);

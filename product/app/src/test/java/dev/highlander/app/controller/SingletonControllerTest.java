@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A controller with its elector before an API server that knows the fence. */
+/** A controller with its elector, against an API server that enforces the fence. */
 @Timeout(120)
 @Tag("integration")
 class SingletonControllerTest {

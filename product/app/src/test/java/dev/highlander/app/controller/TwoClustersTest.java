@@ -70,7 +70,7 @@ class TwoClustersTest {
     void theOldClustersWorkloadsAreGoneBeforeTheNewOnesAreMade() throws Exception {
         east.start("wait");
         await().atMost(Duration.ofSeconds(60)).until(() -> east.pods().size() == 1);
-        // A process that takes its time to end.
+        // A process that is slow to stop.
         Pod slow = east.pods().getFirst();
         east.cluster.client().resource(slow).patch(PatchContext.of(PatchType.JSON_MERGE),
                 "{\"metadata\":{\"finalizers\":[\"example.com/slow\"]}}");

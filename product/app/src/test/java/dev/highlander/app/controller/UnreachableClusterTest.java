@@ -28,7 +28,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two controllers with one store, of which the leader loses its way to the API server. */
+/** Two controllers with one store, of which the leader loses its connection to the API server. */
 @Tag("long")
 class UnreachableClusterTest {
     private static final Duration LONG = Duration.ofSeconds(90);

@@ -1,4 +1,4 @@
-/** How a controller runs, apart from the cluster that it looks after. */
+/** Tests of the controller's election, configuration and stores. */
 @NullMarked
 package dev.highlander.app.controller;
 

@@ -1,4 +1,4 @@
-/** Tests of the webhook that labels objects at their birth. */
+/** Tests of the webhook that labels objects at creation. */
 @NullMarked
 package dev.highlander.app.labels;
 

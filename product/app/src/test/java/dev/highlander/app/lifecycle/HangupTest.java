@@ -29,7 +29,7 @@ class HangupTest {
         }
     }
 
-    /** Whether whoever started this process has switched the signal off for it; SIGHUP is number 1. */
+    /** Whether this process inherited SIGHUP, signal 1, as ignored. */
     private static boolean isIgnored() throws IOException {
         return Files.readAllLines(Path.of("/proc/self/status")).stream().filter(line -> line.startsWith("SigIgn:"))
                 .anyMatch(line -> (Long.parseUnsignedLong(line.substring(7).strip(), 16) & 1) == 1);

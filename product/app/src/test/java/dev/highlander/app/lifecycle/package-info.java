@@ -1,3 +1,3 @@
-/** Tests of how a process lives and ends. */
+/** Tests of start-up, signals and shutdown. */
 @org.jspecify.annotations.NullMarked
 package dev.highlander.app.lifecycle;

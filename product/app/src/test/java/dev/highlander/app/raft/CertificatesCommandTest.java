@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** Certificates for those who have nobody else to make them. */
+/** Tests {@code highlander raft certificates}. */
 class CertificatesCommandTest {
     private static final String WILD = "*.highlander-headless.highlander.svc";
 

@@ -34,7 +34,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/** The files of {@code deploy/raft} agree with each other and with the code's settings. {@code deploy}'s own tests put them before an API server. */
+/**
+ * The files of {@code deploy/raft} agree with each other and with the code's settings. {@code deploy}'s own tests apply
+ * them to an API server.
+ */
 class RaftManifestsTest {
     private static final Path DEPLOY = Path.of("..", "..", "deploy");
     private static final Path FOLDER = DEPLOY.resolve("raft");
@@ -73,7 +76,7 @@ class RaftManifestsTest {
                 .getPreferredDuringSchedulingIgnoredDuringExecution()).singleElement()
                 .satisfies(term -> assertThat(term.getPodAffinityTerm().getLabelSelector().getMatchLabels())
                         .isEqualTo(labels));
-        // Highlander's own workloads are found by this label; its controllers are none of them.
+        // This label selects Highlander's workloads, so its controllers must not have it.
         assertThat(labels).doesNotContainKey("managed-by");
         assertThat(controllers.getSpec().getReplicas() % 2).as("an odd number of replicas").isEqualTo(1);
         assertThat(controllers.getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
@@ -203,7 +206,7 @@ class RaftManifestsTest {
         return process.exitValue();
     }
 
-    /** What the pod of this name has. */
+    /** The environment of the pod with this name. */
     private Map<String, String> environment(String pod) {
         Map<String, String> environment = new LinkedHashMap<>();
         for (EnvVar variable : container.getEnv()) {

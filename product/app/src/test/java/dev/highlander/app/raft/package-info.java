@@ -1,4 +1,4 @@
-/** What people do with the group of controllers, and what is deployed of it. */
+/** Tests of the Raft commands and manifests. */
 @NullMarked
 package dev.highlander.app.raft;
 

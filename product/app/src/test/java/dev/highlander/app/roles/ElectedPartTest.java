@@ -30,7 +30,7 @@ class ElectedPartTest {
     private final SystemTime time = new SystemTime("elected-part-test");
     private final TestCluster cluster = TestCluster.start();
     private final List<String> said = new CopyOnWriteArrayList<>();
-    /** The clients by which parts have acted, in the order of their terms; left open, as a paused process leaves its own. */
+    /** The client of each term, in order. They stay open, like that of a paused process. */
     private final List<KubernetesClient> acting = new CopyOnWriteArrayList<>();
     private KubernetesClient client;
 

@@ -50,7 +50,7 @@ class ShardCommandsTest {
     private final List<String> processed = new CopyOnWriteArrayList<>();
     private volatile boolean targetDown = true;
 
-    /** What a command has said, and its exit code. */
+    /** A command's exit code and output. */
     private record Said(int code, String out, String err) {}
 
     @BeforeAll

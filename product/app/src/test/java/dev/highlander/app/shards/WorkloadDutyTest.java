@@ -57,7 +57,7 @@ class WorkloadDutyTest {
                         .until(() -> pods().size() == WORKLOADS && controllers().keySet().equals(Set.of("a", "b")));
                 epochs = epochs();
             }
-            // What was the other's is this one's now; what it had stays as it was.
+            // The remaining worker takes over the other's workloads, and its own stay unchanged.
             await().atMost(Duration.ofSeconds(40)).until(() -> controllers().keySet().equals(Set.of("a")));
             assertThat(pods()).hasSize(WORKLOADS);
             assertThat(epochs()).allSatisfy((pod, epoch) -> assertThat(epoch).isGreaterThanOrEqualTo(epochs.get(pod)));

@@ -1,4 +1,4 @@
-/** Tests of shards with everything that a worker may do, and as whole processes. */
+/** Tests of the shard commands and workers. */
 @NullMarked
 package dev.highlander.app.shards;
 

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Bounds the memory of a server's connections. When it is used up, the caller that has most loses its largest connection, and of equal ones the oldest.
- * Refusing new connections instead would let idle ones keep the API server out. Thread-safe.
+ * Bounds the memory of a server's connections. When it is used up, the caller that uses the most loses its largest
+ * connection, and of equal ones the oldest. Refusing new connections instead would let idle ones keep the API server
+ * out. Thread-safe.
  *
  * @param <C> a connection
  */

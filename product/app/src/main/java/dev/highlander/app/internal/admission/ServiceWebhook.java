@@ -39,9 +39,9 @@ public final class ServiceWebhook implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Where it runs.
+     * The webhook's Service and pod.
      *
-     * @param namespace that of the Service and of the controllers' pods
+     * @param namespace the namespace of the Service and of the controllers' pods
      * @param tlsDir has {@code tls.crt} and {@code tls.key}; if empty, the controller makes its own certificate
      */
     public record Place(String namespace, String service, String pod, String tenant, InetSocketAddress address,

@@ -26,7 +26,7 @@ sealed interface WebhookCertificate {
     /** The CA that this controller must publish; empty if somebody else maintains the {@code caBundle}. */
     Optional<X509Certificate> authority();
 
-    /** From a CA that lives and dies with the process, so that no key is stored or shared. */
+    /** A certificate from an in-memory CA, so that no key is stored or shared. */
     final class Own implements WebhookCertificate {
         /** A twelfth of a certificate's life. */
         private static final Duration RENEWAL = Duration.ofDays(30);
@@ -60,7 +60,7 @@ sealed interface WebhookCertificate {
         }
     }
 
-    /** From a mounted Secret, which cert-manager renews. */
+    /** A certificate from a mounted Secret, which cert-manager renews. */
     record Mounted(KeyManager current) implements WebhookCertificate {
         private static final Logger LOG = LoggerFactory.getLogger(WebhookCertificate.class);
 

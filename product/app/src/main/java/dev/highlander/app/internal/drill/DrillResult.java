@@ -9,10 +9,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What a drill has seen. Times are by the clocks of the two nodes.
+ * The observations of a drill. Times are by the clocks of the two nodes.
  *
- * @param node the old holder's
- * @param lastRenewal of the old holder
+ * @param node the old holder's node
+ * @param lastRenewal the old holder's last renewal
  * @param stopped when its program was gone; empty if that was not seen
  * @param takeover empty if no other pod took the lease
  * @param waited how long the drill waited for that

@@ -67,7 +67,7 @@ public final class FailoverDrill {
      *
      * @param before the Lease whose holder is to stop
      * @param timeout for the takeover and the new holder's readiness together
-     * @throws IOException also if the agent does not follow; the program runs on then
+     * @throws IOException also if the agent ignores the request; the program then keeps running
      */
     public DrillResult run(LeaseRecord before, DrillScope scope, Duration timeout)
             throws IOException, InterruptedException {

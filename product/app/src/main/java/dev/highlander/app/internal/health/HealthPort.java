@@ -27,9 +27,9 @@ public final class HealthPort implements AutoCloseable {
     }
 
     /**
-     * Listens.
+     * Starts the server.
      *
-     * @throws UserError the port is taken
+     * @throws UserError if the port is taken
      */
     public HealthPort(InetSocketAddress address, Check live, Check ready) throws IOException {
         try {
@@ -47,7 +47,7 @@ public final class HealthPort implements AutoCloseable {
     /**
      * A port on all addresses, as a kubelet needs it.
      *
-     * @throws UserError it is no port
+     * @throws UserError if the number is not a valid port
      */
     public static InetSocketAddress everywhere(int port) {
         if (port < 0 || port > 65_535) {

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Whether this process can list ShardConfigs, which a standby manager would not find out otherwise. It asks in the background. */
+/** Checks in the background that this process can list ShardConfigs. A standby manager would not notice otherwise. */
 public final class ShardApiCheck implements HealthPort.Check, AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
@@ -19,7 +19,7 @@ public final class ShardApiCheck implements HealthPort.Check, AutoCloseable {
         this.client = client;
     }
 
-    /** Begins to ask; the client stays the caller's. */
+    /** Starts checking. The caller closes the client. */
     public static ShardApiCheck start(KubernetesClient client) {
         ShardApiCheck check = new ShardApiCheck(client);
         check.thread.start();

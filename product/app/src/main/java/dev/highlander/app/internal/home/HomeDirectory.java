@@ -11,7 +11,7 @@ import java.util.Map;
  * @param account the home directory in the user database
  */
 public record HomeDirectory(Path home, Path account) {
-    /** Of this process. */
+    /** The home directories of this process. */
     public static HomeDirectory current() {
         return of(System.getenv(), Path.of(System.getProperty("user.home")));
     }

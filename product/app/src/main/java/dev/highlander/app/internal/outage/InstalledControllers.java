@@ -33,7 +33,7 @@ public final class InstalledControllers {
     private static final String DEFAULT = "default";
 
     private final List<Settings> known = new ArrayList<>();
-    /** Why there may be others. */
+    /** The reasons why the list may be incomplete. */
     private final List<String> gaps = new ArrayList<>();
 
     private final boolean embedded;
@@ -49,9 +49,10 @@ public final class InstalledControllers {
     }
 
     /**
-     * Reads them.
+     * Lists the controllers.
      *
-     * @param given the configuration of a controller that may run elsewhere; it counts for what none in the cluster is known to serve
+     * @param given the configuration of a controller that may run elsewhere; it applies to workloads that no listed
+     *     controller serves
      */
     public InstalledControllers(KubernetesClient client, Optional<HighlanderConfig> given) {
         ApiErrors.ifAllowed(() -> ControllerPods.list(client, Optional.empty())).ifPresentOrElse(
@@ -74,7 +75,7 @@ public final class InstalledControllers {
         return embedded;
     }
 
-    /** The one that serves a guarded pod. */
+    /** The controller that serves a guarded pod. */
     public Controller of(Pod pod) {
         if (embedded) {
             return new Controller.Present(VolumeClassifier.DEFAULT, List.of());
@@ -89,7 +90,7 @@ public final class InstalledControllers {
                                 "the controller and its guard.fencingDrivers are unknown: " + gaps.getFirst()));
     }
 
-    /** The one that serves the pods of a Deployment, StatefulSet or CronJob. */
+    /** The controller that serves the pods of a Deployment, StatefulSet or CronJob. */
     public Controller of(ManifestObject object) {
         return of(new PodBuilder().withNewMetadata().withNamespace(object.namespace()).withLabels(object.podLabels())
                 .endMetadata().build());
@@ -159,7 +160,7 @@ public final class InstalledControllers {
         }
     }
 
-    /** A flag goes before a variable. */
+    /** A flag overrides a variable. */
     private static Optional<String> setting(Pod pod, Setting setting) {
         List<String> words = ControllerPods.container(pod).getArgs().stream()
                 .flatMap(word -> Stream.of(word.split("=", 2))).toList();

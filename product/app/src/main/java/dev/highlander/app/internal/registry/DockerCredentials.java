@@ -50,7 +50,7 @@ final class DockerCredentials {
         this.repository = repository;
     }
 
-    /** From the first file that has one. A missing file is skipped. */
+    /** The credential from the first file that has one. A missing file is skipped. */
     Optional<Credential> find(List<Path> files) throws IOException {
         for (Path file : files) {
             try {
@@ -78,7 +78,7 @@ final class DockerCredentials {
                 .or(() -> first(auths.stream().map(DockerCredentials::stored)));
     }
 
-    /** Those that apply, the most specific first. */
+    /** The entries that apply, the most specific first. */
     private List<Entry> entries(JsonNode section) {
         return section.propertyStream()
                 .flatMap(each -> scope(each.getKey()).map(path -> new Entry(each.getKey(), path, each.getValue()))

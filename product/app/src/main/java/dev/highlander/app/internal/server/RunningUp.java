@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a running {@code up} publishes in its data directory. The file counts only while that process locks it, because afterwards any
- * user may listen on the console's port, and must not be sent the token.
+ * What a running {@code up} publishes in its data directory. The file counts only while that process locks it, because
+ * afterwards any user may listen on the console's port, and must not be sent the token.
  *
- * @param console with a slash at the end
+ * @param console the console's URL, with a trailing slash
  */
 public record RunningUp(URI console, Optional<Path> configFile) {
     /** The file of {@code up --require-token} in the data directory. */

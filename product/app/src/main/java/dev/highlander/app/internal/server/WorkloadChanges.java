@@ -39,7 +39,7 @@ public record WorkloadChanges(long added, List<Workload> changed, long removed) 
         return new WorkloadChanges(added, changed, before.size() - (after.size() - added));
     }
 
-    /** Whether they could be the damage of a cut. */
+    /** Whether a truncated file could have caused these changes. */
     private boolean explainedBy(Truncation cut) {
         return removed > 0 || cut.entry().map(Origin.ConfigFile::new)
                 .filter(last -> changed.stream().anyMatch(workload -> workload.origin().equals(last))).isPresent();

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** How the keys of one config are divided at one moment, as its objects say. Immutable. */
+/** A snapshot of how one ShardConfig's keys are assigned to its shards. Immutable. */
 public final class Division {
     /** {@code demo-2} before {@code demo-10}. */
     private static final Comparator<String> NAMES = Comparator.comparing(Division::stem)
@@ -33,9 +33,9 @@ public final class Division {
     private final Map<String, SlotSet> held;
 
     /**
-     * Puts a config and its shards together.
+     * Combines a config with its shards.
      *
-     * @param known shards, among them perhaps those of other configs
+     * @param known shards, which may include those of other configs
      */
     public Division(ShardConfig config, Collection<ShardInstance> known) {
         this.config = config;
@@ -61,7 +61,7 @@ public final class Division {
         return shard.getSpec().config().equals(name()) && namespace().equals(shard.getMetadata().getNamespace());
     }
 
-    /** Versions that were read one after the other may both have a slot that has just moved: it is whose epoch is higher. */
+    /** Shards that were read at different times may both list a slot that has just moved. The higher epoch wins. */
     private static Map<String, SlotSet> held(List<ShardInstance> shards) {
         Map<String, SlotSet> held = new TreeMap<>();
         SlotSet taken = SlotSet.NONE;
@@ -94,12 +94,12 @@ public final class Division {
         return config;
     }
 
-    /** What the config wants; nothing if it cannot be understood. */
+    /** The config's spec; empty if it is invalid. */
     public Optional<ShardConfigSpec> spec() {
         return spec;
     }
 
-    /** Why it cannot be understood; empty if it can. */
+    /** Why the spec is invalid; empty if it is valid. */
     public String trouble() {
         return trouble;
     }
@@ -114,17 +114,17 @@ public final class Division {
         return shards.stream().filter(shard -> shard.getMetadata().getName().equals(name)).findFirst();
     }
 
-    /** What a shard owns. */
+    /** The slots that a shard owns. */
     public SlotSet held(String shard) {
         return held.getOrDefault(shard, SlotSet.NONE);
     }
 
-    /** Who owns what. */
+    /** The current owner of each slot. */
     public Ring owned() {
         return Ring.of(held);
     }
 
-    /** Who owns what when all that is under way has arrived, as the manager counts it. */
+    /** The owner of each slot once all pending moves have finished, as the manager computes it. */
     public Ring planned() {
         Map<String, SlotSet> slots = new TreeMap<>(held);
         SlotSet owned = slots.values().stream().reduce(SlotSet.NONE, SlotSet::plus);
@@ -147,12 +147,12 @@ public final class Division {
         return Ring.of(slots);
     }
 
-    /** Who may own something, as strategies see them. */
+    /** The shards that may own slots, as input for a strategy. */
     public List<Member> members() {
         return shards.stream().filter(this::isMember).map(Division::member).toList();
     }
 
-    /** Whether a shard may own something: somebody acts for it and stays, and nobody wants it to own nothing. */
+    /** Whether a shard may own slots: it has a worker that is not leaving, and is not being drained. */
     public boolean isMember(ShardInstance shard) {
         return !shard.isDrainAsked() && shard.getMetadata().getDeletionTimestamp() == null && !isSurplus(shard)
                 && !shard.getSpec().holder().isEmpty()
@@ -160,12 +160,12 @@ public final class Division {
                         && shard.statusOrSilent().readError().isEmpty()).orElse(true);
     }
 
-    /** Whether the manager makes the workers, and so says how many there are. */
+    /** Whether the manager creates the workers, and so decides their number. */
     boolean isManaged() {
         return spec.flatMap(ShardConfigSpec::workers).map(Workers::managed).orElse(true);
     }
 
-    /** Whether there are more workers than are wanted, and this is one too many. */
+    /** Whether this shard is beyond the desired number of workers. */
     boolean isSurplus(ShardInstance shard) {
         String name = shard.getMetadata().getName();
         int wanted = config.statusOrUnknown().desiredShards();
@@ -186,7 +186,7 @@ public final class Division {
                 worker(shard).map(WorkerProcess::zone).orElse(""));
     }
 
-    /** How many times the mean the greatest part of a ring is, if it is divided among so many; 0 if nobody has anything. */
+    /** The largest share of a ring divided by the mean share of that many members; 0 if no slot is owned. */
     static double peakToMean(Ring ring, int members) {
         return ring.slots().values().stream().mapToInt(SlotSet::size).max().orElse(0) * (double) members
                 / SlotSet.SLOTS;

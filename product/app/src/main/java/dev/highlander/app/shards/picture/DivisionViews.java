@@ -23,13 +23,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Says of a division what commands and console show. Pure. */
+/** Converts a {@link Division} to the views that the commands and the console show. Pure. */
 public final class DivisionViews {
     private static final int TOKEN_SHOWN = 8;
 
     private DivisionViews() {}
 
-    /** All that is shown of a config and its shards. */
+    /** The view of a config and its shards. */
     public static DivisionView view(Division division) {
         ShardConfigStatus status = division.config().statusOrUnknown();
         Optional<ShardConfigSpec> spec = division.spec();
@@ -94,7 +94,7 @@ public final class DivisionViews {
                 waiting.map(WaitingObject::key).orElse(""), waiting.flatMap(WaitingObject::queuedAt));
     }
 
-    /** The worker's own word, unless its manager or its user knows better. */
+    /** The phase that the worker reports, unless the manager or a drain overrides it. */
     private static String state(ShardInstance shard, SlotSet held) {
         ShardInstanceSpec spec = shard.getSpec();
         if (spec.holder().isEmpty()) {
@@ -110,13 +110,13 @@ public final class DivisionViews {
         }
         ShardPhase phase = shard.statusOrSilent().phase();
         boolean moving = !spec.leaving().isEmpty() || !spec.arriving().isEmpty();
-        // A worker says so with its next report only.
+        // The worker's own phase changes only with its next report.
         return (phase == ShardPhase.Migrating || phase == ShardPhase.Draining) && !moving
                 ? ShardPhase.Running.name()
                 : phase.name();
     }
 
-    /** A pod's name; outside of pods the beginning of the process's own. */
+    /** The pod's name, or outside a pod a prefix of the process's id. */
     private static String name(WorkerProcess worker) {
         return worker.pod().isEmpty()
                 ? worker.token().substring(0, Math.min(TOKEN_SHOWN, worker.token().length()))

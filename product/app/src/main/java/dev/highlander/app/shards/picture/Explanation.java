@@ -14,16 +14,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a key belongs, and why.
+ * Which shard owns a key, and why.
  *
  * @param config {@code namespace/name} of the ShardConfig
- * @param position on the ring, 0 to 2³²-1
- * @param slot that contains it
- * @param lease by which name receivers know its owners' epochs
- * @param owner the shard that owns it; empty if none does at this moment
- * @param epoch under which it does
+ * @param position the key's position on the ring, 0 to 2³²-1
+ * @param slot the slot that contains it
+ * @param lease the name under which receivers track its owners' epochs
+ * @param owner the owning shard; empty if there is none now
+ * @param epoch the owner's epoch
  * @param holder the pod or process that may act; empty if none may
- * @param why in sentences
+ * @param why the explanation, in sentences
  */
 public record Explanation(String config, long position, int slot, String lease, String owner, long epoch,
         String holder, List<String> why) {
@@ -102,7 +102,7 @@ public record Explanation(String config, long position, int slot, String lease, 
         };
     }
 
-    /** What a shard's worker says of a key that it has given up; nothing if it has not, or has forgotten. */
+    /** The dead letter that a worker reports for a key; empty if it lists none. */
     public static Optional<DeadLetter> givenUp(Division division, String key) {
         return division.shards().stream().flatMap(shard -> shard.statusOrSilent().deadLetters().stream())
                 .filter(letter -> letter.key().equals(key)).findFirst();

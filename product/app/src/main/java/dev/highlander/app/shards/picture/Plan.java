@@ -17,40 +17,40 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What would change hands, by the very rule that the manager follows. Pure: nothing changes.
+ * The moves that the manager's strategy would make. Pure.
  *
- * @param strategy the rule
- * @param before how many workers may own something now
- * @param after how many would
- * @param moves who would give what to whom, the most first
- * @param peakBefore how many times the mean the greatest part of the ring is
- * @param peakAfter how many times it would be
+ * @param strategy the strategy used
+ * @param before the number of eligible workers now
+ * @param after their number after the change
+ * @param moves the moves, largest first
+ * @param peakBefore the largest share of the ring divided by the mean
+ * @param peakAfter that ratio after the moves
  */
 public record Plan(LoadBalanceStrategy strategy, int before, int after, List<Move> moves, double peakBefore,
         double peakAfter) {
     /**
-     * What is supposed to change first.
+     * A hypothetical change of the workers.
      *
-     * @param added workers that join
-     * @param removed shards whose workers go
+     * @param added how many workers join
+     * @param removed the shards whose workers leave
      */
     public record Change(int added, Set<String> removed) {
-        /** Nothing does. */
+        /** No change. */
         public static final Change NONE = new Change(0, Set.of());
     }
 
     /**
      * Slots that would move.
      *
-     * @param from who owns them; empty if nobody does
-     * @param why for people
+     * @param from their owner; empty if there is none
+     * @param why the reason, for display
      */
     public record Move(String from, String to, SlotSet slots, String why) {}
 
     /**
-     * Plans.
+     * Computes the plan.
      *
-     * @param spec what the config wants, or would
+     * @param spec the config's actual or hypothetical spec
      */
     public static Plan of(Division division, ShardConfigSpec spec, Change change) {
         List<Member> present = division.members();
@@ -65,7 +65,7 @@ public record Plan(LoadBalanceStrategy strategy, int before, int after, List<Mov
                 Division.peakToMean(now, present.size()), Division.peakToMean(next, members.size()));
     }
 
-    /** New workers are like the others, idle, and where there are fewest. */
+    /** Adds idle workers like the existing ones, each in the zone that has the fewest. */
     private static Set<String> join(Division division, List<Member> members, List<Member> like, int count) {
         double capacity = like.stream().mapToDouble(Member::capacity).average().orElse(1);
         Set<String> joined = new java.util.TreeSet<>();
@@ -102,7 +102,7 @@ public record Plan(LoadBalanceStrategy strategy, int before, int after, List<Mov
         return moves.stream().mapToInt(move -> move.slots().size()).sum();
     }
 
-    /** Says why something moves. */
+    /** Explains each move. */
     private record Reasons(Division division, ShardConfigSpec spec, Set<String> removed, Set<String> joined,
             Map<String, Double> loads) {
         String why(String from, String to) {

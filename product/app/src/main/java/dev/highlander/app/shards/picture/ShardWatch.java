@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Looks on while keys are divided, and remembers what has happened. Shard resources name no tenant, so it shows all; but if other
- * namespaces have too many to keep, only those of its own. Answers from memory. Thread-safe. */
+/**
+ * Watches ShardConfigs and their shards, and keeps their recent changes. Shard resources name no tenant, so it shows
+ * all; but if other namespaces have too many to keep, only those of its own. Reads come from memory. Thread-safe.
+ */
 public final class ShardWatch implements AutoCloseable {
     private static final String CONFIG = "config";
-    /** Of other namespaces. Twice as many are kept, so that it shows when there are more. */
+    /** The limit for other namespaces. Twice as many are cached, to detect that it is exceeded. */
     private static final int MAX_CONFIGS = 500;
     private static final int MAX_SHARDS = 2_000;
 
@@ -36,11 +38,11 @@ public final class ShardWatch implements AutoCloseable {
     }
 
     /**
-     * Begins to look.
+     * Starts watching.
      *
-     * @param client reaches the API server; stays the caller's
-     * @param namespace the controller's
-     * @param changed told when there is something new; must not block
+     * @param client the cluster's client; the caller closes it
+     * @param namespace the controller's namespace
+     * @param changed called after each change; must not block
      */
     public ShardWatch(KubernetesClient client, String namespace, InstantSource clock, Runnable changed) {
         this.namespace = namespace;
@@ -52,7 +54,7 @@ public final class ShardWatch implements AutoCloseable {
                 .handler(new Changes<ShardInstance>(story::changed, story::gone, changed)).start();
     }
 
-    /** How all stands now. */
+    /** The current state. */
     public ShardsView view() {
         if (!informers.synced()) {
             return new ShardsView(
@@ -81,7 +83,7 @@ public final class ShardWatch implements AutoCloseable {
         return !namespace.equals(object.getMetadata().getNamespace());
     }
 
-    /** Tells of changes. What was there when the look began is no change. */
+    /** Reports changes, but not the objects of the initial list. */
     private record Changes<T>(BiConsumer<T, T> changes, Consumer<T> removals, Runnable told)
             implements
                 ResourceEventHandler<T> {

@@ -17,7 +17,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/** What became of shards, told from how their objects change. Kept while somebody looks on, and bounded. Thread-safe. */
+/** A bounded in-memory history of shard events, derived from changes of their objects. Thread-safe. */
 final class Story {
     private static final int LIMIT = 200;
     /** The end of a move goes unseen if its shard has been dropped from the cache. */
@@ -26,7 +26,7 @@ final class Story {
     private final InstantSource clock;
     /** The newest first. Guarded by this. */
     private final Deque<EventView> events = new ArrayDeque<>();
-    /** Since when something has been leaving, as it was seen here. Guarded by this. */
+    /** When each pending move was first observed. Guarded by this. */
     private final SequencedMap<Departure, Instant> departures = new LinkedHashMap<>();
 
     private record Departure(String shard, String to, long epoch) {}
@@ -46,7 +46,7 @@ final class Story {
         }
     }
 
-    /** Another version of a config. */
+    /** Records an update of a config. */
     void changed(ShardConfig before, ShardConfig after) {
         int had = before.statusOrUnknown().desiredShards();
         int has = after.statusOrUnknown().desiredShards();
@@ -69,7 +69,7 @@ final class Story {
         return "ShardConfig " + shard.getMetadata().getNamespace() + "/" + shard.getSpec().config();
     }
 
-    /** Another version of a shard. */
+    /** Records an update of a shard. */
     void changed(ShardInstance before, ShardInstance after) {
         String name = after.getMetadata().getName();
         if (before.isDrainAsked() != after.isDrainAsked()) {
@@ -129,7 +129,7 @@ final class Story {
                 : part + " from " + name + " to " + leaving.to() + " in " + millis + " ms");
     }
 
-    /** A shard is no more. */
+    /** Records the deletion of a shard. */
     void gone(ShardInstance last) {
         String name = last.getMetadata().getName();
         synchronized (this) {

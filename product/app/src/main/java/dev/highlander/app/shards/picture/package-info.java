@@ -1,8 +1,9 @@
 /**
- * Who owns what, for people: what the commands {@code highlander shards} and the console's page of shards show.
+ * The read-only model behind {@code highlander shards} and the console's shards page.
  *
- * <p>In: ShardConfigs and ShardInstances as the API server has them. Out: a {@link dev.highlander.app.shards.picture.Division} of each config, what would
- * move if something changed, why a key is where it is, and what has happened. Nothing here writes.
+ * <p>In: ShardConfigs and ShardInstances as the API server has them. Out: a {@link
+ * dev.highlander.app.shards.picture.Division} of each config, plans for hypothetical changes, explanations of a key's
+ * owner, and recent events.
  */
 @NullMarked
 package dev.highlander.app.shards.picture;

@@ -37,7 +37,7 @@ final class Sample {
         return SlotSet.of(IntStream.rangeClosed(first, last));
     }
 
-    /** A shard whose worker is there and stays. */
+    /** A shard with a running worker that is not leaving. */
     static ShardInstance shard(String name, long epoch, SlotSet held) {
         return shard(name, epoch, "token-" + name, held, List.of(), List.of());
     }

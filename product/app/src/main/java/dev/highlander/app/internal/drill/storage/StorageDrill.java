@@ -43,12 +43,12 @@ public final class StorageDrill {
     private Optional<String> nodeToReconnect = Optional.empty();
 
     /**
-     * What the user has chosen.
+     * The user's options.
      *
-     * @param node the one to cut off; empty for the scheduler's choice
-     * @param size the claim's, such as {@code 1Gi}
-     * @param image one with BusyBox
-     * @param timeout for each step
+     * @param node the node to cut off; empty for the scheduler's choice
+     * @param size the claim's size, such as {@code 1Gi}
+     * @param image an image with BusyBox
+     * @param timeout the timeout of each step
      */
     public record Options(String storageClass, String namespace, Optional<String> node, String size, String image,
             Duration timeout) {}
