@@ -17,12 +17,12 @@ final class Commands {
     static String run(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int code = process.waitFor();
         if (code != 0) {
             throw new IOException("`" + String.join(" ", command) + "` failed with exit code " + code + ": "
-                    + said.strip());
+                    + printed.strip());
         }
-        return said;
+        return printed;
     }
 }

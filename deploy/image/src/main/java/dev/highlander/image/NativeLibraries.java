@@ -52,9 +52,9 @@ final class NativeLibraries {
     }
 
     /** Parses the output of {@code ldd}. */
-    static List<Path> read(String said) {
+    static List<Path> read(String lddOutput) {
         List<Path> libraries = new ArrayList<>();
-        Matcher each = FOUND.matcher(said);
+        Matcher each = FOUND.matcher(lddOutput);
         while (each.find()) {
             libraries.add(Path.of(each.group(1)));
         }

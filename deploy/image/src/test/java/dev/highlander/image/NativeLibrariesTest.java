@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class NativeLibrariesTest {
     @Test
-    void librariesAndTheLinkerItselfAreFoundAndWhatHasNoFileIsNot() {
+    void lddOutputYieldsLibrariesAndTheLinkerButNoVirtualLibrary() {
         assertThat(NativeLibraries.read("""
                 	linux-vdso.so.1 (0x00007fa4f2d2a000)
                 	libjvm.so => not found

@@ -65,7 +65,7 @@ class PlatformsTest {
     }
 
     @Test
-    void anInstallationIsToldOnlyWhatIsKnownOfItsImage() throws Exception {
+    void anInstallationGetsOnlyTheImagePropertiesThatAreSet() throws Exception {
         assertThat(ReleaseImage.named("registry.example.com/ours:1", List.of("amd64", "arm64")).javaOptions())
                 .isEqualTo("""
                         -Dhighlander.release.image=registry.example.com/ours:1

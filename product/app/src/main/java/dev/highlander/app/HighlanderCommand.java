@@ -61,7 +61,7 @@ final class HighlanderCommand implements Runnable {
             EpochCommand.class, RaftCommand.class, ValidateCommand.class, DoctorCommand.class, ShardsCommand.class,
             ImportCommand.class, VersionCommand.class);
     /** These commands inspect the others, so they need all of them registered. */
-    private static final List<Class<?>> CURIOUS = List.of(CompletionCommand.class, HelpCommand.class);
+    private static final List<Class<?>> NEED_ALL_COMMANDS = List.of(CompletionCommand.class, HelpCommand.class);
     /** The help lists it first where it is installed. */
     private static final String QUICK_START = "up";
     private static final Set<String> OWN_OPTIONS = Set.of("--", "--help", "--version");
@@ -83,7 +83,7 @@ final class HighlanderCommand implements Runnable {
             return root.addSubcommand(named.get());
         }
         installed.forEach(root::addSubcommand);
-        CURIOUS.forEach(root::addSubcommand);
+        NEED_ALL_COMMANDS.forEach(root::addSubcommand);
         UsageMessageSpec usage = root.getCommandSpec().usageMessage();
         usage.commandListHeading("").sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new GroupedHelp());
         for (String name : AbsentCommands.names()) {

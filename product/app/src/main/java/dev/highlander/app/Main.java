@@ -50,7 +50,7 @@ public final class Main {
                 .setParameterExceptionHandler(errors)
                 .setUsageHelpWidth(HELP_WIDTH)
                 .setCaseInsensitiveEnumValuesAllowed(true);
-        tellVersion(commands);
+        addVersion(commands);
         commands.getSubcommands().values().forEach(Main::transform);
         if (KubectlPlugin.isActive()) {
             nameExamples(commands.setCommandName(KubectlPlugin.command()));
@@ -92,8 +92,8 @@ public final class Main {
     }
 
     /** Gives every subcommand the same {@code --version}. */
-    private static void tellVersion(CommandLine command) {
+    private static void addVersion(CommandLine command) {
         command.getCommandSpec().versionProvider(new Version());
-        command.getSubcommands().values().forEach(Main::tellVersion);
+        command.getSubcommands().values().forEach(Main::addVersion);
     }
 }

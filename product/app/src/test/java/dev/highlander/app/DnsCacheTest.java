@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class DnsCacheTest {
     @Test
-    void aNameThatMovesIsFollowedLongBeforeTheJvmWouldForgetIt(@TempDir Path folder) throws Exception {
+    void aChangedAddressIsResolvedBeforeTheDefaultCacheWouldExpire(@TempDir Path folder) throws Exception {
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.2 member\n");
         assertThat(ProcessResult.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Djdk.net.hosts.file=" + hosts, "-cp", System.getProperty("java.class.path"), Lookups.class.getName(),

@@ -24,7 +24,7 @@ class ProductOnlyTest {
         "up --help               | highlander: the command up needs the embedded cluster",
         "store backup --out file | highlander: the command store needs the embedded cluster",
         "bench api --quick       | highlander: the command bench needs the benchmarks"})
-    void anAbsentCommandSaysWhereItIsToBeHad(String line, String message) {
+    void aCommandThatIsNotInstalledSaysWhereToGetIt(String line, String message) {
         assertThat(run(line)).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(err.toString().lines()).singleElement().asString().startsWith(message).contains("; use ");
     }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class Clusters {
     private static final Logger LOG = LoggerFactory.getLogger(Clusters.class);
     private static final int REQUEST_MILLIS = 10_000;
-    private static final int MOST_TRIES = 3;
+    private static final int MAX_TRIES = 3;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/token");
 
@@ -106,7 +106,7 @@ public final class Clusters {
                     return client; // the API server is reachable, only busy
                 }
                 // The first handshake of a JVM takes seconds of processor time, which a busy machine may not have.
-                if (Supervised.waits() || (tries < MOST_TRIES && isSlow(e))) {
+                if (Supervised.waits() || (tries < MAX_TRIES && isSlow(e))) {
                     continue;
                 }
                 client.close();

@@ -35,7 +35,7 @@ final class ConfigurationWatch implements AutoCloseable {
     private final Source source;
     private final InstantSource clock;
     private final Consumer<LoadedConfig> apply;
-    private final Consumer<String> said;
+    private final Consumer<String> announce;
     private volatile LoadedConfig followed;
     private volatile Optional<ConfigurationView> view;
     // Guarded by this, as are the fields below. The digest of the content last read, whether it was valid or not.
@@ -53,13 +53,13 @@ final class ConfigurationWatch implements AutoCloseable {
     record Source(Supplier<Optional<Path>> locate, Supplier<LoadedConfig> load) {}
 
     private ConfigurationWatch(LoadedConfig first, Source source, InstantSource clock, Consumer<LoadedConfig> apply,
-            Consumer<String> said) {
+            Consumer<String> announce) {
         this.started = first.config();
         this.followed = first;
         this.source = source;
         this.clock = clock;
         this.apply = apply;
-        this.said = said;
+        this.announce = announce;
         this.view = first.file().map(file -> new ConfigurationView(file.toString(), clock.instant(), ""));
         this.read = first.fileDigest();
         this.polled = read;
@@ -70,11 +70,11 @@ final class ConfigurationWatch implements AutoCloseable {
      *
      * @param first the configuration at start-up
      * @param apply receives each accepted configuration
-     * @param said receives a line with the result of each reload
+     * @param announce receives a line with the result of each reload
      */
     static ConfigurationWatch start(LoadedConfig first, Source source, TimeSource time, InstantSource clock,
-            Consumer<LoadedConfig> apply, Consumer<String> said) {
-        ConfigurationWatch watch = new ConfigurationWatch(first, source, clock, apply, said);
+            Consumer<LoadedConfig> apply, Consumer<String> announce) {
+        ConfigurationWatch watch = new ConfigurationWatch(first, source, clock, apply, announce);
         synchronized (watch) {
             watch.polling = Periodic.start("configuration", PERIOD, time, watch::poll);
         }
@@ -169,7 +169,7 @@ final class ConfigurationWatch implements AutoCloseable {
         loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
         LOG.info("event=configuration-read file=\"{}\" workloads={} changes=\"{}\"", file, next.workloads().size(),
                 changes);
-        said.accept("reloaded the configuration: " + changes
+        announce.accept("reloaded the configuration: " + changes
                 + (fixedSettings(next).equals(fixedSettings(started))
                         ? ""
                         : "; other changed settings take effect after a restart"));
@@ -191,7 +191,7 @@ final class ConfigurationWatch implements AutoCloseable {
         LOG.warn("event=configuration-refused file=\"{}\" problems=\"{}\"", file, why);
         view = Optional.of(new ConfigurationView(file.toString(),
                 view.map(ConfigurationView::loadedAt).orElseGet(clock::instant), why));
-        said.accept("the changed configuration is invalid; keeping the previous one: " + why);
+        announce.accept("the changed configuration is invalid; keeping the previous one: " + why);
     }
 
     @Override

@@ -33,7 +33,7 @@ final class ControllerSpread implements Runnable {
     static final Duration PERIOD = Duration.ofSeconds(5);
     /** For how long all must have been ready, so that holders have listed the newest one as a witness. */
     static final Duration SETTLING = Duration.ofSeconds(10);
-    private static final int MOST_NODES = 200;
+    private static final int MAX_NODES = 200;
     private static final Logger LOG = LoggerFactory.getLogger(ControllerSpread.class);
 
     private final ClusterReads reads;
@@ -91,7 +91,7 @@ final class ControllerSpread implements Runnable {
         for (Pod pod : pods) {
             if (!pod.getMetadata().getName().equals(self) && prefersToSpread(pod)
                     && Collections.frequency(occupied, pod.getSpec().getNodeName()) > 1) {
-                List<Node> free = reads.nodes(MOST_NODES).stream()
+                List<Node> free = reads.nodes(MAX_NODES).stream()
                         .filter(node -> !occupied.contains(node.getMetadata().getName())).toList();
                 return NodeFit.whyNoOtherNode(pod, PodStorage.NONE, free, reads::podsOn).isEmpty()
                         ? Optional.of(pod)

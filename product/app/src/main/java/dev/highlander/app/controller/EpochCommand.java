@@ -61,11 +61,11 @@ public final class EpochCommand implements Runnable {
         StorageOptions storage = new StorageOptions();
 
         /** An operation on the lease. */
-        interface Question {
+        interface Operation {
             CompletionStage<Lease> ask(LeaseStore store, LeaseName lease);
         }
 
-        Lease ask(Question question) throws InterruptedException {
+        Lease ask(Operation operation) throws InterruptedException {
             HighlanderConfig config = options.load(file, storage.given()).config();
             LeaseName name = lease == null ? SingletonController.lease(config.tenant()) : name(lease);
             try (Closing closing = new Closing()) {
@@ -76,7 +76,7 @@ public final class EpochCommand implements Runnable {
                 // For a session-bound lease, only the session knows the remaining time, and the holder must be notified
                 // of the repair.
                 LeaseStore store = SessionLeaseStore.over(leases, time, "epoch");
-                return question.ask(store, name).toCompletableFuture().get(TIMEOUT.toSeconds(),
+                return operation.ask(store, name).toCompletableFuture().get(TIMEOUT.toSeconds(),
                         TimeUnit.SECONDS);
             } catch (ExecutionException e) {
                 throw new UserError("the store " + config.storageType() + " failed the request: "

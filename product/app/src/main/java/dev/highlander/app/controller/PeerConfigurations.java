@@ -27,7 +27,7 @@ final class PeerConfigurations {
     static final Duration HEARTBEAT = Duration.ofSeconds(5);
     static final Duration EXPIRY = Duration.ofSeconds(30);
     /** Above this many entries all controllers send heartbeats, so that the entries of crashed ones expire. */
-    static final int MOST_IDLE_ENTRIES = 64;
+    static final int MAX_IDLE_ENTRIES = 64;
 
     private final String key;
     private final String id;
@@ -88,7 +88,7 @@ final class PeerConfigurations {
         Map<String, Peer> before = Map.copyOf(peers);
         peers.clear();
         entries.forEach((other, entry) -> {
-            if (!other.equals(key) && (!entry.digest.equals(own) || entries.size() > MOST_IDLE_ENTRIES)) {
+            if (!other.equals(key) && (!entry.digest.equals(own) || entries.size() > MAX_IDLE_ENTRIES)) {
                 Peer known = before.getOrDefault(other, new Peer(entry, now, now, false));
                 long since = edited || !entry.digest.equals(known.entry.digest) ? now : known.since;
                 long heardAt = entry.equals(known.entry) ? known.heardAt : now;

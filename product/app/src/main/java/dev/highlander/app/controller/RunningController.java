@@ -172,17 +172,17 @@ public final class RunningController implements AutoCloseable {
      * comparing its workloads with those of the tenant's other controllers.
      *
      * @param again reloads the configuration; throws {@link UserError} if it is invalid
-     * @param said receives a line with the result of each reload; must not block
+     * @param announce receives a line with the result of each reload; must not block
      */
     public void follow(LoadedConfig loaded, Supplier<LoadedConfig> again, TimeSource time, InstantSource clock,
-            Consumer<String> said) {
-        follow(loaded, again, _ -> {}, time, clock, said);
+            Consumer<String> announce) {
+        follow(loaded, again, _ -> {}, time, clock, announce);
     }
 
     /** The same, and passes each reloaded configuration to {@code accepted} before it is applied. */
     public void follow(LoadedConfig loaded, Supplier<LoadedConfig> again, Consumer<LoadedConfig> accepted,
             TimeSource time,
-            InstantSource clock, Consumer<String> said) {
+            InstantSource clock, Consumer<String> announce) {
         HighlanderConfig config = loaded.config();
         Events events = closing.add("configuration-events", new Events(client, "k8-highlander", null, clock, time));
         Supplier<LoadedConfig> followed = () -> loaded;
@@ -191,7 +191,7 @@ public final class RunningController implements AutoCloseable {
             ConfigurationWatch watch = closing.add("configuration", ConfigurationWatch.start(loaded,
                     new ConfigurationWatch.Source(Configuration::locate, again), time, clock,
                     accepted.andThen(this::apply),
-                    said.andThen(line -> {
+                    announce.andThen(line -> {
                         boolean refused = view.configuration().filter(shown -> !shown.refused().isEmpty()).isPresent();
                         record(events, config, refused, refused ? "ConfigurationRefused" : "ConfigurationFollowed",
                                 line);
@@ -207,7 +207,7 @@ public final class RunningController implements AutoCloseable {
                         view.configMismatch(mismatch);
                         String line = mismatch
                                 .orElse("no controller of the tenant has a different configuration file any more");
-                        said.accept(line);
+                        announce.accept(line);
                         record(events, config, mismatch.isPresent(),
                                 mismatch.isPresent() ? "ConfigurationMismatch" : "ConfigurationMatches", line);
                     }));

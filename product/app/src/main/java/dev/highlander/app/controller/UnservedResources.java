@@ -36,7 +36,7 @@ final class UnservedResources implements Runnable {
     static final String REASON = "NotServed";
 
     private static final Logger LOG = LoggerFactory.getLogger(UnservedResources.class);
-    private static final int MOST_EVENTS_PER_RUN = 10;
+    private static final int MAX_EVENTS_PER_RUN = 10;
     private static final int LONGEST_NAME = 200;
 
     private final KubernetesClient client;
@@ -74,7 +74,7 @@ final class UnservedResources implements Runnable {
         int sent = 0;
         for (Map.Entry<String, WorkloadResource> one : waiting.entrySet()) {
             long since = waitingSince.computeIfAbsent(one.getKey(), _ -> now);
-            if (now - since >= TIMEOUT.toNanos() && sent < MOST_EVENTS_PER_RUN && !reported.contains(one.getKey())) {
+            if (now - since >= TIMEOUT.toNanos() && sent < MAX_EVENTS_PER_RUN && !reported.contains(one.getKey())) {
                 report(one.getKey(), one.getValue());
                 reported.add(one.getKey());
                 sent++;

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 
 /** A command that reads a manifest and prints it changed. That also makes it a Helm post-renderer and a Kustomize function. */
 abstract class ManifestCommand implements Callable<Integer> {
-    private static final int MOST_BYTES = 64 << 20;
+    private static final int MAX_BYTES = 64 << 20;
 
     @Option(names = {"-f",
         "--filename"}, paramLabel = "FILE", description = "The manifest. Default: -, standard input.")
@@ -85,8 +85,8 @@ abstract class ManifestCommand implements Callable<Integer> {
                     + " `helm template` or `kubectl kustomize` into `-f -`");
         }
         try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
-            byte[] bytes = in.readNBytes(MOST_BYTES + 1);
-            if (bytes.length > MOST_BYTES) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
                 throw new UserError(file + ": expected at most 64 MiB; pass its parts one by one");
             }
             return YamlDocument.text(bytes);

@@ -131,7 +131,7 @@ public final class LogsCommand extends ConsoleCommand {
                 tail.printNew(answer.body());
                 waiting = false;
             } catch (IOException | UserError | ConsoleClient.RefusedException e) {
-                if (!isPassing(e, !from.isEmpty())) {
+                if (!isTransient(e, !from.isEmpty())) {
                     throw e;
                 }
                 if (!waiting) {
@@ -145,7 +145,7 @@ public final class LogsCommand extends ConsoleCommand {
     }
 
     /** Whether a failure may be transient. An unreachable controller counts only if it has responded before. */
-    private static boolean isPassing(Exception failure, boolean begun) {
+    private static boolean isTransient(Exception failure, boolean begun) {
         return failure instanceof ConsoleClient.RefusedException refused
                 ? refused.code() == CONFLICT || refused.code() >= 500
                 : begun;

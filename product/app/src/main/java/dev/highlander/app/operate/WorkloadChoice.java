@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 /** The options that choose between workloads of the same name. */
 final class WorkloadChoice {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][-a-z0-9.]*(/[a-z0-9][-a-z0-9.]*)?");
-    private static final int MOST_TOLD = 8;
+    private static final int MAX_LISTED = 8;
 
     @Mixin
     NamespaceOptions namespace = new NamespaceOptions();
@@ -82,7 +82,7 @@ final class WorkloadChoice {
     }
 
     /** The error for an unknown workload, with a similar name as a suggestion. */
-    static UserError unknown(ConsoleClient console, String name, String said)
+    static UserError unknown(ConsoleClient console, String name, String message)
             throws IOException, InterruptedException {
         List<String> known = new ArrayList<>();
         for (JsonNode each : console.get("api/workload-names", Map.of())) {
@@ -90,13 +90,13 @@ final class WorkloadChoice {
         }
         String bare = name.substring(name.indexOf('/') + 1);
         if (known.contains(bare)) {
-            return new UserError(said); // the message already lists the matches
+            return new UserError(message); // the message already lists the matches
         }
-        return new UserError(said + NearestName.of(bare, known)
+        return new UserError(message + NearestName.of(bare, known)
                 .map(meant -> "; did you mean " + meant + "?")
                 .orElse(known.isEmpty()
                         ? "; there are none"
-                        : known.size() <= MOST_TOLD
+                        : known.size() <= MAX_LISTED
                                 ? "; there are " + String.join(", ", known)
                                 : "; \"highlander workloads\" lists all " + known.size()));
     }

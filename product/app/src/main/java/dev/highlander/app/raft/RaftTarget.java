@@ -40,7 +40,7 @@ final class RaftTarget {
     StorageOptions storage = new StorageOptions();
 
     /** A request to the group. */
-    interface Question<T> {
+    interface Operation<T> {
         T ask(RaftAdmin admin) throws InterruptedException;
     }
 
@@ -73,11 +73,11 @@ final class RaftTarget {
         return null;
     }
 
-    <T> T ask(Question<T> question) throws InterruptedException {
+    <T> T ask(Operation<T> operation) throws InterruptedException {
         HighlanderConfig config = config();
         try (Closing closing = new Closing()) {
             SystemTime time = closing.add("time", new SystemTime("raft-timer"));
-            return question.ask(closing.add("admin", RaftSettings.admin(config, time)));
+            return operation.ask(closing.add("admin", RaftSettings.admin(config, time)));
         } catch (RaftException e) {
             throw new UserError(String.valueOf(e.getMessage()));
         }

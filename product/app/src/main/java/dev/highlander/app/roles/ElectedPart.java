@@ -40,12 +40,13 @@ public final class ElectedPart implements AutoCloseable {
      * @param id this candidate's identity
      * @param client the cluster's client; the caller closes it
      * @param part starts the component with a fenced client, and returns a handle that stops it
-     * @param said receives a line when this process gains or loses leadership
+     * @param announce receives a line when this process gains or loses leadership
      */
     static ElectedPart start(String lease, String id, KubernetesClient client,
             Function<KubernetesClient, AutoCloseable> part, TimeSource time, InstantSource clock,
-            Consumer<String> said) {
-        return start(lease, id, client, headers -> acting(client.getConfiguration(), headers), part, time, clock, said);
+            Consumer<String> announce) {
+        return start(lease, id, client, headers -> acting(client.getConfiguration(), headers), part, time, clock,
+                announce);
     }
 
     /**
@@ -55,11 +56,11 @@ public final class ElectedPart implements AutoCloseable {
      */
     public static ElectedPart start(String lease, String id, KubernetesClient client,
             Function<Map<String, String>, KubernetesClient> connector, Function<KubernetesClient, AutoCloseable> part,
-            TimeSource time, InstantSource clock, Consumer<String> said) {
+            TimeSource time, InstantSource clock, Consumer<String> announce) {
         LeaseManager leases = LeaseManager
                 .over(new KubernetesLeaseStore(client, KubernetesLeaseOptions.in(NAMESPACE), time, clock), time)
                 .as(id).open();
-        return run(leases, lease, id, connector, part, _ -> new CountDownLatch(1).await(), said);
+        return run(leases, lease, id, connector, part, _ -> new CountDownLatch(1).await(), announce);
     }
 
     /**
@@ -68,25 +69,25 @@ public final class ElectedPart implements AutoCloseable {
      * @param election a manager over that store
      */
     static ElectedPart startOn(LeaseManager.Builder election, String lease, String id, KubernetesClient client,
-            Function<KubernetesClient, AutoCloseable> part, TimeSource time, Consumer<String> said) {
+            Function<KubernetesClient, AutoCloseable> part, TimeSource time, Consumer<String> announce) {
         LeaseObjectFence fence = new LeaseObjectFence(client, time);
         return run(election.as(id).fencedBy(fence).open(), lease, id,
-                headers -> acting(client.getConfiguration(), headers), part, fence::monitor, said);
+                headers -> acting(client.getConfiguration(), headers), part, fence::monitor, announce);
     }
 
     private static ElectedPart run(LeaseManager leases, String lease, String id,
             Function<Map<String, String>, KubernetesClient> connector, Function<KubernetesClient, AutoCloseable> part,
-            OwnedTask waiting, Consumer<String> said) {
+            OwnedTask waiting, Consumer<String> announce) {
         leases.runWhileOwner(lease, ownership -> {
             Map<String, String> headers = Map.of(LEASE_HEADER, NAMESPACE + "/" + lease, EPOCH_HEADER,
                     ownership.epoch().toString());
             try (KubernetesClient acting = connector.apply(headers);
                     AutoCloseable _ = part.apply(acting)) {
-                said.accept(id + " acts as " + lease + " with epoch " + ownership.epoch());
+                announce.accept(id + " acts as " + lease + " with epoch " + ownership.epoch());
                 // Blocks until the end of the ownership interrupts it.
                 waiting.run(ownership);
             } finally {
-                said.accept(id + " acts as " + lease + " no more");
+                announce.accept(id + " acts as " + lease + " no more");
             }
         });
         return new ElectedPart(leases);

@@ -56,7 +56,7 @@ abstract class ClusterCommand implements Callable<Integer> {
     }
 
     /** Prints a progress line to standard error. */
-    final void tell(String line) {
+    final void printProgress(String line) {
         err().println(line);
         err().flush();
     }

@@ -28,7 +28,7 @@ abstract class DrainCommand extends ClusterCommand {
     abstract boolean drains();
 
     /** The progress of one shard. */
-    abstract Progress.Stand stand(Division division, ShardInstance shard);
+    abstract Progress.State progressOf(Division division, ShardInstance shard);
 
     @Override
     final int ask(KubernetesClient client) throws InterruptedException {
@@ -41,17 +41,17 @@ abstract class DrainCommand extends ClusterCommand {
             read(() -> client.resources(ShardInstance.class).inNamespace(namespace).withName(name)
                     .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\":{\"labels\":{\"" + ShardNames.DRAIN
                             + "\":" + (drains() ? "\"true\"" : "null") + "}}}"));
-            tell(name + (drains() ? " is being drained" : " may own keys"));
+            printProgress(name + (drains() ? " is being drained" : " may own keys"));
         }
         boolean done = true;
         for (String name : names) {
             done &= !progress.isWanted() || progress.follow(() -> {
                 List<Division> now = divisions(client, namespace);
-                return stand(division(now, name), find(now, name));
-            }, this::tell);
+                return progressOf(division(now, name), find(now, name));
+            }, this::printProgress);
         }
         if (!done) {
-            tell("highlander: not done within " + progress.timeout
+            printProgress("highlander: not done within " + progress.timeout
                     + "; the move continues, and highlander shards get shows its progress");
         }
         return done ? ExitCode.OK : ExitCode.SOFTWARE;
@@ -94,14 +94,14 @@ abstract class DrainCommand extends ClusterCommand {
         }
 
         @Override
-        Progress.Stand stand(Division division, ShardInstance shard) {
+        Progress.State progressOf(Division division, ShardInstance shard) {
             String name = shard.getMetadata().getName();
             int held = division.held(name).size();
             int leaving = shard.getSpec().leaving().stream().mapToInt(one -> SlotSet.of(one.hashRanges()).size()).sum();
             if (held + leaving == 0) {
-                return new Progress.Stand(name + " is drained", true);
+                return new Progress.State(name + " is drained", true);
             }
-            return new Progress.Stand(name + " has " + left(held) + (leaving > 0 ? ", and is releasing " + leaving : "")
+            return new Progress.State(name + " has " + left(held) + (leaving > 0 ? ", and is releasing " + leaving : "")
                     + (division.members().isEmpty() ? "; there is no other worker that could take them" : ""), false);
         }
     }
@@ -118,11 +118,11 @@ abstract class DrainCommand extends ClusterCommand {
         }
 
         @Override
-        Progress.Stand stand(Division division, ShardInstance shard) {
+        Progress.State progressOf(Division division, ShardInstance shard) {
             String name = shard.getMetadata().getName();
             int held = division.held(name).size();
             boolean settled = held > 0 && shard.getSpec().arriving().isEmpty() && shard.getSpec().leaving().isEmpty();
-            return new Progress.Stand(name + " has " + left(held)
+            return new Progress.State(name + " has " + left(held)
                     + (division.isMember(shard) ? "" : "; it has no worker"), settled);
         }
     }

@@ -82,7 +82,7 @@ final class GetCommand extends ClusterCommand {
 
     private void print(List<DivisionView> divisions) {
         if (divisions.isEmpty()) {
-            tell("no ShardConfigs" + (everywhere ? "" : " in this namespace")
+            printProgress("no ShardConfigs" + (everywhere ? "" : " in this namespace")
                     + "; examples/shards/quickstart.yaml is one to begin with");
             return;
         }

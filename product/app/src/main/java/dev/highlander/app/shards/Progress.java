@@ -20,7 +20,7 @@ final class Progress {
      *
      * @param text a one-line description
      */
-    record Stand(String text, boolean done) {}
+    record State(String text, boolean done) {}
 
     /** Whether the command should wait. */
     boolean isWanted() {
@@ -48,14 +48,14 @@ final class Progress {
      *
      * @return whether it is done
      */
-    boolean follow(Supplier<Stand> look, Consumer<String> told) throws InterruptedException {
+    boolean follow(Supplier<State> poll, Consumer<String> report) throws InterruptedException {
         long begin = System.nanoTime();
         String last = "";
         while (true) {
-            Stand now = look(look);
+            State now = poll(poll);
             if (now != null && !now.text().equals(last)) {
                 last = now.text();
-                told.accept(last);
+                report.accept(last);
             }
             if (now != null && now.done()) {
                 return true;
@@ -68,9 +68,9 @@ final class Progress {
     }
 
     /** Returns null after a transient API error, so that the next poll retries. */
-    private static @Nullable Stand look(Supplier<Stand> look) {
+    private static @Nullable State poll(Supplier<State> poll) {
         try {
-            return look.get();
+            return poll.get();
         } catch (KubernetesClientException e) {
             if (e.getCode() >= 400 && e.getCode() < 500) {
                 throw e;

@@ -53,22 +53,22 @@ final class RebalanceCommand extends ClusterCommand {
             read(() -> client.resources(ShardConfig.class).inNamespace(namespace).withName(before.name())
                     .patch(PatchContext.of(PatchType.JSON_MERGE),
                             "{\"spec\":{\"" + StrategyNames.FIELD + "\":\"" + wanted + "\"}}"));
-            tell(before.fullName() + " is divided by " + wanted + " from now on");
+            printProgress(before.fullName() + " is divided by " + wanted + " from now on");
         }
         boolean done = !progress.isWanted()
-                || progress.follow(() -> stand(choose(divisions(client, namespace), before.name(), namespace)),
-                        this::tell);
+                || progress.follow(() -> progressOf(choose(divisions(client, namespace), before.name(), namespace)),
+                        this::printProgress);
         Division after = choose(divisions(client, namespace), before.name(), namespace);
         advice(after).forEach(out()::println);
         return done ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private static Progress.Stand stand(Division division) {
+    private static Progress.State progressOf(Division division) {
         long moving = division.shards().stream()
                 .filter(shard -> !shard.getSpec().leaving().isEmpty() || !shard.getSpec().arriving().isEmpty()).count();
         Plan plan = Plan.of(division, StrategyNames.spec(division), Plan.Change.NONE);
         boolean done = moving == 0 && plan.moves().isEmpty();
-        return new Progress.Stand(done
+        return new Progress.State(done
                 ? division.fullName() + ": everything is where " + plan.strategy() + " wants it"
                 : "%s: %.1f %% of the ring has yet to move, %d shards are moving keys".formatted(
                         division.fullName(), 100.0 * plan.moved() / SlotSet.SLOTS, moving),

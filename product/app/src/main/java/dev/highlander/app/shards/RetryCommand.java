@@ -68,14 +68,14 @@ final class RetryCommand extends ClusterCommand {
             return ExitCode.OK;
         }
         Map<String, Integer> queued = new HashMap<>();
-        if (!progress.follow(() -> collect(client, division, request, queued), this::tell)) {
-            tell("highlander: no response within " + progress.timeout
+        if (!progress.follow(() -> collect(client, division, request, queued), this::printProgress)) {
+            printProgress("highlander: no response within " + progress.timeout
                     + "; the request stays until a worker of 0.6.0 or later sees it");
             return ExitCode.SOFTWARE;
         }
         int count = queued.values().stream().mapToInt(Integer::intValue).sum();
         if (count == 0 && !objects.isEmpty()) {
-            tell("highlander: " + key + " is not a dead letter; highlander shards get lists the latest");
+            printProgress("highlander: " + key + " is not a dead letter; highlander shards get lists the latest");
             return ExitCode.SOFTWARE;
         }
         out().println(count + (count == 1 ? " dead letter" : " dead letters") + " queued again");
@@ -99,7 +99,7 @@ final class RetryCommand extends ClusterCommand {
     }
 
     /** Notes the responses by shard, and removes their requests. */
-    private Progress.Stand collect(KubernetesClient client, Division division, String request,
+    private Progress.State collect(KubernetesClient client, Division division, String request,
             Map<String, Integer> queued) {
         List<String> pending = new ArrayList<>();
         for (ShardInstance shard : new KubernetesShardStore(client, division.namespace(), division.name()).list()) {
@@ -115,7 +115,7 @@ final class RetryCommand extends ClusterCommand {
                 pending.add(shard.getMetadata().getName());
             }
         }
-        return new Progress.Stand(
+        return new Progress.State(
                 pending.isEmpty() ? "all workers have responded" : "waiting for " + String.join(", ", pending),
                 pending.isEmpty());
     }

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
         "  highlander shards worker --config orders --namespace shop --shard orders-a --zone north"})
 public final class ShardWorkerCommand implements Callable<Integer> {
     /** How long it waits for successors. A managed pod's grace period covers this and one task's timeout. */
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(40);
 
     @Option(names = "--config", required = true, paramLabel = "NAME", description = "The ShardConfig.")
     String config = "";
@@ -149,6 +149,6 @@ public final class ShardWorkerCommand implements Callable<Integer> {
         Problems problems = new Problems();
         Optional<ShardConfigSpec> wanted = found.read(problems);
         return new ShardWorker.Place(identity, found, wanted.orElseThrow(() -> new UserError(
-                problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n")))), PATIENCE);
+                problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n")))), HAND_OVER_TIMEOUT);
     }
 }

@@ -74,7 +74,7 @@ class KubeconfigCredentialsTest {
     }
 
     @Test
-    void aPluginThatWritesToStandardErrorIsToldOfTheClusterAndItsTokenIsUsed() throws Exception {
+    void anExecPluginGetsTheClusterInfoAndItsTokenIsUsedDespiteOutputOnStderr() throws Exception {
         plugin("echo warning: secret-1 >&2; echo \"$KUBERNETES_EXEC_INFO\" > \"$0.info\"; echo \"$1|$2|$FLAVOUR\" > \"$0.args\"; "
                 + answer("secret-1", Duration.ofHours(1)));
 
@@ -124,7 +124,7 @@ class KubeconfigCredentialsTest {
             echo '{"apiVersion":"secret","status":{"token":"secret"}}' | of apiVersion client.authentication.k8s.io/v1
             echo '{"apiVersion":"client.authentication.k8s.io/v1"}'  | neither status.token
             """)
-    void aPluginsFailureIsToldWithoutItsOutput(String script, String said) throws Exception {
+    void aPluginsFailureIsReportedWithoutItsOutput(String script, String said) throws Exception {
         plugin(script);
 
         assertThatThrownBy(() -> open(PLUGIN)).isInstanceOf(KubeconfigException.class).hasMessageContaining(said)

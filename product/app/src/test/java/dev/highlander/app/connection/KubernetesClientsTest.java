@@ -74,7 +74,7 @@ class KubernetesClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http", "socks5"})
-    void aProxyWithAPasswordLeadsToAServerKnownByAnotherName(String scheme) throws Exception {
+    void anAuthenticatingProxyWorksTogetherWithATlsServerName(String scheme) throws Exception {
         try (TestProxy proxy = new TestProxy(cluster.url().getPort(), "me:p@ss")) {
             assertThat(user(kubeconfig("server: https://api.invalid:6443", "tls-server-name: localhost",
                     "proxy-url: " + scheme + "://me:p%40ss@127.0.0.1:" + proxy.port()))).isEqualTo("test-admin");
@@ -115,7 +115,7 @@ class KubernetesClientsTest {
     }
 
     @Test
-    void asMakesEveryRequestAnothers() throws Exception {
+    void theKubeconfigsAsFieldImpersonatesThatUser() throws Exception {
         Path file = kubeconfig("server: " + cluster.url());
         Files.writeString(file, Files.readString(file).replaceFirst("( *)client-key-data:", "$1as: jane\n$0"));
 

@@ -77,7 +77,7 @@ class TimelinesTest {
     }
 
     @Test
-    void aControllerThatCannotSeeClaimsNothing() {
+    void aControllerWithStaleCachesGivesNoVerdict() {
         assertThat(Timelines.of(new Known(Optional.empty(), List.of()), "c", true, false, Optional.empty()).verdict())
                 .isEqualTo("unknown");
         assertThat(

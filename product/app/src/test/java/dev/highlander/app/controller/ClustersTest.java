@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ClustersTest {
     @Test
     @Tag("long")
-    void aFirstRequestThatLosesItsSilentConnectionIsWorthAnotherTry() throws IOException {
+    void aFirstRequestOnADeadConnectionCountsAsRetryable() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
                 KubernetesClient client = KubernetesClients.open(new ConfigBuilder().withAutoConfigure(false)
                         .withMasterUrl("http://127.0.0.1:" + silent.getLocalPort()).withRequestTimeout(120_000)

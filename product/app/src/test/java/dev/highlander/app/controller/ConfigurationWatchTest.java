@@ -40,7 +40,7 @@ class ConfigurationWatchTest {
     Path folder;
     private final ManualTime time = new ManualTime();
     private final List<List<String>> followed = Collections.synchronizedList(new ArrayList<>());
-    private final List<String> said = Collections.synchronizedList(new ArrayList<>());
+    private final List<String> announced = Collections.synchronizedList(new ArrayList<>());
     private final List<Boolean> pruning = Collections.synchronizedList(new ArrayList<>());
     private Path file;
     private ConfigurationWatch watch;
@@ -60,7 +60,7 @@ class ConfigurationWatchTest {
                     HighlanderConfig config = loaded.config();
                     followed.add(config.workloads().stream().map(Workload::key).map(key -> key.name()).toList());
                     pruning.add(config.removesUnlisted());
-                }, said::add);
+                }, announced::add);
     }
 
     @AfterEach
@@ -69,30 +69,30 @@ class ConfigurationWatchTest {
     }
 
     @Test
-    void aChangedFileIsFollowedOnceItStandsStill() throws IOException {
-        looks(3);
+    void aChangedFileIsAppliedOnceItStopsChanging() throws IOException {
+        poll(3);
         assertThat(followed).isEmpty();
         Files.writeString(file, "tenant: other\nworkloads: {processes: [{name: b, image: 'busybox:2'}, "
                 + "{name: c, image: busybox}, {name: d, image: busybox}]}");
-        looks(1);
+        poll(1);
         assertThat(followed).as("it may be half written").isEmpty();
-        looks(1);
+        poll(1);
         assertThat(followed).containsExactly(List.of("b", "c", "d"));
-        assertThat(said).containsExactly("reloaded the configuration: workloads added 2, changed 1, removed 1; "
+        assertThat(announced).containsExactly("reloaded the configuration: workloads added 2, changed 1, removed 1; "
                 + "other changed settings take effect after a restart");
-        looks(3);
+        poll(3);
         assertThat(followed).hasSize(1);
     }
 
     @Test
-    void aFileWithAMistakeIsRefusedWholeAndTheLastOneFollowedOn() throws IOException {
+    void anInvalidFileIsRejectedAndTheLastValidOneStaysInForce() throws IOException {
         Files.writeString(file, "workloads: {processes: [{name: c, image: busybox}, {name: d, imaeg: busybox}]}");
-        looks(2);
+        poll(2);
         assertThat(followed).isEmpty();
         assertThat(watch.view().orElseThrow().refused()).contains("did you mean `image`?");
-        assertThat(said).singleElement().asString().startsWith("the changed configuration is invalid");
+        assertThat(announced).singleElement().asString().startsWith("the changed configuration is invalid");
         Files.writeString(file, ONE + "    - {name: c, image: busybox}\n");
-        looks(2);
+        poll(2);
         assertThat(followed).containsExactly(List.of("a", "b", "c"));
         assertThat(watch.view().orElseThrow().refused()).isEmpty();
         assertThat(watch.view().orElseThrow().loadedAt()).isEqualTo(time.clock().instant());
@@ -101,13 +101,13 @@ class ConfigurationWatchTest {
     @Test
     void aFileThatIsGoneOrEmptyStopsNothing() throws IOException {
         Files.delete(file);
-        looks(2);
+        poll(2);
         assertThat(watch.view().orElseThrow().refused()).contains("there is no such file");
         Files.writeString(file, "");
-        looks(2);
+        poll(2);
         assertThat(watch.view().orElseThrow().refused()).contains("this file is empty");
         Files.writeString(file, "namespace: elsewhere\n" + ONE);
-        looks(2);
+        poll(2);
         assertThat(watch.view().orElseThrow().refused()).contains("it can't change while the controller runs");
         assertThat(followed).isEmpty();
     }
@@ -116,24 +116,24 @@ class ConfigurationWatchTest {
     @ValueSource(strings = {"\n", "# ours\n", "---\n", "tenant: default\n", "workloads:\n", "workloads: null\n",
         "workloads:\n  processes:\n", "workloads:\n  processes:\n  services: []\n",
         "workloads:\n  processes:\n    - name: a\n      image: busybox\n      env:\n"})
-    void aFileThatIsVisiblyCutIsRefused(String cut) throws IOException {
+    void aTruncatedFileIsRejected(String cut) throws IOException {
         Files.writeString(file, cut);
-        looks(2);
+        poll(2);
         assertThat(followed).isEmpty();
         assertThat(watch.view().orElseThrow().refused()).containsAnyOf("`workloads: {}`", "cut off");
         Files.writeString(file, "workloads: {}");
-        looks(2);
+        poll(2);
         assertThat(followed).containsExactly(List.of());
         assertThat(pruning).containsExactly(true);
     }
 
     @Test
-    void aCutInTheLastWorkloadDoesNotChangeIt() throws IOException {
+    void aTruncationInTheLastWorkloadDoesNotChangeIt() throws IOException {
         String upToScript = ONE + "    - name: c\n      image: busybox\n      script:\n";
         Files.writeString(file, upToScript + "        commands: [date]\n");
-        looks(2);
+        poll(2);
         Files.writeString(file, upToScript);
-        looks(2);
+        poll(2);
         assertThat(followed).hasSize(1);
         assertThat(watch.view().orElseThrow().refused()).contains("workloads.processes[2].script: the file ends here");
     }
@@ -141,7 +141,7 @@ class ConfigurationWatchTest {
     @Test
     void aFileWithAListWithoutValueIsFollowedWithoutPruningIfItRemovesNothing() throws IOException {
         Files.writeString(file, ONE + "    - {name: c, image: busybox}\n  services:\n");
-        looks(2);
+        poll(2);
         assertThat(followed).containsExactly(List.of("a", "b", "c"));
         assertThat(pruning).containsExactly(false);
     }
@@ -151,7 +151,7 @@ class ConfigurationWatchTest {
         FileTime modified = Files.getLastModifiedTime(file);
         Files.writeString(file, ONE.replace("name: b", "name: c"));
         Files.setLastModifiedTime(file, modified);
-        looks(2);
+        poll(2);
         assertThat(followed).containsExactly(List.of("a", "c"));
     }
 
@@ -161,7 +161,7 @@ class ConfigurationWatchTest {
         LoadedConfig first = Configuration.load(file, Map.of());
         Files.writeString(file, ONE.replace("name: b", "name: c"));
         watch = watch(first);
-        looks(2);
+        poll(2);
         assertThat(followed).containsExactly(List.of("a", "c"));
     }
 
@@ -174,10 +174,10 @@ class ConfigurationWatchTest {
         Files.createSymbolicLink(folder.resolve("..data"), Path.of("x"));
         Files.delete(file);
         Files.createSymbolicLink(file, Path.of("..data/config.yaml"));
-        looks(2);
+        poll(2);
         Files.move(Files.createSymbolicLink(folder.resolve("..next"), Path.of("y")), folder.resolve("..data"),
                 StandardCopyOption.ATOMIC_MOVE);
-        looks(2);
+        poll(2);
         assertThat(followed).containsExactly(List.of("a", "x"), List.of("a", "y"));
     }
 
@@ -187,19 +187,19 @@ class ConfigurationWatchTest {
         HighlanderConfig defaults = Configuration.load(file, Map.of()).config().withoutWorkloads();
         Files.delete(file);
         watch = watch(new LoadedConfig(defaults, Optional.empty(), List.of()));
-        looks(2);
+        poll(2);
         assertThat(watch.view()).isEmpty();
         Files.writeString(file, "tenant: other\n" + ONE);
-        looks(2);
+        poll(2);
         assertThat(watch.view().orElseThrow().refused()).contains("tenant: found `other`, expected `default`");
         Files.writeString(file, ONE);
-        looks(2);
+        poll(2);
         assertThat(followed).containsExactly(List.of("a", "b"));
         assertThat(pruning).containsExactly(true);
     }
 
     /** Advances the clock by this many seconds, with one poll of the file in each. */
-    private void looks(int times) {
+    private void poll(int times) {
         for (int i = 0; i < times; i++) {
             time.pass(Duration.ofSeconds(1));
             // A poll sets the next timer when it is done.

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CrowdedClusterTest {
     /** 40 % of the chart's limit of 512 MiB. */
     private static final String HEAP = "-Xmx204m";
-    private static final long MOST_LIVE_BYTES = 64 << 20;
+    private static final long MAX_LIVE_BYTES = 64 << 20;
     private static final String OURS = "/apis/highlander.plexobject.io/v1/";
     private static final String IN_DEFAULT = "/namespaces/default/";
     private static final String TENANT = "'highlander.plexobject.io/tenant':'other'";
@@ -65,7 +65,7 @@ class CrowdedClusterTest {
                         });
                 long live = liveBytes(controller);
                 System.out.println("live heap: " + (live >> 20) + " MiB");
-                assertThat(live).isLessThan(MOST_LIVE_BYTES);
+                assertThat(live).isLessThan(MAX_LIVE_BYTES);
             } finally {
                 controller.destroyForcibly().waitFor();
             }

@@ -44,7 +44,7 @@ class LeadershipHistoryTest {
     }
 
     @Test
-    void leadershipThatWasHandedOverIsNone() throws IOException {
+    void aHandOverIsNotCountedAsAFailover() throws IOException {
         history.gained(1);
         history.lost(1, Loss.HANDED_OVER);
         history.gained(2);
@@ -53,7 +53,7 @@ class LeadershipHistoryTest {
     }
 
     @Test
-    void whoTakesOverFromAnotherThatWasLostCountsAFailoverFromItsLastSignOfLife() throws IOException {
+    void aTakeoverFromALostLeaderIsAFailoverTimedFromItsLastRenewal() throws IOException {
         history.seen(held("node-b", 4, 12), Duration.ofSeconds(15));
         time.pass(Duration.ofSeconds(12));
         Predecessor before = history.gained(5).orElseThrow();
@@ -71,7 +71,7 @@ class LeadershipHistoryTest {
     }
 
     @Test
-    void whoTakesOverFromAnotherThatHandsOverCountsNone() {
+    void aTakeoverAfterAStepDownIsNotCountedAsAFailover() {
         history.seen(held("node-b", 4, 12), Duration.ofSeconds(15));
         history.followed(history.gained(5).orElseThrow(), true);
         assertThat(history.failovers()).isZero();
@@ -79,7 +79,7 @@ class LeadershipHistoryTest {
     }
 
     @Test
-    void whoWaitsSeesEachLeaderOnce() {
+    void aStandbyRecordsEachLeaderOnce() {
         for (int i = 0; i < 3; i++) {
             history.seen(held("node-b", 4, 12), Duration.ofSeconds(15));
         }

@@ -31,7 +31,7 @@ class MeteredLeaseStoreTest {
             seen::add);
 
     @Test
-    void requestsAreCountedByWhatTheyAskAndTheLockTellsHowLongItLives() throws IOException {
+    void requestsAreCountedByOperationAndTheLocksTtlIsExported() throws IOException {
         assertThat(answer(store.acquire(LEASE, ANN, TTL))).isEqualTo(new LeaseAnswer.Granted(new Epoch(1)));
         store.renew(LEASE, ANN, new Epoch(1), TTL);
         store.acquire(LEASE, BOB, TTL);

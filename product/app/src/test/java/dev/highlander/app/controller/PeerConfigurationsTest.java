@@ -76,7 +76,7 @@ class PeerConfigurationsTest {
 
     @Test
     void entriesOfACrashLoopDoNotPileUp() {
-        for (int i = 0; i < PeerConfigurations.MOST_IDLE_ENTRIES; i++) {
+        for (int i = 0; i < PeerConfigurations.MAX_IDLE_ENTRIES; i++) {
             entries.put("crashed" + i, new Entry("c", "one", 0));
         }
         pass(40);

@@ -84,7 +84,7 @@ class RaftOwnershipTest {
     }
 
     @Test
-    void withoutAnyNodeThereIsNothingToAsk() throws InterruptedException {
+    void aCommandFailsIfNoMemberIsAvailable() throws InterruptedException {
         leader();
         stop();
         nodes.clear();
@@ -94,7 +94,7 @@ class RaftOwnershipTest {
     }
 
     @Test
-    void leadershipGoesToWhoIsNamed() throws Exception {
+    void leadershipIsTransferredToTheNamedMember() throws Exception {
         String leader = leader();
         String next = nodes.keySet().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
         try (RaftPlace place = place(leader)) {
@@ -105,7 +105,7 @@ class RaftOwnershipTest {
     }
 
     @Test
-    void whoIsNoMemberCannotBeNamed() throws Exception {
+    void aTransferToANonMemberIsRefused() throws Exception {
         String leader = leader();
         try (RaftPlace place = place(leader)) {
             CompletableFuture<Void> refused = place.giveWay(Optional.of("d")).toCompletableFuture();
@@ -120,7 +120,7 @@ class RaftOwnershipTest {
     }
 
     @Test
-    void whoDoesNotLeadHasNothingToGive() throws Exception {
+    void aTransferFromAFollowerChangesNothing() throws Exception {
         String leader = leader();
         String other = nodes.keySet().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
         try (RaftPlace place = place(other)) {

@@ -57,7 +57,7 @@ class DoctorTest {
     }
 
     @Test
-    void aSoundSetUpHasNoFindingAndIsLeftAsItWas() throws Exception {
+    void aCorrectSetUpPassesAndIsNotModified() throws Exception {
         Definitions.install(cluster.client(), CustomResources.GROUP);
         new KubernetesFence(cluster.client(), "default", "default")
                 .raise(SingletonController.lease("default"), HolderId.of("a", "1"), new Epoch(3)).toCompletableFuture()

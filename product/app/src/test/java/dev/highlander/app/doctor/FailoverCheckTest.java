@@ -204,7 +204,7 @@ class FailoverCheckTest {
     }
 
     @Test
-    void doctorAndDescribePrintTheParts() throws IOException {
+    void doctorAndDescribePrintThePartsOfTheOutageEstimate() throws IOException {
         database("StatefulSet", DISK);
         controller("[]");
         String kubeconfig = cluster.kubeconfig().toString();

@@ -65,7 +65,7 @@ class BirthWebhookTest {
     }
 
     @Test
-    void anObjectIsBornWithItsLabel() {
+    void anObjectIsLabelledAtCreation() {
         ShardConfigSpec spec = Serialization.unmarshal("""
                 metadata: {name: sites, namespace: default}
                 spec: {sharded: [{apiVersion: v1, kind: ConfigMap, labelSelector: {matchLabels: {app: site}}}]}

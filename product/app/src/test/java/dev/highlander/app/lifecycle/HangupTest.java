@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 class HangupTest {
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    void theSignalReadsTheConfigurationAgainEachTimeAndEndsNothing() throws IOException, InterruptedException {
+    void eachSighupReloadsTheConfigurationWithoutEndingTheProcess() throws IOException, InterruptedException {
         assumeFalse(isIgnored(), "run under nohup, which a JVM respects");
         AtomicInteger reloads = new AtomicInteger();
         Hangup.reloads(reloads::incrementAndGet);

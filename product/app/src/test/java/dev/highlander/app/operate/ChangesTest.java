@@ -20,7 +20,7 @@ class ChangesTest {
     }
 
     @Test
-    void aWatchForProgramsIsAStreamOfDocuments() throws IOException {
+    void aMachineReadableWatchPrintsAStreamOfDocuments() throws IOException {
         assertThat(JSON.readerFor(JsonNode.class).<JsonNode>readValues(watch(OutputOptions.Form.json)).readAll())
                 .extracting(item -> item.path("name").asText() + " " + item.path("deleted").asBoolean())
                 .containsExactly("a false", "b false", "b true", "a false");

@@ -43,7 +43,7 @@ class ConsoleTargetTest {
     }
 
     @Test
-    void theTokenIsAFilesFirstOrTheEnvironmentsAndThePodsOwnIsShownToThePodsOwnConsoleOnly(@TempDir Path folder)
+    void theTokenComesFromAFileOrVariableAndAPodsTokenGoesOnlyToItsOwnConsole(@TempDir Path folder)
             throws Exception {
         Path file = Files.writeString(folder.resolve("tokens"), "# new\nfirst\nsecond\n");
         assertThat(resolve("--token-file " + file, "HIGHLANDER_TOKEN=other").token()).isEqualTo("first");
@@ -61,7 +61,7 @@ class ConsoleTargetTest {
         "--port 1 --url http://x | already includes the port",
         "--token-file /none | `/none` cannot be read",
         "--client-key /k | give both --client-certificate and --client-key"})
-    void aMistakeIsToldInALine(String line, String said) {
+    void anInvalidOptionGivesAOneLineError(String line, String said) {
         assertThatThrownBy(() -> resolve(line)).isInstanceOf(UserError.class).hasMessageContaining(said);
     }
 

@@ -36,7 +36,7 @@ class CertificatesCommandTest {
     private final StringWriter out = new StringWriter();
 
     @Test
-    void theFilesAreWhatANodeReads() throws Exception {
+    void aRaftNodeCanLoadTheGeneratedFiles() throws Exception {
         make("--hosts", WILD + ", 10.0.0.1,::1", "--name", "operators");
 
         NodeTls node = new NodeTls(TlsFiles.in(folder.resolve("tls")), time);
@@ -56,7 +56,7 @@ class CertificatesCommandTest {
     }
 
     @Test
-    void whatIsGoodStaysAndAnotherNameIsAnotherCertificateOfTheSameAuthority() throws Exception {
+    void aValidCertificateIsKeptAndANewNameGetsOneFromTheSameCa() throws Exception {
         make("--hosts", WILD);
         X509Certificate first = certificate("tls");
         make("--hosts", WILD);
@@ -73,7 +73,7 @@ class CertificatesCommandTest {
     }
 
     @Test
-    void oneAuthorityMakesManyNodes() throws Exception {
+    void oneCaSignsTheCertificatesOfSeveralNodes() throws Exception {
         for (String node : List.of("a", "b")) {
             make(folder.resolve("tls-" + node), "--hosts", "node-" + node, "--authority",
                     folder.resolve("ca").toString());
@@ -87,7 +87,7 @@ class CertificatesCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.1:7070", "10.0.0", "300.1.1.1", "*", "a.*.org", "no spaces", "http://a", "-a",
         "fe80::x", "a..b"})
-    void aHostThatIsNoneIsNamed(String host) {
+    void anInvalidHostIsNamedInTheError(String host) {
         assertThatThrownBy(() -> make("--hosts", "node-a," + host)).isInstanceOf(UserError.class)
                 .hasMessageContaining("--hosts '" + host + "'").hasMessageContaining("expected a DNS name");
         assertThat(folder.resolve("tls")).doesNotExist();

@@ -64,7 +64,7 @@ class RaftManifestsTest {
     }
 
     @Test
-    void allMeanTheSamePods() {
+    void allSelectorsMatchTheControllersPods() {
         Map<String, String> labels = controllers.getSpec().getTemplate().getMetadata().getLabels();
         PodDisruptionBudget budget = base("disruption-budget.yaml", PodDisruptionBudget.class);
 
@@ -99,7 +99,7 @@ class RaftManifestsTest {
     }
 
     @Test
-    void everyVolumeIsMountedAndWhatIsWrittenIsOnOne() {
+    void everyVolumeIsMountedAndEveryWritablePathIsOnAVolume() {
         List<Volume> volumes = controllers.getSpec().getTemplate().getSpec().getVolumes();
         assertThat(volumes).extracting(Volume::getName).containsExactlyInAnyOrderElementsOf(
                 container.getVolumeMounts().stream().map(VolumeMount::getName).toList());
@@ -132,7 +132,7 @@ class RaftManifestsTest {
     }
 
     @Test
-    void theControllerMayDoWhatTheDefinitionsAndTheFenceNeed() throws IOException {
+    void theControllerHasTheRightsForCrdsAndTheFence() throws IOException {
         List<JsonNode> rules = objects(Files.readString(FOLDER.resolve("base/rbac.yaml")), JsonNode.class);
         List<String> resources = new ArrayList<>();
         try (Stream<Path> files = Files.list(DEPLOY.resolve("crds"))) {

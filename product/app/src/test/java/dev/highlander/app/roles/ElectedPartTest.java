@@ -29,7 +29,7 @@ class ElectedPartTest {
 
     private final SystemTime time = new SystemTime("elected-part-test");
     private final TestCluster cluster = TestCluster.start();
-    private final List<String> said = new CopyOnWriteArrayList<>();
+    private final List<String> announced = new CopyOnWriteArrayList<>();
     /** The client of each term, in order. They stay open, like that of a paused process. */
     private final List<KubernetesClient> acting = new CopyOnWriteArrayList<>();
     private KubernetesClient client;
@@ -49,7 +49,7 @@ class ElectedPartTest {
 
     private ElectedPart candidate(String id) {
         return ElectedPart.start("kube-scheduler", id, client, this::keepClient, time, InstantSource.system(),
-                said::add);
+                announced::add);
     }
 
     private static ConfigMap map(String name) {
@@ -57,19 +57,19 @@ class ElectedPartTest {
     }
 
     @Test
-    void oneActsAndTheOtherTakesOverWhenItGoes() {
+    void theStandbyTakesOverWhenTheLeaderStops() {
         ElectedPart first = candidate("a");
-        await().atMost(BOUND).until(() -> said.size() == 1);
+        await().atMost(BOUND).until(() -> announced.size() == 1);
         try (ElectedPart _ = candidate("b")) {
             first.close();
-            await().atMost(BOUND).until(() -> said.size() == 3);
+            await().atMost(BOUND).until(() -> announced.size() == 3);
         }
-        assertThat(said).startsWith("a acts as kube-scheduler with epoch 1", "a acts as kube-scheduler no more",
+        assertThat(announced).startsWith("a acts as kube-scheduler with epoch 1", "a acts as kube-scheduler no more",
                 "b acts as kube-scheduler with epoch 2");
     }
 
     @Test
-    void whoWasReplacedWritesNothingMore() {
+    void aReplacedLeadersWritesAreRejected() {
         try (ElectedPart _ = candidate("a")) {
             await().atMost(BOUND).until(() -> acting.size() == 1);
             acting.getFirst().resource(map("before")).create();
@@ -94,7 +94,7 @@ class ElectedPartTest {
         acting.getLast().resource(map("before")).create();
         KubernetesClient deposed = acting.getLast();
         try (ElectedPart _ = candidateInEmptyStore("b")) {
-            await().atMost(BOUND).until(() -> said.getLast().startsWith("b acts as kube-scheduler with"));
+            await().atMost(BOUND).until(() -> announced.getLast().startsWith("b acts as kube-scheduler with"));
         }
 
         assertThatThrownBy(() -> deposed.resource(map("late")).create()).hasMessageContaining("is stale")
@@ -105,14 +105,14 @@ class ElectedPartTest {
     @Test
     void aLeaderFromAnotherStoreGetsAboveAnEpochThatTheLeaseWasGiven() {
         try (ElectedPart _ = candidateInEmptyStore("a")) {
-            await().atMost(BOUND).until(() -> !said.isEmpty());
+            await().atMost(BOUND).until(() -> !announced.isEmpty());
             client.leases().inNamespace(ElectedPart.NAMESPACE).withName("kube-scheduler")
                     .edit(lease -> lease.edit().editSpec().withLeaseTransitions(40).endSpec().build());
 
             await().atMost(BOUND).until(() -> acting.size() > 1);
         }
 
-        assertThat(said).contains("a acts as kube-scheduler no more");
+        assertThat(announced).contains("a acts as kube-scheduler no more");
         acting.getLast().resource(map("after")).create();
     }
 
@@ -120,7 +120,7 @@ class ElectedPartTest {
         return ElectedPart.startOn(
                 LeaseManager.over(new InProcessLeaseStore(time), time)
                         .with(config -> config.ttl(Duration.ofSeconds(1))),
-                "kube-scheduler", id, client, this::keepClient, time, said::add);
+                "kube-scheduler", id, client, this::keepClient, time, announced::add);
     }
 
     private AutoCloseable keepClient(KubernetesClient fenced) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 class ShardMetricsTest {
     @Test
-    void aScraperFindsWhatTheManagerDidUnderTheNamesOfTheContract() throws Exception {
+    void theManagersActionsAreExportedUnderThePublishedMetricNames() throws Exception {
         PrometheusRegistry registry = new PrometheusRegistry();
         ShardMetrics metrics = new ShardMetrics(registry);
         metrics.scaled("default", "demo", 2, 4, "Load");

@@ -51,7 +51,7 @@ class ShardCommandsTest {
     private volatile boolean targetDown = true;
 
     /** A command's exit code and output. */
-    private record Said(int code, String out, String err) {}
+    private record Result(int code, String out, String err) {}
 
     @BeforeAll
     void start() throws Exception {
@@ -99,7 +99,7 @@ class ShardCommandsTest {
         }
     }
 
-    private Said run(String... arguments) throws Exception {
+    private Result run(String... arguments) throws Exception {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         String[] line = Stream
@@ -107,19 +107,19 @@ class ShardCommandsTest {
                         Stream.of("--kubeconfig", cluster.kubeconfig().toString()))
                 .toArray(String[]::new);
         int code = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err)).execute(line);
-        return new Said(code, out.toString(), err.toString());
+        return new Result(code, out.toString(), err.toString());
     }
 
-    private static JsonNode json(Said said) throws Exception {
-        assertThat(said.err()).isEmpty();
-        return new JsonMapper().readTree(said.out());
+    private static JsonNode json(Result result) throws Exception {
+        assertThat(result.err()).isEmpty();
+        return new JsonMapper().readTree(result.out());
     }
 
     @Test
-    void getShowsWhoOwnsHowMuch() throws Exception {
-        Said said = run("get");
-        assertThat(said.code()).isZero();
-        assertThat(said.out()).containsPattern("demo +round-robin +2/2 .* 1\\.00 +\\w+")
+    void getShowsEachShardsShare() throws Exception {
+        Result result = run("get");
+        assertThat(result.code()).isZero();
+        assertThat(result.out()).containsPattern("demo +round-robin +2/2 .* 1\\.00 +\\w+")
                 .containsPattern("demo-0 +Running +\\S+ +50\\.0 %").contains("HEARTBEAT");
         assertThat(run("get", "-A", "-o", "name").out()).isEqualToIgnoringNewLines("default/demo-0default/demo-1");
         assertThat(run("get", "-o", "yaml").out()).contains("strategy: \"round-robin\"");
@@ -160,9 +160,9 @@ class ShardCommandsTest {
 
     @Test
     void planChangesNothing() throws Exception {
-        Said said = run("plan", "--add", "2", "--dry-run");
-        assertThat(said.code()).isZero();
-        assertThat(said.out()).containsPattern("demo-\\d +demo-2 +\\S+ +25\\.0 % .* demo-2 is new")
+        Result result = run("plan", "--add", "2", "--dry-run");
+        assertThat(result.code()).isZero();
+        assertThat(result.out()).containsPattern("demo-\\d +demo-2 +\\S+ +25\\.0 % .* demo-2 is new")
                 .contains("50.0 % of the ring would move");
         assertThat(run("plan").out()).contains("nothing would move");
         assertThat(run("plan", "--remove", "demo-7").err()).contains("--remove demo-7", "it has demo-0, demo-1");
@@ -177,24 +177,24 @@ class ShardCommandsTest {
         assertThat(run("explain", "configmap/key-1").out()).contains("ConfigMap/default/key-1, keyed by uid",
                 "round-robin: it was assigned to");
         assertThat(run("explain", "configmap/key-2"))
-                .isEqualTo(new Said(2, "", "highlander: there is no ConfigMap default/key-2\n"));
+                .isEqualTo(new Result(2, "", "highlander: there is no ConfigMap default/key-2\n"));
     }
 
     @Test
     void aShardIsDrainedAndComesBack() throws Exception {
-        Said drained = run("drain", "demo-1");
+        Result drained = run("drain", "demo-1");
         assertThat(drained.code()).as(drained.err()).isZero();
         assertThat(drained.err()).contains("demo-1 is being drained", "demo-1 is drained");
         assertThat(run("get").out()).containsPattern("demo-1 +Drained");
-        Said back = run("undrain", "demo-1");
+        Result back = run("undrain", "demo-1");
         assertThat(back.code()).as(back.err()).isZero();
-        Said even = run("rebalance");
+        Result even = run("rebalance");
         assertThat(even.code()).as(even.err()).isZero();
         assertThat(even.out()).contains("the largest of 2 shares is 1.00 times the mean");
     }
 
     @Test
-    void mistakesAreToldInALineWithWhatWasProbablyMeant() throws Exception {
+    void aMistakeGivesAOneLineErrorWithASuggestion() throws Exception {
         assertThat(run("drain", "demo-11").err()).contains("there is no shard demo-11; did you mean demo-1");
         assertThat(run("get", "dmeo").err()).contains("there is no ShardConfig default/dmeo; did you mean demo?");
         assertThat(run("plan", "--strategy", "random").err()).contains("--strategy random: expected one of consistent");

@@ -34,7 +34,7 @@ final class ImageManifests {
     private static final Set<String> CONFIG_TYPES = Set.of("application/vnd.oci.image.config.v1+json",
             "application/vnd.docker.container.image.v1+json");
     private static final long LARGEST_CONFIG = 1 << 20;
-    private static final int MOST_MANIFESTS = 32;
+    private static final int MAX_MANIFESTS = 32;
 
     private final RegistryClient client;
     /** By digest. Registries count requests against their rate limits. */
@@ -117,9 +117,9 @@ final class ImageManifests {
         if (!digest.matches("sha256:[0-9a-f]{64}")) {
             throw new IOException("its index has an entry without a SHA-256 digest");
         }
-        if (manifests.size() == MOST_MANIFESTS) {
+        if (manifests.size() == MAX_MANIFESTS) {
             throw new IOException(
-                    "its index names no image for the platform in its first " + MOST_MANIFESTS + " manifests");
+                    "its index names no image for the platform in its first " + MAX_MANIFESTS + " manifests");
         }
         ManifestAndDigest<ManifestTemplate> pulled = client.pullManifest(digest);
         verify(pulled, digest);

@@ -29,7 +29,7 @@ public final class ShardWatch implements AutoCloseable {
     private final Informers informers = new Informers();
     private final Informer<ShardConfig> configs;
     private final Informer<ShardInstance> shards;
-    private final Story story;
+    private final ShardEventLog eventLog;
     private final String namespace;
 
     /** For a controller in the namespace {@code default}. */
@@ -46,12 +46,12 @@ public final class ShardWatch implements AutoCloseable {
      */
     public ShardWatch(KubernetesClient client, String namespace, InstantSource clock, Runnable changed) {
         this.namespace = namespace;
-        this.story = new Story(clock);
+        this.eventLog = new ShardEventLog(clock);
         this.configs = informers.watch(client, ShardConfig.class).limit(this::isElsewhere, 2 * MAX_CONFIGS)
-                .handler(new Changes<ShardConfig>(story::changed, _ -> {}, changed)).start();
+                .handler(new Changes<ShardConfig>(eventLog::changed, _ -> {}, changed)).start();
         this.shards = informers.watch(client, ShardInstance.class).limit(this::isElsewhere, 2 * MAX_SHARDS)
                 .index(CONFIG, shard -> List.of(shard.getMetadata().getNamespace() + "/" + shard.getSpec().config()))
-                .handler(new Changes<ShardInstance>(story::changed, story::gone, changed)).start();
+                .handler(new Changes<ShardInstance>(eventLog::changed, eventLog::gone, changed)).start();
     }
 
     /** The current state. */
@@ -71,7 +71,7 @@ public final class ShardWatch implements AutoCloseable {
                 ? ""
                 : "Only namespace " + namespace + " is shown, because the others have more than " + MAX_CONFIGS
                         + " ShardConfigs or " + MAX_SHARDS + " shards; `highlander shards get -A` lists them.",
-                divisions, story.newestFirst());
+                divisions, eventLog.newestFirst());
     }
 
     @Override

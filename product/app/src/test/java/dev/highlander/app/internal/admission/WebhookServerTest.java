@@ -22,7 +22,7 @@ class WebhookServerTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     @Test
-    void theCallerThatHasMostLosesItsLargestConnectionAndThenItsOldest() {
+    void overBudgetTheHeaviestCallerLosesItsLargestConnectionAndThenItsOldest() {
         List<String> closed = new ArrayList<>();
         ConnectionBudget<String> budget = new ConnectionBudget<>(10, closed::add);
         budget.open("review", "API server", 4);

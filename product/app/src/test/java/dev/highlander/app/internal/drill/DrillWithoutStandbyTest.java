@@ -158,7 +158,7 @@ class DrillWithoutStandbyTest {
     }
 
     @Test
-    void withoutASignOfAControllerItTakesTheFlag() throws IOException {
+    void aDrillWithoutADetectedControllerRequiresAFlag() throws IOException {
         assertThat(lease.write(lease.read().orElseThrow().with(Field.WITNESS_OFFERS, ""))).isPresent();
         assertRefused("shows no controller");
         assertThat(drill(0, "--without-standby")).contains("PASSED");

@@ -139,7 +139,7 @@ class ImportCommandTest {
     @CsvSource({"@reboot a,declare a process", "61 * * * * a,the minute `61`", "0 0 3 * * * a,five time fields",
         "* * * * *,and a command",
         "@daily a \\,backslash", "export A=b,NAME=value", "@daily caf\uFFFD,UTF-8"})
-    void whatIsLeftOutIsNamedWithItsLine(String line, String cause) throws IOException {
+    void aSkippedEntryIsReportedWithItsLineNumber(String line, String cause) throws IOException {
         Result result = crontab("MAILTO=ops\n@daily kept\n" + line);
         assertThat(result.code).isOne();
         assertThat(result.yaml().findValuesAsText("name")).containsExactly("kept");

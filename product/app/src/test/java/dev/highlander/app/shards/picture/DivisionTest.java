@@ -33,7 +33,7 @@ class DivisionTest {
     }
 
     @Test
-    void aNumberAtTheEndCountsAsOne() {
+    void shardNamesSortByTheirNumericSuffix() {
         Division division = new Division(EVEN, List.of(shard("demo-10", 1, SlotSet.NONE),
                 shard("demo-9", 1, SlotSet.NONE), shard("a", 1, SlotSet.NONE)));
         assertThat(division.shards()).extracting(shard -> shard.getMetadata().getName()).containsExactly("a", "demo-9",
@@ -41,7 +41,7 @@ class DivisionTest {
     }
 
     @Test
-    void ofTwoThatSeemToHaveASlotTheLaterOneDoes() {
+    void aSlotThatTwoShardsListBelongsToTheHigherEpoch() {
         Division torn = new Division(EVEN, List.of(shard("demo-0", 1_000_001, SlotSet.ALL),
                 shard("demo-1", 1_000_005, slots(0, 99))));
         assertThat(torn.held("demo-0").size()).isEqualTo(SlotSet.SLOTS - 100);
@@ -49,7 +49,7 @@ class DivisionTest {
     }
 
     @Test
-    void whatIsUnderWayCountsAsArrived() {
+    void thePlannedRingIncludesPendingMoves() {
         ShardInstance from = shard("demo-0", 1_000_003, "token-demo-0", slots(100, 16383),
                 List.of(new Leaving("demo-1", 1_000_003, "", slots(0, 99).ranges())), List.of());
         ShardInstance to = shard("demo-1", 1_000_004, "token-demo-1", SlotSet.NONE, List.of(),
@@ -64,7 +64,7 @@ class DivisionTest {
     }
 
     @Test
-    void whoIsDrainedOrHasNoWorkerIsNoMember() {
+    void aShardThatIsDrainedOrHasNoWorkerIsNotAMember() {
         Division division = new Division(EVEN, List.of(drained(shard("demo-0", 1, SlotSet.NONE)),
                 shard("demo-1", 1, "", SlotSet.NONE, List.of(), List.of()), shard("demo-2", 1, SlotSet.ALL)));
         assertThat(division.members()).extracting(Member::name).containsExactly("demo-2");
@@ -83,14 +83,14 @@ class DivisionTest {
     }
 
     @Test
-    void aPlanForAWorkerThatGoesMovesWhatItHad() {
+    void aPlanForARemovedWorkerMovesItsSlots() {
         Plan plan = Plan.of(halves(), spec(halves()), new Plan.Change(0, Set.of("demo-0")));
         assertThat(plan.moves()).singleElement()
                 .isEqualTo(new Plan.Move("demo-0", "demo-1", slots(0, 8191), "demo-0 goes"));
     }
 
     @Test
-    void whereAllIsAsItShouldBeNothingMoves() {
+    void aPlanForABalancedRingHasNoMoves() {
         assertThat(Plan.of(halves(), spec(halves()), Plan.Change.NONE).moves()).isEmpty();
         assertThat(Plan.of(halves(), spec(halves()), Plan.Change.NONE).strategy())
                 .isEqualTo(LoadBalanceStrategy.ROUND_ROBIN);
@@ -107,7 +107,7 @@ class DivisionTest {
     }
 
     @Test
-    void aKeyOnItsWayHasNoOwnerAndSaysWhatItWaitsFor() {
+    void aMovingKeyHasNoOwnerAndItsExplanationSaysWhy() {
         ShardInstance from = shard("demo-0", 1_000_003, "token-demo-0", slots(100, 16383),
                 List.of(new Leaving("demo-1", 1_000_009, "2026-03-14T12:00:00Z", slots(0, 99).ranges())), List.of());
         Division division = new Division(EVEN, List.of(from, shard("demo-1", 1_000_002, SlotSet.NONE)));
@@ -118,7 +118,7 @@ class DivisionTest {
     }
 
     @Test
-    void aConfigThatCannotBeUnderstoodSaysWhy() {
+    void anInvalidConfigReportsItsError() {
         Division division = new Division(config("{\"minShards\":5,\"maxShards\":2}"), List.of());
         assertThat(division.spec()).isEmpty();
         assertThat(DivisionViews.view(division).state()).isEqualTo("Refused");

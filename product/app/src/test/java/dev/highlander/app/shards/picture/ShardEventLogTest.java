@@ -14,12 +14,12 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class StoryTest {
+class ShardEventLogTest {
     private Instant now = Instant.parse("2026-03-14T12:00:00Z");
-    private final Story story = new Story(() -> now);
+    private final ShardEventLog eventLog = new ShardEventLog(() -> now);
 
     private EventView last() {
-        return story.newestFirst().getFirst();
+        return eventLog.newestFirst().getFirst();
     }
 
     private static ShardInstance leaving(SlotSet held) {
@@ -28,19 +28,19 @@ class StoryTest {
     }
 
     @Test
-    void aHandOverIsToldWithItsLength() {
+    void aHandOverIsRecordedWithItsDuration() {
         ShardInstance after = shard("demo-0", 1_000_004, slots(1638, 16383));
-        story.changed(shard("demo-0", 1_000_001, SlotSet.ALL), leaving(slots(1638, 16383)));
+        eventLog.changed(shard("demo-0", 1_000_001, SlotSet.ALL), leaving(slots(1638, 16383)));
         now = now.plusMillis(12);
-        story.changed(leaving(slots(1638, 16383)), after);
+        eventLog.changed(leaving(slots(1638, 16383)), after);
         assertThat(last().reason()).isEqualTo("Moved");
         assertThat(last().subject()).isEqualTo("ShardConfig default/demo");
         assertThat(last().message()).isEqualTo("10 % of the ring from demo-0 to demo-1 in 12 ms");
     }
 
     @Test
-    void whatComesBackWasNoHandOver() {
-        story.changed(leaving(slots(1638, 16383)), shard("demo-0", 1_000_004, SlotSet.ALL));
+    void slotsThatReturnToTheirShardAreNotRecordedAsAHandOver() {
+        eventLog.changed(leaving(slots(1638, 16383)), shard("demo-0", 1_000_004, SlotSet.ALL));
         assertThat(last().reason()).isEqualTo("RolledBack");
         assertThat(last().warning()).isTrue();
     }
@@ -49,16 +49,16 @@ class StoryTest {
     void aWorkerThatWasSilentIsAWarning() {
         ShardInstance there = shard("demo-0", 1_000_001, SlotSet.ALL);
         ShardInstance vacant = shard("demo-0", 1_000_002, "", SlotSet.ALL, List.of(), List.of());
-        story.changed(there, vacant);
+        eventLog.changed(there, vacant);
         assertThat(last().warning()).isTrue();
         assertThat(last().message()).contains("silent");
-        story.changed(vacant, there);
+        eventLog.changed(vacant, there);
         assertThat(last().reason()).isEqualTo("Joined");
     }
 
     @Test
-    void anotherNumberOfWorkersIsTold() {
-        story.changed(config("{}").with(status(2, 0.91)), config("{}").with(status(5, 0.91)));
+    void aChangedWorkerCountIsRecorded() {
+        eventLog.changed(config("{}").with(status(2, 0.91)), config("{}").with(status(5, 0.91)));
         assertThat(last().message()).isEqualTo("from 2 to 5 workers, whose mean load was 91 %");
     }
 

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 
 /** A bounded in-memory history of shard events, derived from changes of their objects. Thread-safe. */
-final class Story {
+final class ShardEventLog {
     private static final int LIMIT = 200;
     /** The end of a move goes unseen if its shard has been dropped from the cache. */
     private static final int MAX_DEPARTURES = 10_000;
@@ -31,7 +31,7 @@ final class Story {
 
     private record Departure(String shard, String to, long epoch) {}
 
-    Story(InstantSource clock) {
+    ShardEventLog(InstantSource clock) {
         this.clock = clock;
     }
 
@@ -39,7 +39,7 @@ final class Story {
         return List.copyOf(events);
     }
 
-    private synchronized void tell(boolean warning, String reason, String subject, String message) {
+    private synchronized void addEvent(boolean warning, String reason, String subject, String message) {
         events.addFirst(new EventView(clock.instant(), warning, reason, subject, message, 1));
         while (events.size() > LIMIT) {
             events.removeLast();
@@ -51,7 +51,7 @@ final class Story {
         int had = before.statusOrUnknown().desiredShards();
         int has = after.statusOrUnknown().desiredShards();
         if (had != has && had != 0) {
-            tell(false, has > had ? "ScaledUp" : "ScaledDown", subject(after),
+            addEvent(false, has > had ? "ScaledUp" : "ScaledDown", subject(after),
                     "from " + had + " to " + has + " workers, whose mean load was "
                             + percent(before.statusOrUnknown().load()));
         }
@@ -73,7 +73,7 @@ final class Story {
     void changed(ShardInstance before, ShardInstance after) {
         String name = after.getMetadata().getName();
         if (before.isDrainAsked() != after.isDrainAsked()) {
-            tell(false, after.isDrainAsked() ? "Drain" : "Undrain", subject(after),
+            addEvent(false, after.isDrainAsked() ? "Drain" : "Undrain", subject(after),
                     name + (after.isDrainAsked() ? " is being drained" : " may own keys again"));
         }
         holders(before, after, name);
@@ -97,12 +97,13 @@ final class Story {
         ShardInstanceStatus.@org.jspecify.annotations.Nullable WorkerProcess last = before.statusOrSilent().holder();
         boolean ended = last != null && last.state() == ShardInstanceStatus.WorkerProcess.State.Ended;
         if (!has.isEmpty()) {
-            tell(false, had.isEmpty() ? "Joined" : "Replaced", subject(after),
+            addEvent(false, had.isEmpty() ? "Joined" : "Replaced", subject(after),
                     name + (had.isEmpty() ? " has a worker" : " has a new worker"));
         } else if (ended) {
-            tell(false, "Ended", subject(after), name + "'s worker has ended");
+            addEvent(false, "Ended", subject(after), name + "'s worker has ended");
         } else {
-            tell(true, "Lost", subject(after), name + "'s worker was silent for a whole lease; its keys go to others");
+            addEvent(true, "Lost", subject(after),
+                    name + "'s worker was silent for a whole lease; its keys go to others");
         }
     }
 
@@ -124,7 +125,7 @@ final class Story {
         boolean back = SlotSet.of(from.getSpec().hashRanges()).containsAll(slots);
         String part = percent((double) slots.size() / SlotSet.SLOTS) + " of the ring";
         long millis = Duration.between(since, clock.instant()).toMillis();
-        tell(back, back ? "RolledBack" : "Moved", subject(from), back
+        addEvent(back, back ? "RolledBack" : "Moved", subject(from), back
                 ? part + " went back to " + name + ", which did not release it in time"
                 : part + " from " + name + " to " + leaving.to() + " in " + millis + " ms");
     }
@@ -136,6 +137,6 @@ final class Story {
             departures.keySet().removeIf(departure -> departure.shard().equals(name));
         }
         boolean owned = !last.getSpec().hashRanges().isEmpty();
-        tell(owned, "Removed", subject(last), name + (owned ? " was removed while it owned keys" : " is removed"));
+        addEvent(owned, "Removed", subject(last), name + (owned ? " was removed while it owned keys" : " is removed"));
     }
 }
