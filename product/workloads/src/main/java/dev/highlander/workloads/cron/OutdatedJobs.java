@@ -76,7 +76,8 @@ final class OutdatedJobs {
 
     /** The stuck Jobs serve as a backlog, with its limit on parallel runs. */
     private static boolean mayCatchUp(CronState state) {
-        long active = state.unfinished().stream().filter(run -> run.isRetry() && !needsReplacement(state, run)).count();
+        long active = state.runs().stream()
+                .filter(run -> run.isRetry() && !run.finished() && !needsReplacement(state, run)).count();
         return !state.suspended() && active < BacklogRules.MAX_PARALLEL_CATCH_UP;
     }
 
