@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether the URLs and passwords of {@code receivers} can be read, and what a tenant's leader has failed to deliver. Sends nothing, and finds nothing without notifications. */
+/** Checks whether the URLs and passwords of {@code receivers} can be read, and what a tenant's leader has failed to deliver. Sends nothing, and finds nothing without notifications. */
 record NotificationCheck(KubernetesClient client, String namespace, String tenant, List<Receiver> receivers) {
     private static final String TEST = "repair the receiver or its settings, and run `highlander notify --test`";
 
