@@ -85,7 +85,7 @@ final class ScenarioSource extends SampleSource {
             return super.runs(workload, run);
         }
         backupHistoryReads.incrementAndGet();
-        return List.of(Map.of("name", "backup-3", "result", backupResult),
+        return List.of(Map.of("name", "backup-3", "result", backupResult, "parameters", Map.of("NOTE", MARKUP)),
                 Map.of("name", "backup-2", "result", "Failed", "startedAt", now.minusSeconds(4000), "finishedAt",
                         now.minusSeconds(3960), "attemptCount", 2,
                         "attempts",

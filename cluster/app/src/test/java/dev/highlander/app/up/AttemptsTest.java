@@ -123,7 +123,8 @@ class AttemptsTest {
 
         await().atMost(ChildUp.TIMEOUT)
                 .until(() -> world.kubectl().pods().withLabel("app", "backup").list().getItems().isEmpty());
-        assertThat(cli("runs", "backup").out).containsSubsequence("ATTEMPTS", "Succeeded", "Failed",
+        assertThat(cli("runs", "backup").out).containsSubsequence("ATTEMPTS", "Succeeded", "NOTE= a=$(HOME) $$ &",
+                "Failed",
                 "main exited with code 1");
         assertThat(cli("logs", "backup").out).isEqualTo(succeeded.out);
         assertThat(

@@ -10,10 +10,12 @@ import dev.highlander.workloads.report.Timestamps;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -123,27 +125,42 @@ public final class RunsCommand extends ConsoleCommand {
     }
 
     private void printTable(JsonNode runs) throws IOException {
-        Table table = new Table(row("JOB", "RUN", "SCHEDULED", "STARTED", "DURATION", "ATTEMPTS", "RESULT", "CAUSE"));
+        boolean showsParameters = !runs.findValues("parameters").isEmpty();
+        Table table = new Table(row(showsParameters, "JOB", "RUN", "SCHEDULED", "STARTED", "DURATION", "ATTEMPTS",
+                "RESULT", "PARAMETERS", "CAUSE"));
         for (JsonNode listed : runs) {
             RecordedRun run = JSON.treeToValue(listed, RecordedRun.class);
             String job = listed.path("namespace").asText() + "/" + listed.path("workload").asText();
             String started = run.result() == RunResult.Waiting ? "" : run.startedAt();
-            table.row(row(job, run.name(), time(run.scheduledAt(), "manual"), time(started, "-"),
+            table.row(row(showsParameters, job, run.name(), time(run.scheduledAt(), "manual"), time(started, "-"),
                     duration(started, run.finishedAt(), run.result()),
-                    Integer.toString(run.attemptCount()), run.result().name(), cause(run)));
+                    Integer.toString(run.attemptCount()), run.result().name(), parameters(run), cause(run)));
             for (int i = 0; output.form == OutputOptions.Form.wide && i < run.attempts().size(); i++) {
                 Attempt attempt = run.attempts().get(i);
-                table.row(row("", "  attempt " + number(run, i), "", time(attempt.startedAt(), "-"),
+                table.row(row(showsParameters, "", "  attempt " + number(run, i), "", time(attempt.startedAt(), "-"),
                         duration(attempt.startedAt(), attempt.finishedAt(), attempt.result()),
-                        "", attempt.result().name(), attempt.message()));
+                        "", attempt.result().name(), "", attempt.message()));
             }
         }
         table.print(out());
     }
 
-    /** The first column is the job, which is left out if the command names it. */
-    private List<String> row(String... cells) {
-        return List.of(cells).subList(name.isEmpty() ? 0 : 1, cells.length);
+    /** The job, in the first column, is left out if the command names it. The parameters come before the last column. */
+    private List<String> row(boolean showsParameters, String... cells) {
+        List<String> row = new ArrayList<>(List.of(cells));
+        if (!showsParameters) {
+            row.remove(row.size() - 2);
+        }
+        if (!name.isEmpty()) {
+            row.removeFirst();
+        }
+        return row;
+    }
+
+    private static String parameters(RecordedRun run) {
+        StringJoiner text = new StringJoiner(", ");
+        run.parameters().forEach((parameter, value) -> text.add(parameter + "=" + value));
+        return text.toString();
     }
 
     private static String cause(RecordedRun run) {

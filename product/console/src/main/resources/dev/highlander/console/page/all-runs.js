@@ -2,7 +2,7 @@
 
 import { $, api, now, open, refresh } from './link.js';
 import { children } from './morph.js';
-import { runBadge, runDuration, runStart } from './runs.js';
+import { runBadge, runDuration, runParameters, runStart } from './runs.js';
 import { pager, table } from './table.js';
 import { fullName, h, trouble, workloadAddress } from './view.js';
 
@@ -22,7 +22,7 @@ const GROUPS = {
 const jobOf = (run) => ({ type: 'cronjob', namespace: run.namespace, name: run.workload });
 const addressOf = (run) => `${workloadAddress(jobOf(run))}?${new URLSearchParams({ run: run.name })}`;
 const COLUMNS = [
-  { title: 'Job', cell: (run) => h('a', { class: 'open', href: addressOf(run), title: `Run ${run.name}` }, fullName(jobOf(run))) },
+  { title: 'Job', cell: (run) => [h('a', { class: 'open', href: addressOf(run), title: `Run ${run.name}` }, fullName(jobOf(run))), runParameters(run)] },
   { title: 'Result', style: 'badge', cell: runBadge },
   { title: 'Started', cell: (run) => [runStart(run), run.scheduledAt ? '' : ' manually'] },
   { title: 'Duration', style: 'num', cell: runDuration },

@@ -4,7 +4,7 @@ import { stopRun } from './actions.js';
 import { $, ages, now, request } from './link.js';
 import { plainLog } from './logs.js';
 import { children } from './morph.js';
-import { followRuns, historyOf, isActive, runBadge, runDuration, runLength, runStart, runSummary, runTone } from './runs.js';
+import { followRuns, historyOf, isActive, runBadge, runDuration, runLength, runParameters, runStart, runSummary, runTone } from './runs.js';
 import { pager, table } from './table.js';
 import { duration, fact, h, problem, sinceText, svg, timestamp } from './view.js';
 
@@ -53,7 +53,7 @@ function draw() {
     chart(runs),
     table([
       { title: 'Run', cell: (run) => [history.runs ? h('button', { class: 'pick', type: 'button', 'data-run': run.name, 'aria-expanded': String(opened?.name === run.name) }, name(run))
-        : name(run), problem(run.message)] },
+        : name(run), runParameters(run), problem(run.message)] },
       { title: 'Result', style: 'badge', cell: runBadge },
       { title: 'Scheduled', cell: (run) => (run.scheduledAt ? timestamp(run.scheduledAt) : 'manually') },
       { title: 'Started', cell: runStart },

@@ -13,6 +13,8 @@ const histories = new Map();
 let reading = false;
 
 export const runTone = ({ result }) => TONES[result] ?? '';
+export const runParameters = (run) => Object.entries(run.parameters ?? {})
+  .map(([name, value]) => h('span', { class: 'note parameter' }, `${name}=${value}`));
 export const runBadge = (run) => badge(runTone(run), run.result);
 export const isActive = ({ result }) => result === 'Running' || result === 'Waiting';
 /** Milliseconds; NaN unless both ends are known. The end has whole seconds, so it can precede the start of a quick run. */

@@ -108,6 +108,8 @@ final class RunReader {
     /** A Job can be pruned before the history has its run. The workload's record still has its result. */
     private static List<RecordedRun> withLast(List<RecordedRun> runs, RunHistory.LastRun last) {
         if (last.job().isEmpty() || runs.stream().anyMatch(run -> run.name().equals(last.job())
+                // A run that times out in the pause of its retryDelay ends in a Job that has no pod.
+                || (run.finishedAt().equals(last.time()) && run.result() == RunResult.TimedOut)
                 || run.attempts().stream().anyMatch(attempt -> attempt.pod().startsWith(last.job())))) {
             return runs;
         }

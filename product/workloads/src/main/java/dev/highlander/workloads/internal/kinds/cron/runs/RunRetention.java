@@ -120,9 +120,10 @@ final class RunRetention {
         return run.attempts().stream().anyMatch(attempt -> !attempt.output().isEmpty());
     }
 
-    /** With short messages, and without the attempts before the first that has output. */
+    /** With short messages, and without the attempts before the first that has output. Parameters stay with output. */
     private static RecordedRun brief(RecordedRun run) {
         return run.with(run.result(), shorten(run.message()), run.finishedAt())
+                .withParameters(hasOutput(run) ? run.parameters() : Map.of())
                 .withAttempts(run.attempts().stream().dropWhile(attempt -> attempt.output().isEmpty())
                         .map(attempt -> attempt.with(attempt.result(), attempt.cause(), shorten(attempt.message())))
                         .toList());

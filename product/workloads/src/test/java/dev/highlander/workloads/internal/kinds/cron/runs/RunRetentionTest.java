@@ -7,6 +7,7 @@ import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,16 @@ class RunRetentionTest {
         assertThat(history).hasSize(105).filteredOn(run -> run.result().isFailure())
                 .map(run -> run.attempts().getLast().output())
                 .containsExactly("output 2", "output 3", "output 4", "output 5", "output 6");
+    }
+
+    @Test
+    void largeParametersAreDroppedFromTheOldestRunsBeforeAnyRunIs() {
+        Map<String, String> parameters = Map.of("A", "a".repeat(1023));
+        List<RecordedRun> history = RunRetention.trim(IntStream.range(0, 100)
+                .mapToObj(number -> run(number, RunResult.Succeeded, "", "").withParameters(parameters)).toList());
+        assertThat(history).hasSize(100);
+        assertThat(history.getFirst().parameters()).isEmpty();
+        assertThat(history.getLast().parameters()).isEqualTo(parameters);
     }
 
     @Test
