@@ -234,7 +234,7 @@ final class WorkloadRoutes {
         WorkloadControl.Name name = order.equals("UNPAUSE") ? findOrPaused(path, query) : find(ORDER, path, query);
         Map<String, String> parameters = runParameters(query);
         if (!parameters.isEmpty() && !order.equals("RUN")) {
-            throw new Unanswerable(400, "only /run takes set.NAME=VALUE");
+            throw new InvalidRequest(400, "only /run takes set.NAME=VALUE");
         }
         Map<String, Object> done = new LinkedHashMap<>();
         String message = switch (order) {
@@ -334,7 +334,7 @@ final class WorkloadRoutes {
                 continue;
             }
             if (parts.length < 2 || field.getValues().size() != 1) {
-                throw new Unanswerable(400, field.getName() + ": expected set.NAME=VALUE, once for each name");
+                throw new InvalidRequest(400, field.getName() + ": expected set.NAME=VALUE, once for each name");
             }
             parameters.put(parts[1], field.getValue());
         }
