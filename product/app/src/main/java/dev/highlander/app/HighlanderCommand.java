@@ -60,8 +60,8 @@ final class HighlanderCommand implements Runnable {
             LogsCommand.class, StepDownCommand.class,
             EpochCommand.class, RaftCommand.class, ValidateCommand.class, DoctorCommand.class, ShardsCommand.class,
             ImportCommand.class, VersionCommand.class);
-    /** These look at all others. */
-    private static final List<Class<?>> CURIOUS = List.of(CompletionCommand.class, HelpCommand.class);
+    /** These commands inspect the others, so they need all of them registered. */
+    private static final List<Class<?>> NEED_ALL_COMMANDS = List.of(CompletionCommand.class, HelpCommand.class);
     /** The help lists it first where it is installed. */
     private static final String QUICK_START = "up";
     private static final Set<String> OWN_OPTIONS = Set.of("--", "--help", "--version");
@@ -70,8 +70,8 @@ final class HighlanderCommand implements Runnable {
     CommandSpec spec;
 
     /**
-     * Returns the root with the commands that these arguments may be about: the one that they name, or all. To read what options a command
-     * has takes longer than many a command.
+     * Returns the root with only the command that the arguments name, or with all if they name none. Introspecting
+     * every command's options would take longer than many commands run.
      */
     static CommandLine with(List<CommandGroup> groups, String... arguments) {
         CommandLine root = new CommandLine(new HighlanderCommand());
@@ -83,7 +83,7 @@ final class HighlanderCommand implements Runnable {
             return root.addSubcommand(named.get());
         }
         installed.forEach(root::addSubcommand);
-        CURIOUS.forEach(root::addSubcommand);
+        NEED_ALL_COMMANDS.forEach(root::addSubcommand);
         UsageMessageSpec usage = root.getCommandSpec().usageMessage();
         usage.commandListHeading("").sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new GroupedHelp());
         for (String name : AbsentCommands.names()) {

@@ -26,17 +26,17 @@ import org.slf4j.LoggerFactory;
 public final class Clusters {
     private static final Logger LOG = LoggerFactory.getLogger(Clusters.class);
     private static final int REQUEST_MILLIS = 10_000;
-    private static final int MOST_TRIES = 3;
+    private static final int MAX_TRIES = 3;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/token");
 
     private Clusters() {}
 
     /**
-     * A client that has reached the cluster.
+     * Creates a client and checks the connection.
      *
      * @param cluster its kubeconfig, or none for KUBECONFIG, ~/.kube/config or the service account of the pod
-     * @throws UserError if there is no way to it, or it does not answer
+     * @throws UserError if no cluster is configured, or it does not respond
      */
     public static KubernetesClient connect(HighlanderConfig.Cluster cluster) {
         return connect(cluster, ElectorConfig.DEFAULT_TTL);
@@ -72,10 +72,10 @@ public final class Clusters {
     }
 
     /**
-     * A client that has reached the cluster.
+     * Creates a client and checks the connection.
      *
-     * @param kubeconfig the way to it; none for KUBECONFIG, ~/.kube/config or the service account of the pod
-     * @throws UserError if there is no way to it, or it does not answer
+     * @param kubeconfig the file; empty for KUBECONFIG, ~/.kube/config or the service account of the pod
+     * @throws UserError if no cluster is configured, or it does not respond
      */
     public static KubernetesClient connect(Optional<Path> kubeconfig) {
         return connect(kubeconfig, Optional.empty());
@@ -106,7 +106,7 @@ public final class Clusters {
                     return client; // the API server is reachable, only busy
                 }
                 // The first handshake of a JVM takes seconds of processor time, which a busy machine may not have.
-                if (Supervised.waits() || (tries < MOST_TRIES && isSlow(e))) {
+                if (Supervised.waits() || (tries < MAX_TRIES && isSlow(e))) {
                     continue;
                 }
                 client.close();
@@ -127,7 +127,7 @@ public final class Clusters {
 
     private static Config withTimeouts(Config config) {
         return new ConfigBuilder(config).withRequestTimeout(REQUEST_MILLIS).withConnectionTimeout(REQUEST_MILLIS)
-                // Each write that fails is tried again by the loop it belongs to, with the state of then.
+                // Each reconciliation loop retries its own failed writes, from fresh state.
                 .withRequestRetryBackoffLimit(0).build();
     }
 

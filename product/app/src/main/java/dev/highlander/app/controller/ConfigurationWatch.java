@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the configuration file while a controller runs: workloads that it adds, changes or takes out are started, changed and stopped.
+ * Reloads the configuration file while a controller runs, and applies added, changed and removed workloads.
  *
- * <p>The file's content is compared once a second with what was last read. That works on every file system, through the links of a mounted
- * ConfigMap, and whatever size and timestamp say. New content is used once it has been the same for a second, so that none is used half
- * written. A file with an error is refused as a whole, and so is one that looks cut off and would remove a workload; the last good one
- * stays in force. Settings other than workloads and notifications count from the next start. Thread-safe.
+ * <p>The file's content is compared once a second with what was last read. That works on every file system, through the
+ * links of a mounted ConfigMap, and whatever size and timestamp say. New content is used once it has been the same for
+ * a second, so that none is used half written. A file with an error is refused as a whole, and so is one that looks
+ * truncated and would remove a workload; the last good one stays in force. Settings other than workloads and
+ * notifications apply from the next start. Thread-safe.
  */
 final class ConfigurationWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWatch.class);
@@ -34,10 +35,10 @@ final class ConfigurationWatch implements AutoCloseable {
     private final Source source;
     private final InstantSource clock;
     private final Consumer<LoadedConfig> apply;
-    private final Consumer<String> said;
+    private final Consumer<String> announce;
     private volatile LoadedConfig followed;
     private volatile Optional<ConfigurationView> view;
-    // Guarded by this: the digests of the content last read (whatever came of it) and last polled, and the rest.
+    // Guarded by this, as are the fields below. The digest of the content last read, whether it was valid or not.
     private String read;
     private String polled;
     private @Nullable Periodic polling;
@@ -52,28 +53,28 @@ final class ConfigurationWatch implements AutoCloseable {
     record Source(Supplier<Optional<Path>> locate, Supplier<LoadedConfig> load) {}
 
     private ConfigurationWatch(LoadedConfig first, Source source, InstantSource clock, Consumer<LoadedConfig> apply,
-            Consumer<String> said) {
+            Consumer<String> announce) {
         this.started = first.config();
         this.followed = first;
         this.source = source;
         this.clock = clock;
         this.apply = apply;
-        this.said = said;
+        this.announce = announce;
         this.view = first.file().map(file -> new ConfigurationView(file.toString(), clock.instant(), ""));
         this.read = first.fileDigest();
         this.polled = read;
     }
 
     /**
-     * Begins to follow a file, or to wait for one.
+     * Starts watching a file, or waiting for one to appear.
      *
-     * @param first what the controller started with
-     * @param apply takes each configuration that is accepted
-     * @param said told what has come of a changed file, a line each
+     * @param first the configuration at start-up
+     * @param apply receives each accepted configuration
+     * @param announce receives a line with the result of each reload
      */
     static ConfigurationWatch start(LoadedConfig first, Source source, TimeSource time, InstantSource clock,
-            Consumer<LoadedConfig> apply, Consumer<String> said) {
-        ConfigurationWatch watch = new ConfigurationWatch(first, source, clock, apply, said);
+            Consumer<LoadedConfig> apply, Consumer<String> announce) {
+        ConfigurationWatch watch = new ConfigurationWatch(first, source, clock, apply, announce);
         synchronized (watch) {
             watch.polling = Periodic.start("configuration", PERIOD, time, watch::poll);
         }
@@ -159,7 +160,7 @@ final class ConfigurationWatch implements AutoCloseable {
         WorkloadChanges changes = WorkloadChanges.checked(followed, loaded);
         requireSame(file, "namespace", next.namespace(), started.namespace());
         if (followed.file().isEmpty()) {
-            // A file that turns up for another tenant would have its workloads run by two.
+            // If the new file is another tenant's, two controllers would run its workloads.
             requireSame(file, "tenant", next.tenant(), started.tenant());
         }
         apply.accept(loaded);
@@ -168,7 +169,7 @@ final class ConfigurationWatch implements AutoCloseable {
         loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
         LOG.info("event=configuration-read file=\"{}\" workloads={} changes=\"{}\"", file, next.workloads().size(),
                 changes);
-        said.accept("reloaded the configuration: " + changes
+        announce.accept("reloaded the configuration: " + changes
                 + (fixedSettings(next).equals(fixedSettings(started))
                         ? ""
                         : "; other changed settings take effect after a restart"));
@@ -190,7 +191,7 @@ final class ConfigurationWatch implements AutoCloseable {
         LOG.warn("event=configuration-refused file=\"{}\" problems=\"{}\"", file, why);
         view = Optional.of(new ConfigurationView(file.toString(),
                 view.map(ConfigurationView::loadedAt).orElseGet(clock::instant), why));
-        said.accept("the changed configuration is invalid; keeping the previous one: " + why);
+        announce.accept("the changed configuration is invalid; keeping the previous one: " + why);
     }
 
     @Override

@@ -60,12 +60,12 @@ public final class EpochCommand implements Runnable {
         @Mixin
         StorageOptions storage = new StorageOptions();
 
-        /** A request about the lease. */
-        interface Question {
+        /** An operation on the lease. */
+        interface Operation {
             CompletionStage<Lease> ask(LeaseStore store, LeaseName lease);
         }
 
-        Lease ask(Question question) throws InterruptedException {
+        Lease ask(Operation operation) throws InterruptedException {
             HighlanderConfig config = options.load(file, storage.given()).config();
             LeaseName name = lease == null ? SingletonController.lease(config.tenant()) : name(lease);
             try (Closing closing = new Closing()) {
@@ -73,9 +73,10 @@ public final class EpochCommand implements Runnable {
                 LeaseStore leases = closing.add("ownership", OwnershipStores.lookInto(config,
                         () -> closing.add("client", Clusters.connect(config.cluster(), storage.context())), time,
                         InstantSource.system()));
-                // Of a lease that is held in a session, only the session tells how long, and its holder must learn of the repair.
+                // For a session-bound lease, only the session knows the remaining time, and the holder must be notified
+                // of the repair.
                 LeaseStore store = SessionLeaseStore.over(leases, time, "epoch");
-                return question.ask(store, name).toCompletableFuture().get(TIMEOUT.toSeconds(),
+                return operation.ask(store, name).toCompletableFuture().get(TIMEOUT.toSeconds(),
                         TimeUnit.SECONDS);
             } catch (ExecutionException e) {
                 throw new UserError("the store " + config.storageType() + " failed the request: "

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which nodes are meant: those of a configuration, or those that {@code up --controllers} has started on this machine. */
+/**
+ * The options that select the Raft members: those of a configuration, or those that {@code up --controllers} has
+ * started on this machine.
+ */
 final class RaftTarget {
     private static final String OF_UP = "raft.yaml";
 
@@ -36,8 +39,8 @@ final class RaftTarget {
     @Mixin
     StorageOptions storage = new StorageOptions();
 
-    /** Something asked of the nodes. */
-    interface Question<T> {
+    /** A request to the group. */
+    interface Operation<T> {
         T ask(RaftAdmin admin) throws InterruptedException;
     }
 
@@ -52,7 +55,7 @@ final class RaftTarget {
         return config;
     }
 
-    /** Without any word about the nodes, those of this machine are meant. */
+    /** If no members are configured, this machine's are used. */
     private @Nullable Path source(Map<String, String> given) {
         if (file != null || given.containsKey("--raft-members")
                 || System.getenv("HIGHLANDER_RAFT_MEMBERS") != null) {
@@ -70,11 +73,11 @@ final class RaftTarget {
         return null;
     }
 
-    <T> T ask(Question<T> question) throws InterruptedException {
+    <T> T ask(Operation<T> operation) throws InterruptedException {
         HighlanderConfig config = config();
         try (Closing closing = new Closing()) {
             SystemTime time = closing.add("time", new SystemTime("raft-timer"));
-            return question.ask(closing.add("admin", RaftSettings.admin(config, time)));
+            return operation.ask(closing.add("admin", RaftSettings.admin(config, time)));
         } catch (RaftException e) {
             throw new UserError(String.valueOf(e.getMessage()));
         }

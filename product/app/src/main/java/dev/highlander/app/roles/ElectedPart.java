@@ -16,13 +16,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A part of the control plane of which one works at a time: it runs while this process owns its Lease, and a standby takes over when that ends.
+ * Runs a control plane component while this process holds its Lease. A standby takes over when that ends.
  *
- * <p>Everything it writes shows the Lease and its epoch in two headers, by which the embedded API server refuses the writes of one that
- * was paused and replaced.
+ * <p>Each write carries the Lease and its epoch in two headers. The embedded API server uses them to reject the writes
+ * of a replaced leader.
  */
 public final class ElectedPart implements AutoCloseable {
-    /** Where Kubernetes' own parts keep theirs. */
+    /** The namespace of the Leases of Kubernetes' own components. */
     static final String NAMESPACE = "kube-system";
     private static final String LEASE_HEADER = "Highlander-Lease";
     private static final String EPOCH_HEADER = "Highlander-Epoch";
@@ -34,32 +34,33 @@ public final class ElectedPart implements AutoCloseable {
     }
 
     /**
-     * Becomes a candidate.
+     * Joins the election.
      *
      * @param lease for example {@code kube-scheduler}
-     * @param id this process among the candidates
-     * @param client reaches the cluster; stays the caller's
-     * @param part starts the part, with the client by which it acts, and returns what ends it
-     * @param said told when this process begins and ceases to act, a line each
+     * @param id this candidate's identity
+     * @param client the cluster's client; the caller closes it
+     * @param part starts the component with a fenced client, and returns a handle that stops it
+     * @param announce receives a line when this process gains or loses leadership
      */
     static ElectedPart start(String lease, String id, KubernetesClient client,
             Function<KubernetesClient, AutoCloseable> part, TimeSource time, InstantSource clock,
-            Consumer<String> said) {
-        return start(lease, id, client, headers -> acting(client.getConfiguration(), headers), part, time, clock, said);
+            Consumer<String> announce) {
+        return start(lease, id, client, headers -> acting(client.getConfiguration(), headers), part, time, clock,
+                announce);
     }
 
     /**
      * The same for clients that are not made from a configuration alone.
      *
-     * @param connector makes the client by which the part acts; each of its requests must have the headers that this is given
+     * @param connector creates the component's client, which must send the given headers with each request
      */
     public static ElectedPart start(String lease, String id, KubernetesClient client,
             Function<Map<String, String>, KubernetesClient> connector, Function<KubernetesClient, AutoCloseable> part,
-            TimeSource time, InstantSource clock, Consumer<String> said) {
+            TimeSource time, InstantSource clock, Consumer<String> announce) {
         LeaseManager leases = LeaseManager
                 .over(new KubernetesLeaseStore(client, KubernetesLeaseOptions.in(NAMESPACE), time, clock), time)
                 .as(id).open();
-        return run(leases, lease, id, connector, part, _ -> new CountDownLatch(1).await(), said);
+        return run(leases, lease, id, connector, part, _ -> new CountDownLatch(1).await(), announce);
     }
 
     /**
@@ -68,25 +69,25 @@ public final class ElectedPart implements AutoCloseable {
      * @param election a manager over that store
      */
     static ElectedPart startOn(LeaseManager.Builder election, String lease, String id, KubernetesClient client,
-            Function<KubernetesClient, AutoCloseable> part, TimeSource time, Consumer<String> said) {
+            Function<KubernetesClient, AutoCloseable> part, TimeSource time, Consumer<String> announce) {
         LeaseObjectFence fence = new LeaseObjectFence(client, time);
         return run(election.as(id).fencedBy(fence).open(), lease, id,
-                headers -> acting(client.getConfiguration(), headers), part, fence::monitor, said);
+                headers -> acting(client.getConfiguration(), headers), part, fence::monitor, announce);
     }
 
     private static ElectedPart run(LeaseManager leases, String lease, String id,
             Function<Map<String, String>, KubernetesClient> connector, Function<KubernetesClient, AutoCloseable> part,
-            OwnedTask waiting, Consumer<String> said) {
+            OwnedTask waiting, Consumer<String> announce) {
         leases.runWhileOwner(lease, ownership -> {
             Map<String, String> headers = Map.of(LEASE_HEADER, NAMESPACE + "/" + lease, EPOCH_HEADER,
                     ownership.epoch().toString());
             try (KubernetesClient acting = connector.apply(headers);
                     AutoCloseable _ = part.apply(acting)) {
-                said.accept(id + " acts as " + lease + " with epoch " + ownership.epoch());
-                // Until the ownership is over, which interrupts.
+                announce.accept(id + " acts as " + lease + " with epoch " + ownership.epoch());
+                // Blocks until the end of the ownership interrupts it.
                 waiting.run(ownership);
             } finally {
-                said.accept(id + " acts as " + lease + " no more");
+                announce.accept(id + " acts as " + lease + " no more");
             }
         });
         return new ElectedPart(leases);

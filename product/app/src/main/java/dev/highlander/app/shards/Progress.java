@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Follows something until it is done, and says so whenever it stands otherwise than before. */
+/** Waits for an operation, and prints its progress whenever that changes. */
 final class Progress {
     private static final Duration PERIOD = Duration.ofMillis(300);
 
@@ -16,13 +16,13 @@ final class Progress {
     String timeout = "5m";
 
     /**
-     * How something stands.
+     * The state of the operation.
      *
-     * @param text in a line
+     * @param text a one-line description
      */
-    record Stand(String text, boolean done) {}
+    record State(String text, boolean done) {}
 
-    /** Whether anybody is to wait. */
+    /** Whether the command should wait. */
     boolean isWanted() {
         return !longest().isZero();
     }
@@ -38,24 +38,24 @@ final class Progress {
         }
     }
 
-    /** Makes sure that the time can be read before anything is changed. */
+    /** Validates the timeout, before anything is changed. */
     void check() {
         longest();
     }
 
     /**
-     * Looks until it is done or the time is up.
+     * Polls until the operation is done or the timeout has passed.
      *
      * @return whether it is done
      */
-    boolean follow(Supplier<Stand> look, Consumer<String> told) throws InterruptedException {
+    boolean follow(Supplier<State> poll, Consumer<String> report) throws InterruptedException {
         long begin = System.nanoTime();
         String last = "";
         while (true) {
-            Stand now = look(look);
+            State now = poll(poll);
             if (now != null && !now.text().equals(last)) {
                 last = now.text();
-                told.accept(last);
+                report.accept(last);
             }
             if (now != null && now.done()) {
                 return true;
@@ -67,10 +67,10 @@ final class Progress {
         }
     }
 
-    /** An API server that does not answer for a moment is asked again. */
-    private static @Nullable Stand look(Supplier<Stand> look) {
+    /** Returns null after a transient API error, so that the next poll retries. */
+    private static @Nullable State poll(Supplier<State> poll) {
         try {
-            return look.get();
+            return poll.get();
         } catch (KubernetesClientException e) {
             if (e.getCode() >= 400 && e.getCode() < 500) {
                 throw e;

@@ -74,7 +74,7 @@ class KubernetesClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http", "socks5"})
-    void aProxyWithAPasswordLeadsToAServerKnownByAnotherName(String scheme) throws Exception {
+    void anAuthenticatingProxyWorksTogetherWithATlsServerName(String scheme) throws Exception {
         try (TestProxy proxy = new TestProxy(cluster.url().getPort(), "me:p@ss")) {
             assertThat(user(kubeconfig("server: https://api.invalid:6443", "tls-server-name: localhost",
                     "proxy-url: " + scheme + "://me:p%40ss@127.0.0.1:" + proxy.port()))).isEqualTo("test-admin");
@@ -115,7 +115,7 @@ class KubernetesClientsTest {
     }
 
     @Test
-    void asMakesEveryRequestAnothers() throws Exception {
+    void theKubeconfigsAsFieldImpersonatesThatUser() throws Exception {
         Path file = kubeconfig("server: " + cluster.url());
         Files.writeString(file, Files.readString(file).replaceFirst("( *)client-key-data:", "$1as: jane\n$0"));
 
@@ -127,7 +127,7 @@ class KubernetesClientsTest {
                 .endMetadata().build()).create();
     }
 
-    /** The administrator's, with these lines in place of the server's. */
+    /** The administrator's kubeconfig, with these lines in place of the server's. */
     private Path kubeconfig(String... lines) throws IOException {
         return Files.writeString(folder.resolve("kubeconfig"), Files.readString(cluster.kubeconfig()).replaceFirst(
                 "( *)server: .*", Arrays.stream(lines).map(line -> "$1" + line).collect(Collectors.joining("\n"))));
@@ -145,7 +145,7 @@ class KubernetesClientsTest {
         return new String(Base64.getDecoder().decode(data), StandardCharsets.UTF_8);
     }
 
-    /** Whom the API server takes the client for. */
+    /** The user as whom the API server authenticates the client. */
     private static String user(Path kubeconfig) throws IOException {
         Config config = new ConfigBuilder(Kubeconfigs.read(kubeconfig)).withRequestRetryBackoffLimit(0).build();
         try (KubernetesClient client = KubernetesClients.open(config)) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 class HangupTest {
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    void theSignalReadsTheConfigurationAgainEachTimeAndEndsNothing() throws IOException, InterruptedException {
+    void eachSighupReloadsTheConfigurationWithoutEndingTheProcess() throws IOException, InterruptedException {
         assumeFalse(isIgnored(), "run under nohup, which a JVM respects");
         AtomicInteger reloads = new AtomicInteger();
         Hangup.reloads(reloads::incrementAndGet);
@@ -29,7 +29,7 @@ class HangupTest {
         }
     }
 
-    /** Whether whoever started this process has switched the signal off for it; SIGHUP is number 1. */
+    /** Whether this process inherited SIGHUP, signal 1, as ignored. */
     private static boolean isIgnored() throws IOException {
         return Files.readAllLines(Path.of("/proc/self/status")).stream().filter(line -> line.startsWith("SigIgn:"))
                 .anyMatch(line -> (Long.parseUnsignedLong(line.substring(7).strip(), 16) & 1) == 1);

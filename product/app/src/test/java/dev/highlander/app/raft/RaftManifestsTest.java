@@ -34,7 +34,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/** The files of {@code deploy/raft} agree with each other and with the code's settings. {@code deploy}'s own tests put them before an API server. */
+/**
+ * The files of {@code deploy/raft} agree with each other and with the code's settings. {@code deploy}'s own tests apply
+ * them to an API server.
+ */
 class RaftManifestsTest {
     private static final Path DEPLOY = Path.of("..", "..", "deploy");
     private static final Path FOLDER = DEPLOY.resolve("raft");
@@ -61,7 +64,7 @@ class RaftManifestsTest {
     }
 
     @Test
-    void allMeanTheSamePods() {
+    void allSelectorsMatchTheControllersPods() {
         Map<String, String> labels = controllers.getSpec().getTemplate().getMetadata().getLabels();
         PodDisruptionBudget budget = base("disruption-budget.yaml", PodDisruptionBudget.class);
 
@@ -73,7 +76,7 @@ class RaftManifestsTest {
                 .getPreferredDuringSchedulingIgnoredDuringExecution()).singleElement()
                 .satisfies(term -> assertThat(term.getPodAffinityTerm().getLabelSelector().getMatchLabels())
                         .isEqualTo(labels));
-        // Highlander's own workloads are found by this label; its controllers are none of them.
+        // This label selects Highlander's workloads, so its controllers must not have it.
         assertThat(labels).doesNotContainKey("managed-by");
         assertThat(controllers.getSpec().getReplicas() % 2).as("an odd number of replicas").isEqualTo(1);
         assertThat(controllers.getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
@@ -96,7 +99,7 @@ class RaftManifestsTest {
     }
 
     @Test
-    void everyVolumeIsMountedAndWhatIsWrittenIsOnOne() {
+    void everyVolumeIsMountedAndEveryWritablePathIsOnAVolume() {
         List<Volume> volumes = controllers.getSpec().getTemplate().getSpec().getVolumes();
         assertThat(volumes).extracting(Volume::getName).containsExactlyInAnyOrderElementsOf(
                 container.getVolumeMounts().stream().map(VolumeMount::getName).toList());
@@ -129,7 +132,7 @@ class RaftManifestsTest {
     }
 
     @Test
-    void theControllerMayDoWhatTheDefinitionsAndTheFenceNeed() throws IOException {
+    void theControllerHasTheRightsForCrdsAndTheFence() throws IOException {
         List<JsonNode> rules = objects(Files.readString(FOLDER.resolve("base/rbac.yaml")), JsonNode.class);
         List<String> resources = new ArrayList<>();
         try (Stream<Path> files = Files.list(DEPLOY.resolve("crds"))) {
@@ -203,7 +206,7 @@ class RaftManifestsTest {
         return process.exitValue();
     }
 
-    /** What the pod of this name has. */
+    /** The environment of the pod with this name. */
     private Map<String, String> environment(String pod) {
         Map<String, String> environment = new LinkedHashMap<>();
         for (EnvVar variable : container.getEnv()) {

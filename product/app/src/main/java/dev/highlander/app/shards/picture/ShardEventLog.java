@@ -17,8 +17,8 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/** What became of shards, told from how their objects change. Kept while somebody looks on, and bounded. Thread-safe. */
-final class Story {
+/** A bounded in-memory history of shard events, derived from changes of their objects. Thread-safe. */
+final class ShardEventLog {
     private static final int LIMIT = 200;
     /** The end of a move goes unseen if its shard has been dropped from the cache. */
     private static final int MAX_DEPARTURES = 10_000;
@@ -26,12 +26,12 @@ final class Story {
     private final InstantSource clock;
     /** The newest first. Guarded by this. */
     private final Deque<EventView> events = new ArrayDeque<>();
-    /** Since when something has been leaving, as it was seen here. Guarded by this. */
+    /** When each pending move was first observed. Guarded by this. */
     private final SequencedMap<Departure, Instant> departures = new LinkedHashMap<>();
 
     private record Departure(String shard, String to, long epoch) {}
 
-    Story(InstantSource clock) {
+    ShardEventLog(InstantSource clock) {
         this.clock = clock;
     }
 
@@ -39,19 +39,19 @@ final class Story {
         return List.copyOf(events);
     }
 
-    private synchronized void tell(boolean warning, String reason, String subject, String message) {
+    private synchronized void addEvent(boolean warning, String reason, String subject, String message) {
         events.addFirst(new EventView(clock.instant(), warning, reason, subject, message, 1));
         while (events.size() > LIMIT) {
             events.removeLast();
         }
     }
 
-    /** Another version of a config. */
+    /** Records an update of a config. */
     void changed(ShardConfig before, ShardConfig after) {
         int had = before.statusOrUnknown().desiredShards();
         int has = after.statusOrUnknown().desiredShards();
         if (had != has && had != 0) {
-            tell(false, has > had ? "ScaledUp" : "ScaledDown", subject(after),
+            addEvent(false, has > had ? "ScaledUp" : "ScaledDown", subject(after),
                     "from " + had + " to " + has + " workers, whose mean load was "
                             + percent(before.statusOrUnknown().load()));
         }
@@ -69,11 +69,11 @@ final class Story {
         return "ShardConfig " + shard.getMetadata().getNamespace() + "/" + shard.getSpec().config();
     }
 
-    /** Another version of a shard. */
+    /** Records an update of a shard. */
     void changed(ShardInstance before, ShardInstance after) {
         String name = after.getMetadata().getName();
         if (before.isDrainAsked() != after.isDrainAsked()) {
-            tell(false, after.isDrainAsked() ? "Drain" : "Undrain", subject(after),
+            addEvent(false, after.isDrainAsked() ? "Drain" : "Undrain", subject(after),
                     name + (after.isDrainAsked() ? " is being drained" : " may own keys again"));
         }
         holders(before, after, name);
@@ -97,12 +97,13 @@ final class Story {
         ShardInstanceStatus.@org.jspecify.annotations.Nullable WorkerProcess last = before.statusOrSilent().holder();
         boolean ended = last != null && last.state() == ShardInstanceStatus.WorkerProcess.State.Ended;
         if (!has.isEmpty()) {
-            tell(false, had.isEmpty() ? "Joined" : "Replaced", subject(after),
+            addEvent(false, had.isEmpty() ? "Joined" : "Replaced", subject(after),
                     name + (had.isEmpty() ? " has a worker" : " has a new worker"));
         } else if (ended) {
-            tell(false, "Ended", subject(after), name + "'s worker has ended");
+            addEvent(false, "Ended", subject(after), name + "'s worker has ended");
         } else {
-            tell(true, "Lost", subject(after), name + "'s worker was silent for a whole lease; its keys go to others");
+            addEvent(true, "Lost", subject(after),
+                    name + "'s worker was silent for a whole lease; its keys go to others");
         }
     }
 
@@ -124,18 +125,18 @@ final class Story {
         boolean back = SlotSet.of(from.getSpec().hashRanges()).containsAll(slots);
         String part = percent((double) slots.size() / SlotSet.SLOTS) + " of the ring";
         long millis = Duration.between(since, clock.instant()).toMillis();
-        tell(back, back ? "RolledBack" : "Moved", subject(from), back
+        addEvent(back, back ? "RolledBack" : "Moved", subject(from), back
                 ? part + " went back to " + name + ", which did not release it in time"
                 : part + " from " + name + " to " + leaving.to() + " in " + millis + " ms");
     }
 
-    /** A shard is no more. */
+    /** Records the deletion of a shard. */
     void gone(ShardInstance last) {
         String name = last.getMetadata().getName();
         synchronized (this) {
             departures.keySet().removeIf(departure -> departure.shard().equals(name));
         }
         boolean owned = !last.getSpec().hashRanges().isEmpty();
-        tell(owned, "Removed", subject(last), name + (owned ? " was removed while it owned keys" : " is removed"));
+        addEvent(owned, "Removed", subject(last), name + (owned ? " was removed while it owned keys" : " is removed"));
     }
 }
