@@ -263,10 +263,13 @@ class ChartTest {
     @Test
     void aMailReceiverReadsItsPasswordFromTheSecret() throws Exception {
         String ops = "notifications.receivers[0].";
-        HelmRelease release = HelmRelease.install(cluster, "mail", "mail", Map.of("notifications.existingSecret", "hooks", ops + "name", "ops", ops + "format", "mail",
-                ops + "mail.host", "mail.test", ops + "mail.username", "cron", ops + "mail.from", "cron@example.test", ops + "mail.to[0]", "ops@example.test"));
+        HelmRelease release = HelmRelease.install(cluster, "mail", "mail",
+                Map.of("notifications.existingSecret", "hooks", ops + "name", "ops", ops + "format", "mail",
+                        ops + "mail.host", "mail.test", ops + "mail.username", "cron", ops + "mail.from",
+                        "cron@example.test", ops + "mail.to[0]", "ops@example.test"));
 
-        assertThat(loaded(release).config().notifications().receivers().getFirst().mail().orElseThrow().passwordFile()).contains("/etc/highlander/notifications/ops");
+        assertThat(loaded(release).config().notifications().receivers().getFirst().mail().orElseThrow().passwordFile())
+                .contains("/etc/highlander/notifications/ops");
         release.uninstall();
     }
 
