@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * name is "why" or ends in "reason". The sources are only parsed, so methods are matched by name and arity.
  */
 final class ReasonInventory {
-    private static final Set<String> EVENT_METHODS = Set.of("normal", "warning", "record", "event", "tell");
+    private static final Set<String> EVENT_METHODS = Set.of("normal", "warning", "record", "event", "tell", "addEvent");
 
     private final List<CompilationUnitTree> units = new ArrayList<>();
     private final Set<Parameter> parameters = new HashSet<>();
