@@ -30,6 +30,8 @@ final class BacklogModel {
 
     private final WorkloadCluster cluster;
     private final Random random;
+    /** Whether each run has one retry, after a {@code retryDelay}. */
+    private final boolean delayedRetry;
     private final TreeSet<Instant> catchUp = new TreeSet<>();
     private final TreeSet<Instant> backfill = new TreeSet<>();
     private final Set<Instant> succeeded = new TreeSet<>();
@@ -40,10 +42,12 @@ final class BacklogModel {
     private String schedule = SCHEDULES.getFirst();
     private int version;
     private boolean suspended;
+    private boolean retryLeft;
 
-    BacklogModel(WorkloadCluster cluster, Random random) {
+    BacklogModel(WorkloadCluster cluster, Random random, boolean delayedRetry) {
         this.cluster = cluster;
         this.random = random;
+        this.delayedRetry = delayedRetry;
         cluster.limitJobs(5);
         cluster.lead();
         cluster.standby();
@@ -67,7 +71,8 @@ final class BacklogModel {
                 yield write();
             }
             case 6 -> {
-                int jobs = 1 + random.nextInt(5);
+                // A retry needs room for a second Job.
+                int jobs = (delayedRetry ? 2 : 1) + random.nextInt(5);
                 cluster.limitJobs(jobs);
                 yield "a quota of " + jobs;
             }
@@ -75,7 +80,7 @@ final class BacklogModel {
             case 8 -> passHours();
             case 9 -> {
                 // While the result is recorded and the next Job is created.
-                String result = finish(true);
+                String result = finish(!delayedRetry);
                 cluster.stopLeader();
                 cluster.lead();
                 cluster.standby();
@@ -90,6 +95,7 @@ final class BacklogModel {
         if (running.isEmpty() && !suspended) {
             running = Optional.ofNullable(catchUp.isEmpty() ? backfill.pollFirst() : catchUp.pollFirst());
             running.ifPresent(time -> expected.add(time + " app:" + version));
+            retryLeft = delayedRetry;
         }
         cluster.until("the runs are " + expected + ", and these wait: " + catchUp + backfill, () -> {
             // A full quota is told from a slow one by the clock.
@@ -163,6 +169,11 @@ final class BacklogModel {
         }
         Instant time = running.get();
         cluster.kubelet.exit(runs().getLast(), success ? 0 : 1);
+        if (!success && retryLeft) {
+            retryLeft = false;
+            expected.add(time + " app:" + version);
+            return time + " fails and is retried";
+        }
         running = Optional.empty();
         if (success) {
             succeeded.add(time);
@@ -176,7 +187,8 @@ final class BacklogModel {
     private String write() {
         String spec = "image: 'app:%d', schedule: '%s', suspend: %s".formatted(version, schedule, suspended);
         cluster.apply(WorkloadKind.CRON_JOB, "c",
-                spec + ", args: [c], timeZone: UTC, catchUpPolicy: All, restartPolicy: Never, backoffLimit: 0");
+                spec + ", args: [c], timeZone: UTC, catchUpPolicy: All, restartPolicy: Never, "
+                        + (delayedRetry ? "backoffLimit: 1, retryDelay: 1s" : "backoffLimit: 0"));
         cluster.until("the leader follows " + spec,
                 () -> record().schedule().expression().equals(suspended ? "" : schedule)
                         && cluster.all(CronJob.class).stream().map(CronJob::getSpec)

@@ -60,9 +60,20 @@ class WorkloadModelTest {
     @MethodSource("seeds")
     @Tag("long")
     void eachOwedTimeRunsOnceOrIsCancelledInOrder(long seed) throws InterruptedException {
+        checkBacklog(seed, false);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    @Tag("long")
+    void aDelayedRetryRunsOnceBeforeTheNextOwedTime(long seed) throws InterruptedException {
+        checkBacklog(seed, true);
+    }
+
+    private static void checkBacklog(long seed, boolean delayedRetry) throws InterruptedException {
         List<String> history = new ArrayList<>();
         try (WorkloadCluster cluster = new WorkloadCluster()) {
-            BacklogModel model = new BacklogModel(cluster, new Random(seed));
+            BacklogModel model = new BacklogModel(cluster, new Random(seed), delayedRetry);
             for (int i = 0; i < BURSTS * OPERATIONS; i++) {
                 history.add(model.operate());
                 model.settle();
