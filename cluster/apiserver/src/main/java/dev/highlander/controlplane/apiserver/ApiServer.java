@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.apiserver;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.controlplane.apiserver.access.Authorizer;
 import dev.highlander.controlplane.apiserver.access.Authorizers;
 import dev.highlander.controlplane.apiserver.access.NodeAuthorizer;
@@ -46,16 +47,19 @@ public final class ApiServer implements AutoCloseable {
     private final Handler handler;
     private final HealthChecks health;
     private final Registry registry;
+    private final Reviewers reviewers;
 
     private final List<AutoCloseable> parts;
     private final Supplier<AutoCloseable> policies;
 
-    private ApiServer(Handler handler, HealthChecks health, Registry registry, List<AutoCloseable> parts,
+    private ApiServer(Handler handler, HealthChecks health, Registry registry, Reviewers reviewers,
+            List<AutoCloseable> parts,
             Supplier<AutoCloseable> policies) {
         this.policies = policies;
         this.handler = handler;
         this.health = health;
         this.registry = registry;
+        this.reviewers = reviewers;
         this.parts = parts;
     }
 
@@ -108,7 +112,7 @@ public final class ApiServer implements AutoCloseable {
             parts.add(RequestSigner.follow(store, registry, own, options.authority(), options.clock()));
         }
         definitions.settle();
-        return new ApiServer(handler, health, registry, List.copyOf(parts),
+        return new ApiServer(handler, health, registry, reviewers, List.copyOf(parts),
                 () -> PolicyStatus.follow(store, registry, own));
     }
 
@@ -138,6 +142,14 @@ public final class ApiServer implements AutoCloseable {
      */
     public AutoCloseable checkPolicies() {
         return policies.get();
+    }
+
+    /**
+     * Replaces the {@code clientConfig} of each webhook whose URL has this path, on any port of 127.0.0.1. API servers that share a
+     * store can then each call their own instance of it.
+     */
+    public void redirectLoopbackWebhook(String path, JsonNode clientConfig) {
+        reviewers.redirectLoopback(path, clientConfig);
     }
 
     /** The liveness and readiness checks, to which other components may add their own. */

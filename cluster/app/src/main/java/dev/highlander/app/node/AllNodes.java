@@ -66,6 +66,9 @@ public final class AllNodes implements NodeStreams, AutoCloseable {
             return Optional.empty();
         }
         int port = node.getStatus().getDaemonEndpoints().getKubeletEndpoint().getPort();
+        if (port == 0) {
+            return Optional.empty();
+        }
         // The address that the node was given comes last, after its pods' gateway.
         return node.getStatus().getAddresses().reversed().stream()
                 .filter(address -> address.getType().equals("InternalIP")).map(NodeAddress::getAddress).findFirst()

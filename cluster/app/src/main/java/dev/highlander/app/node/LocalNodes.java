@@ -2,6 +2,7 @@ package dev.highlander.app.node;
 
 import dev.highlander.controlplane.apiserver.http.Duplex;
 import dev.highlander.controlplane.apiserver.http.SocketDuplex;
+import dev.highlander.controlplane.apiserver.streams.NodeDoor;
 import dev.highlander.controlplane.apiserver.streams.NodeStreams;
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.NodeUsage;
@@ -39,6 +40,11 @@ public final class LocalNodes implements NodeStreams {
 
     boolean has(String node) {
         return nodes.containsKey(node);
+    }
+
+    /** The handler of a node's kubelet port, which admits only API servers. */
+    public NodeDoor kubeletApi(String node) {
+        return new NodeDoor(node, this, user -> user.name().equals(AllNodes.API_SERVER));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.highlander.app.roles;
 
-import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.Version;
@@ -9,7 +8,7 @@ import dev.highlander.app.internal.shutdown.ForcedStop;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
-import dev.highlander.app.node.AllNodes;
+import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.app.node.LocalNodes;
 import dev.highlander.app.node.PodRangeOption;
 import dev.highlander.app.node.RuntimeChoice;
@@ -20,7 +19,6 @@ import dev.highlander.controlplane.apiserver.http.HttpLimits;
 import dev.highlander.controlplane.apiserver.http.HttpServer;
 import dev.highlander.controlplane.apiserver.http.Tls;
 import dev.highlander.controlplane.apiserver.identity.Authenticator;
-import dev.highlander.controlplane.apiserver.streams.NodeDoor;
 import dev.highlander.controlplane.controllers.volume.LocalVolumes;
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.NodeOptions;
@@ -180,7 +178,7 @@ public final class NodeCommand implements Callable<Integer> {
     private HttpServer kubeletServer(Tls tls, String name, LocalNodes self) throws IOException {
         try {
             return HttpServer.start(new InetSocketAddress(address, port), tls, HttpLimits.defaults(),
-                    new NodeDoor(name, self, user -> user.name().equals(AllNodes.API_SERVER)));
+                    self.kubeletApi(name));
         } catch (BindException e) {
             throw new UserError("port " + port + " of " + address + " is unavailable (" + e.getMessage()
                     + "); choose another with --port, or an address of this machine with --address");

@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Renews the API server's server and client certificates, and the administrator's kubeconfig, in their last month. */
 final class Certificates implements AutoCloseable {
     private final ClusterPki pki;
     private final HttpServer server;
+    private final List<HttpServer> otherServers = new CopyOnWriteArrayList<>();
     private final Path kubeconfig;
     private final Renewals renewals;
     /** Only used by one renewal at a time. */
@@ -43,6 +45,11 @@ final class Certificates implements AutoCloseable {
         return certificates;
     }
 
+    /** Adds a server that presents the same certificate as the API server. */
+    void include(HttpServer other) {
+        otherServers.add(other);
+    }
+
     private void renew() throws IOException {
         if (administrator == null) {
             writeKubeconfig();
@@ -53,6 +60,9 @@ final class Certificates implements AutoCloseable {
             } finally {
                 if (!pki.server().equals(shown)) {
                     server.renew(pki.tls());
+                    for (HttpServer other : otherServers) {
+                        other.renew(pki.tls());
+                    }
                 }
             }
             writeKubeconfig();

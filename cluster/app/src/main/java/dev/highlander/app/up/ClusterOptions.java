@@ -4,6 +4,8 @@ import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.app.node.RuntimeKind;
 import dev.highlander.controlplane.node.fleet.Simulation;
 import dev.highlander.controlplane.node.network.ServiceRange;
+import java.net.InetSocketAddress;
+import java.util.Optional;
 
 /**
  * The settings of an embedded cluster.
@@ -15,16 +17,18 @@ import dev.highlander.controlplane.node.network.ServiceRange;
  * @param services the Service CIDR
  * @param storageQuota the limit on the size of all objects, in bytes
  * @param replaceKeys whether to replace other keys that the store has recorded
+ * @param endpoint the address and kubelet port at which other servers reach this one
  */
 record ClusterOptions(int apiPort, Storage storage, Simulation simulation, RuntimeChoice containers,
-        ServiceRange services, long storageQuota, boolean replaceKeys) {
+        ServiceRange services, long storageQuota, boolean replaceKeys, Optional<InetSocketAddress> endpoint) {
     /** Options for an in-memory cluster on a free port, with the process runtime. */
     static ClusterOptions passing(ServiceRange services) {
         return new ClusterOptions(0, new Storage.Memory(), Simulation.ofNodes(0), RuntimeChoice.of(RuntimeKind.PROCESS),
-                services, new StorageQuotaOption().bytes(), false);
+                services, new StorageQuotaOption().bytes(), false, Optional.empty());
     }
 
     ClusterOptions withStorage(Storage other) {
-        return new ClusterOptions(apiPort, other, simulation, containers, services, storageQuota, replaceKeys);
+        return new ClusterOptions(apiPort, other, simulation, containers, services, storageQuota, replaceKeys,
+                endpoint);
     }
 }

@@ -6,6 +6,7 @@ import dev.highlander.app.Main;
 import dev.highlander.app.UserError;
 import dev.highlander.app.Version;
 import dev.highlander.app.controller.Definitions;
+import dev.highlander.app.internal.admission.LocalWebhook;
 import dev.highlander.app.lifecycle.Aside;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.node.AllNodes;
@@ -26,12 +27,14 @@ import dev.highlander.controlplane.apiserver.http.pki.Pem;
 import dev.highlander.controlplane.apiserver.kinds.rules.ServiceAddresses;
 import dev.highlander.controlplane.apiserver.metrics.StoreMetrics;
 import dev.highlander.controlplane.apiserver.options.ApiServerOptions;
+import dev.highlander.controlplane.apiserver.streams.NodeDoor;
 import dev.highlander.controlplane.apiserver.streams.NodeStreams;
 import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.controlplane.controllers.Controllers;
 import dev.highlander.controlplane.controllers.defaults.ApiServiceController;
 import dev.highlander.controlplane.controllers.volume.LocalVolumes;
 import dev.highlander.controlplane.node.NodeAgent;
+import dev.highlander.controlplane.node.NodeOptions;
 import dev.highlander.controlplane.node.fleet.SimulatedFleet;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
@@ -56,6 +59,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -80,6 +84,7 @@ final class EmbeddedCluster implements AutoCloseable {
 
     private final Closing closing;
     private final Store store;
+    private final ApiServer api;
     private final LocalClients clients;
     private final HttpServer server;
     private final Nodes nodes;
@@ -87,10 +92,12 @@ final class EmbeddedCluster implements AutoCloseable {
     private final Parts parts;
     private final PrometheusRegistry metrics;
 
-    private EmbeddedCluster(Closing closing, Store store, LocalClients clients, HttpServer server, Nodes nodes,
+    private EmbeddedCluster(Closing closing, Store store, ApiServer api, LocalClients clients, HttpServer server,
+            Nodes nodes,
             Path kubeconfig, Parts parts, PrometheusRegistry metrics) {
         this.closing = closing;
         this.store = store;
+        this.api = api;
         this.clients = clients;
         this.server = server;
         this.nodes = nodes;
@@ -144,9 +151,9 @@ final class EmbeddedCluster implements AutoCloseable {
                     () -> closing.add("runtime",
                             new Runtimes(directory.resolve("node"), System.getenv(), clock)
                                     .open(options.containers())));
-            Future<ClusterPki> keys = aside
-                    .begin(() -> ClusterPki.open(directory.resolve("pki"), List.of(options.services().apiServer()),
-                            clock));
+            List<String> addresses = new ArrayList<>(List.of(options.services().apiServer()));
+            options.endpoint().ifPresent(endpoint -> addresses.add(endpoint.getHostString()));
+            Future<ClusterPki> keys = aside.begin(() -> ClusterPki.open(directory.resolve("pki"), addresses, clock));
             PrometheusRegistry metrics = new PrometheusRegistry();
             StoreOptions limits = storeOptions(Runtime.getRuntime().maxMemory()).observedBy(new StoreMetrics(metrics));
             Store store = closing.add("store", options.storage().open(directory, limits));
@@ -163,7 +170,8 @@ final class EmbeddedCluster implements AutoCloseable {
             HttpServer server = closing.add("https",
                     listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), options.apiPort()), pki, api));
             Path kubeconfig = directory.resolve("kubeconfig");
-            closing.add("certificates", Certificates.keep(pki, server, kubeconfig, metrics, time));
+            Certificates certificates = closing.add("certificates",
+                    Certificates.keep(pki, server, kubeconfig, metrics, time));
 
             LocalClients clients = new LocalClients(api.handler(), DeferredReaders.serialization());
             allNodes.findBy(component(closing, clients, "system:apiserver"));
@@ -171,17 +179,24 @@ final class EmbeddedCluster implements AutoCloseable {
             try (KubernetesClient client = clients.client(component("system:highlander"))) {
                 Definitions.install(client, CustomResources.GROUP);
             }
-            NodeName naming = new NodeName(directory.path(), store.latest());
-            String nodeName = options.storage().isShared()
-                    ? naming.inSharedStore(Configuration.hostName())
-                    : naming.inOwnStore(Configuration.hostName());
+            String nodeName = chooseNodeName(directory, options, store, clients);
+            NodeOptions node = NodeOptions.local(nodeName, directory.resolve("node"), Nodes.VERSION);
+            if (options.endpoint().isPresent()) {
+                InetSocketAddress endpoint = options.endpoint().get();
+                HttpServer kubelet = closing.add("kubelet port",
+                        listenAsKubelet(endpoint, pki, reachable.kubeletApi(nodeName)));
+                certificates.include(kubelet);
+                node = new NodeOptions(nodeName, endpoint.getHostString(), node.directory(), node.version(),
+                        Map.of(PeerServers.API_PORT_LABEL, Integer.toString(server.port())), node.pods())
+                        .withDoor(kubelet.port());
+            }
             Parts parts = new Parts(closing, api.health(), clients, options.storage().isShared(), nodeName, time,
                     clock);
             parts.add("kube-scheduler",
                     client -> Scheduler.start(client, Scheduler.Settings.DEFAULT, time, clock));
 
-            Nodes nodes = closing.add("nodes", Nodes.start(options.simulation(), options.services(), nodeName,
-                    user -> component(closing, clients, user), Aside.of(runtime), directory.resolve("node"), clock,
+            Nodes nodes = closing.add("nodes", Nodes.start(options.simulation(), options.services(), node,
+                    user -> component(closing, clients, user), Aside.of(runtime), clock,
                     time));
             nodes.agent().ifPresent(agent -> reachable.add(nodes.name(), agent));
             if (nodes.agent().isPresent()) {
@@ -192,12 +207,39 @@ final class EmbeddedCluster implements AutoCloseable {
                 closing.add("volumes", LocalVolumes.start(component(closing, clients, "system:local-volumes"),
                         nodes.name(), fleet::has, options.storage().volumes(directory), time, clock));
             }
+            // The endpoint is on loopback, so the pods of each machine use its own API server.
             Controllers.Options settings = Controllers.Options.DEFAULT
                     .withRootCa(Pem.encode(pki.authority().certificate())).withCollectingAfter(GC_START_DELAY)
                     .withApiServer(new ApiServiceController.Place(nodeName, "127.0.0.1", server.port(),
                             options.services().apiServer()));
             parts.add("kube-controller-manager", client -> Controllers.start(client, settings, time, clock));
-            return new EmbeddedCluster(closing, store, clients, server, nodes, kubeconfig, parts, metrics);
+            return new EmbeddedCluster(closing, store, api, clients, server, nodes, kubeconfig, parts, metrics);
+        }
+    }
+
+    private static String chooseNodeName(DataDirectory directory, ClusterOptions options, Store store,
+            LocalClients clients)
+            throws IOException {
+        NodeName naming = new NodeName(directory.path(), store.latest());
+        String host = Configuration.hostName();
+        if (!options.storage().isShared()) {
+            return naming.inOwnStore(host);
+        }
+        try (KubernetesClient client = client(clients, "system:highlander")) {
+            NodeClaims claims = NodeClaims.ofThisMachine(client);
+            String name = naming.inSharedStore(host, () -> options.endpoint().isPresent() && claims.claim(host));
+            boolean _ = claims.claim(name);
+            return name;
+        }
+    }
+
+    private static HttpServer listenAsKubelet(InetSocketAddress endpoint, ClusterPki pki, NodeDoor handler)
+            throws IOException {
+        try {
+            return HttpServer.start(endpoint, pki.tls(), HttpLimits.defaults(), handler);
+        } catch (BindException e) {
+            throw new UserError("port " + endpoint.getPort() + " of " + endpoint.getHostString() + " is unavailable ("
+                    + e.getMessage() + "); choose another with --kubelet-port");
         }
     }
 
@@ -273,6 +315,11 @@ final class EmbeddedCluster implements AutoCloseable {
     /** Returns a fully privileged client; the caller closes it. */
     KubernetesClient client(String user) {
         return clients.client(component(user));
+    }
+
+    /** Has the API server call this process's webhook, whichever server has registered last. */
+    void use(LocalWebhook webhook) {
+        api.redirectLoopbackWebhook(LocalWebhook.PATH, webhook.clientConfig());
     }
 
     /** Why the cluster rejects writes, if it does. Does no I/O. */

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -57,19 +58,32 @@ final class NodeName {
         }
         return record(OWN_FILE, nodes.isEmpty() ? last : nodes.getFirst());
     }
+    /** Keeps the name when this directory's own store is copied to a shared one. */
+    void migrateToSharedStore(String host) throws IOException {
+        if (!embeddedNodes().isEmpty()) {
+            String _ = record(SHARED_FILE, inOwnStore(host));
+        }
+    }
 
-    /** The same in a shared store. A new name has a suffix, because a host may then run several nodes. */
-    String inSharedStore(String host) throws IOException {
+    /**
+     * Chooses and records the name in a shared store.
+     *
+     * @param claimHostName tries to get the plain host name for a new node. Otherwise it has a suffix, because a host may run several
+     */
+    String inSharedStore(String host, BooleanSupplier claimHostName) throws IOException {
         Optional<String> recorded = read(home.resolve(SHARED_FILE));
         if (recorded.isPresent()) {
             return recorded.get();
         }
-        // These exist if the directory's own store was migrated.
+        // These exist if the directory's own store came here by a backup, or by an earlier release's migration.
         List<String> nodes = new ArrayList<>(nodesOfActivePods(this::isLocal));
         nodes.addAll(nodesOfLocalVolumes());
         nodes.retainAll(embeddedNodes());
+        if (!nodes.isEmpty()) {
+            return record(SHARED_FILE, nodes.getFirst());
+        }
         return record(SHARED_FILE,
-                nodes.isEmpty() ? host + "-" + UUID.randomUUID().toString().substring(0, 5) : nodes.getFirst());
+                claimHostName.getAsBoolean() ? host : host + "-" + UUID.randomUUID().toString().substring(0, 5));
     }
 
     private static void prefer(Set<String> nodes, Collection<String> preferred) {
@@ -77,14 +91,19 @@ final class NodeName {
             nodes.retainAll(preferred);
         }
     }
+    /** Whether a node runs in the process of {@code up}. One of {@code highlander node} has a port, but not a server's label. */
+    static boolean isEmbedded(JsonNode node) {
+        JsonNode labels = node.at("/metadata/labels");
+        boolean separate = node.at("/status/daemonEndpoints/kubeletEndpoint/Port").asInt() != 0
+                && !labels.has(PeerServers.API_PORT_LABEL);
+        return node.at("/status/nodeInfo/kubeletVersion").asText().contains("+highlander") && !separate
+                && !labels.has("highlander.plexobject.io/simulated");
+    }
 
-    /** The nodes that ran in the process of {@code up}. Those of {@code highlander node} have a port. */
     private SortedSet<String> embeddedNodes() {
         SortedSet<String> names = new TreeSet<>();
         forEach("nodes", node -> {
-            if (node.at("/status/nodeInfo/kubeletVersion").asText().contains("+highlander")
-                    && node.at("/status/daemonEndpoints/kubeletEndpoint/Port").asInt() == 0
-                    && !node.at("/metadata/labels").has("highlander.plexobject.io/simulated")) {
+            if (isEmbedded(node)) {
                 names.add(node.at("/metadata/name").asText());
             }
         });

@@ -12,7 +12,6 @@ import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Function;
@@ -30,28 +29,27 @@ sealed interface Nodes extends AutoCloseable {
      *
      * @param simulation the simulated nodes; if there are none, this host is the node
      * @param range the Service CIDR
-     * @param host this host's node name
+     * @param host the options of this host's node
      * @param clients creates a client for a user; the caller closes it after the nodes
      * @param runtime this host's container runtime
-     * @param directory this host's node directory
      */
-    static Nodes start(Simulation simulation, ServiceRange range, String host,
+    static Nodes start(Simulation simulation, ServiceRange range, NodeOptions host,
             Function<String, KubernetesClient> clients,
-            ContainerRuntime runtime, Path directory, InstantSource clock, TimeSource time) throws IOException {
+            ContainerRuntime runtime, InstantSource clock, TimeSource time) throws IOException {
         int simulated = simulation.nodes().stream().mapToInt(Simulation.NodeGroup::count).sum();
         if (simulated > 0) {
             KubernetesClient client = clients.apply("system:simulated-nodes");
             SimulatedFleet fleet = SimulatedFleet.start(client, simulation, VERSION, clock, time);
             // Pods of an earlier run must not wait for this host's node, which will not return.
-            Thread.ofVirtual().name("forget-node").start(() -> client.nodes().withName(host).delete());
+            Thread.ofVirtual().name("forget-node").start(() -> client.nodes().withName(host.name()).delete());
             return new Fleet(fleet, simulated);
         }
-        KubernetesClient client = clients.apply("system:node:" + host);
+        KubernetesClient client = clients.apply("system:node:" + host.name());
         SimulatedFleet.forget(client);
-        ServiceNetwork services = ServiceNetwork.start(clients.apply("system:kube-proxy"), host, range, clock,
+        ServiceNetwork services = ServiceNetwork.start(clients.apply("system:kube-proxy"), host.name(), range, clock,
                 time);
-        return new ThisMachine(host, runtime.version(), services, NodeAgent.start(client, runtime,
-                NodeOptions.local(host, directory, VERSION).evictingAt(Thresholds.NONE).with(services), clock, time));
+        return new ThisMachine(host.name(), runtime.version(), services, NodeAgent.start(client, runtime,
+                host.evictingAt(Thresholds.NONE).with(services), clock, time));
     }
 
     /** The name of this machine's node. */

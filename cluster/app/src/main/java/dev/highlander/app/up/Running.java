@@ -10,6 +10,7 @@ import dev.highlander.app.internal.server.AcceptedConfig;
 import dev.highlander.app.internal.server.RunningUp;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.ShutdownGrace;
 import dev.highlander.ownership.fence.FileFence;
@@ -19,6 +20,8 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,13 +149,21 @@ final class Running implements AutoCloseable {
         }
         Shortages shortages = closing.add("shortages", Shortages.watch(directory.path(), time, clock));
         controller.ifPresent(running -> running.reportMachine(shortages::current));
+        if (controller.isPresent() && options.endpoint().isPresent()) {
+            InetAddress address = options.endpoint().get().getAddress();
+            PeerServers peers = new PeerServers(client, cluster.nodeName(), address, PeerServers::connects);
+            closing.add("peers", Periodic.start("peer-servers", PeerServers.PERIOD, time, peers::check));
+            controller.get().reportPeers(peers::problem);
+            controller.get().serveAsWitness(config.id(), cluster.nodeName(),
+                    new InetSocketAddress(address, PeerServers.WITNESS_PORT), time);
+        }
         if (controller.isPresent() && !config.workloads().isEmpty()) {
             // Start-up saturates the CPU, so let the user's pods go first.
             boolean _ = firstPods.await(HEAD_START.toMillis(), TimeUnit.MILLISECONDS);
         }
         if (controllers > 0) {
-            closing.add("webhook",
-                    new LocalWebhook(client, SingletonController.labelAdmission(config, true, client), time, clock));
+            cluster.use(closing.add("webhook",
+                    new LocalWebhook(client, SingletonController.labelAdmission(config, true, client), time, clock)));
         }
         cluster.startShards();
         return new Running(closing, time, config, directory, cluster, controller, processes, file, output, firstPods);

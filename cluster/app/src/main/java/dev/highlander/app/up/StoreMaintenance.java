@@ -1,5 +1,6 @@
 package dev.highlander.app.up;
 
+import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.StoreException;
@@ -144,6 +145,9 @@ final class StoreMaintenance {
                 throw new UserError(
                         from + " was written to meanwhile, so the copy is incomplete; stop all its API servers"
                                 + " and migrate again with --replace");
+            }
+            if (from instanceof StoreSite.Journal) {
+                new NodeName(home, contents.root()).migrateToSharedStore(Configuration.hostName());
             }
             out.println(from + " is left as it was; from now on start "
                     + (to instanceof StoreSite.Database ? "with --store" : "without --store"));

@@ -23,6 +23,7 @@ import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -49,7 +50,7 @@ import picocli.CommandLine.Spec;
         "  highlander up --simulated-nodes 1000           a large cluster, for trying operators",
         "  highlander up --nodes 3 --controllers 2        each component in its own process",
         "  highlander up --controllers 2 --redis-addr localhost:6379    a failover through Redis",
-        "  highlander up --store postgres://me@db/cluster  objects in PostgreSQL: one cluster on many machines",
+        "  highlander up --store postgres://me@db/cluster --address 10.0.0.1    one of several servers",
         "", "Exit code 0 after a clean stop, 1 if something failed, 2 for a usage or configuration error."})
 public final class UpCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", description = "The configuration file. Default: examples/quickstart.yaml.")
@@ -97,6 +98,9 @@ public final class UpCommand implements Callable<Integer> {
 
     @Mixin
     SharedStoreOptions sharedStore = new SharedStoreOptions();
+
+    @Mixin
+    AddressOptions address = new AddressOptions();
 
     @Mixin
     ElectionOptions election = new ElectionOptions();
@@ -151,6 +155,12 @@ public final class UpCommand implements Callable<Integer> {
                             + "beginning with \"highlander apiserver --store\""
                     : "--nodes are real and --simulated-nodes are not; give one of them");
         }
+        Optional<InetSocketAddress> endpoint = address.endpoint();
+        if (endpoint.isPresent() && (shared.isEmpty() || controllers == 0 || !simulatedNodes.equals("0"))) {
+            throw new UserError(shared.isEmpty()
+                    ? "--address is for servers that share a database; set --store"
+                    : "--address advertises this process's node and controller; leave out --simulated-nodes and --controllers");
+        }
         ServiceRange services = serviceRange.range();
         RuntimeChoice requested = podRange.choose(runtimeKind(), services);
         boolean quickstartOnly = config == null && shared.isEmpty()
@@ -200,7 +210,7 @@ public final class UpCommand implements Callable<Integer> {
                     LoadedConfig chosen = withToken ? loadAtStart(flags) : loaded;
                     try (Running running = Running.start(chosen.config(), chosen.file(), directory,
                             new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes(),
-                                    sharedStore.replaceKeys),
+                                    sharedStore.replaceKeys, endpoint),
                             group, output)) {
                         running.follow(chosen, () -> options.load(configFile(), flags));
                         serve(running, stop);

@@ -83,6 +83,21 @@ class CertificatesTest {
     }
 
     @Test
+    void theKubeletPortPresentsTheRenewedCertificateToo() throws Exception {
+        try (HttpServer _ = server) {
+            server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), pki.tls(),
+                    HttpLimits.defaults(), exchange -> exchange.respond(200, Map.of(), new byte[0]));
+            certificates.include(server);
+            X509Certificate shown = shown();
+
+            time.stepWallClock(Duration.ofDays(340));
+            time.pass(HALF_A_DAY);
+
+            await().atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> !shown().equals(shown));
+        }
+    }
+
+    @Test
     void soAreTheServersOwnClientCertificatesAndTheMetricShowsIt() throws Exception {
         Supplier<Credential> proxy = pki.renewedClient("front-proxy-client", "front-proxy-client", List.of());
         long before = proxy.get().certificate().getNotAfter().toInstant().getEpochSecond();

@@ -61,24 +61,47 @@ class NodeNameTest {
         node("host", 0);
         pod("host", "Running");
         volume("host");
-        assertThat(naming().inSharedStore("host")).startsWith("host-").isEqualTo(naming().inSharedStore("renamed"));
+        assertThat(naming().inSharedStore("host", () -> false)).startsWith("host-")
+                .isEqualTo(naming().inSharedStore("renamed", () -> false));
     }
 
     @Test
     void aMigratedDirectoryKeepsItsName() throws IOException {
         node("first", 0);
         Files.createDirectories(volume("first"));
-        assertThat(naming().inSharedStore("second")).isEqualTo("first");
+        assertThat(naming().inSharedStore("second", () -> false)).isEqualTo("first");
+    }
+
+    @Test
+    void aMigratedServerWithOnlyFinishedPodsKeepsItsName() throws IOException {
+        node("first", 0);
+        pod("first", "Succeeded");
+
+        naming().migrateToSharedStore("second");
+
+        assertThat(naming().inSharedStore("second", () -> true)).isEqualTo("first");
+    }
+
+    @Test
+    void aServerWithAnAddressKeepsItsNameWhenItMigratesBackToItsOwnStore() throws IOException {
+        assertThat(naming().inSharedStore("two", () -> true)).isEqualTo("two");
+        node("one", 10250, PeerServers.API_PORT_LABEL);
+        node("two", 10250, PeerServers.API_PORT_LABEL);
+
+        assertThat(naming().inOwnStore("renamed")).isEqualTo("two");
     }
 
     private NodeName naming() {
         return new NodeName(home, store.latest());
     }
 
-    private void node(String name, int port) {
+    private void node(String name, int port, String... labels) {
         ObjectNode node = Json.object();
         node.withObject("/status/nodeInfo").put("kubeletVersion", Nodes.VERSION);
         node.withObject("/status/daemonEndpoints/kubeletEndpoint").put("Port", port);
+        for (String label : labels) {
+            node.withObject("/metadata/labels").put(label, "");
+        }
         create("nodes", name, node);
     }
 
@@ -99,7 +122,7 @@ class NodeNameTest {
     }
 
     private void create(String collection, String name, ObjectNode object) {
-        object.putObject("metadata").put("name", name).put("uid", name);
+        object.withObject("/metadata").put("name", name).put("uid", name);
         SplitObject split = SplitObject.encode(object);
         store.commit(Change.create(new Key(collection, "", name),
                 new Document(split.head(), split.tail(), new Index("", Map.of(), List.of(), Map.of())))).join();

@@ -56,6 +56,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
     private final SharedListing<WorkloadReport> reports;
     private final AtomicReference<Supplier<Optional<ConfigurationView>>> configuration = new AtomicReference<>(
             Optional::empty);
+    private volatile Supplier<Optional<String>> peerProblem = Optional::empty;
     private volatile Optional<String> configMismatch = Optional.empty();
     private volatile Supplier<List<ControllersView.Controller>> standbys = List::of;
 
@@ -87,6 +88,10 @@ public final class ControllerView implements StatusSource, LeaderControl {
     @Override
     public Optional<ConfigurationView> configuration() {
         return configuration.get().get();
+    }
+
+    void peerProblem(Supplier<Optional<String>> source) {
+        peerProblem = source;
     }
 
     void configMismatch(Optional<String> found) {
@@ -135,7 +140,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
                                 .map(refused -> "the changed configuration was rejected: " + refused),
                         controller.workloads().failure()
                                 .map(why -> "cannot reconcile " + MissingPermission.explain(why)),
-                        configMismatch,
+                        configMismatch, peerProblem.get(),
                         Optional.of("cannot list the cluster's objects; the log names the missing permission or CRD")
                                 .filter(_ -> !controller.workloads().synced()
                                         && clock.instant().isAfter(startedAt.plus(SYNC_TIMEOUT))))

@@ -25,6 +25,7 @@ import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -231,12 +232,25 @@ public final class RunningController implements AutoCloseable {
     public void reportMachine(Supplier<Map<ServerProblem, String>> machine) {
         problems.include(machine);
     }
+    /** Shows and notifies why the servers of a shared store do not reach each other. The supplier must not block. */
+    public void reportPeers(Supplier<Optional<String>> problem) {
+        view.peerProblem(problem);
+        problems.includePeers(problem);
+    }
 
-    /** Makes it a witness for guarded workloads. Not for a controller in the API server's process, which would be lost with it. */
+    /** Makes it a witness for guarded workloads, on one of several servers that share a store. */
+    public void serveAsWitness(String id, String node, InetSocketAddress address, TimeSource time) {
+        openWitnessPort(id, () -> new WitnessPort.Location(Optional.empty(), node, "", address), time);
+    }
+
+    /** The same for a controller outside the API server's process, which finds its node and address itself. */
     void serveAsWitness(String id, TimeSource time) {
+        openWitnessPort(id, () -> WitnessPort.locate(id, client), time);
+    }
+
+    private void openWitnessPort(String id, WitnessPort.Locator locator, TimeSource time) {
         WitnessPort port = afterHandOver.add("witness",
-                new WitnessPort(id, () -> WitnessPort.locate(id, client), controller.workloads()::serveAsWitness,
-                        time));
+                new WitnessPort(id, locator, controller.workloads()::serveAsWitness, time));
         controller.afterHandOver(() -> port.retire().join());
         port.open();
     }

@@ -14,6 +14,7 @@ final class ServerProblems {
     private final String controller;
     private final Supplier<Optional<ConfigurationView>> configuration;
     private volatile Supplier<Map<ServerProblem, String>> machine = Map::of;
+    private volatile Supplier<Optional<String>> peers = Optional::empty;
 
     ServerProblems(String controller, Supplier<Optional<ConfigurationView>> configuration) {
         this.controller = controller;
@@ -24,9 +25,14 @@ final class ServerProblems {
         machine = problems;
     }
 
+    void includePeers(Supplier<Optional<String>> problem) {
+        peers = problem;
+    }
+
     /** Each cause starts with the controller's id, because several servers may share a receiver. */
     Map<ServerProblem, String> current() {
         Map<ServerProblem, String> problems = new HashMap<>(machine.get());
+        peers.get().ifPresent(cause -> problems.put(ServerProblem.SERVER_UNREACHABLE, cause));
         configuration.get().filter(view -> !view.refused().isEmpty())
                 .ifPresent(view -> problems.put(ServerProblem.CONFIG_REJECTED, rejection(view)));
         problems.replaceAll((_, cause) -> controller + ": " + cause);

@@ -43,7 +43,7 @@ final class WitnessPort implements AutoCloseable {
     private TimeSource.Cancellable retry = () -> {};
 
     /** Where the controller runs. The zone is empty if it is not known. */
-    record Location(Optional<String> podUid, String node, String zone, InetAddress address) {}
+    record Location(Optional<String> podUid, String node, String zone, InetSocketAddress address) {}
 
     /** Finds the location, which may need DNS and the API server. */
     interface Locator {
@@ -96,7 +96,8 @@ final class WitnessPort implements AutoCloseable {
         if (closed) {
             return;
         }
-        WitnessServer server = closing.add("witness-port", WitnessServer.bind(here.address, WitnessServer.PORT));
+        WitnessServer server = closing.add("witness-port",
+                WitnessServer.bind(here.address.getAddress(), here.address.getPort()));
         // Outside a pod, only the bound port shows that an earlier process is gone.
         String place = here.podUid.orElse(id + "@" + here.node + "@" + server.host() + ":" + server.port());
         Promises promises = new Promises(new Witness(id, place, Witness.controllerId(Datagrams.random()), server.host(),
@@ -123,7 +124,8 @@ final class WitnessPort implements AutoCloseable {
         String node = pod.map(own -> own.getSpec().getNodeName()).orElseGet(Configuration::hostName);
         String zone = pod.map(_ -> client.nodes().withName(node).get())
                 .map(found -> found.getMetadata().getLabels().get(ZONE_LABEL)).orElse("");
-        return new Location(pod.map(own -> own.getMetadata().getUid()), node, zone, ownAddress(client));
+        return new Location(pod.map(own -> own.getMetadata().getUid()), node, zone,
+                new InetSocketAddress(ownAddress(client), WitnessServer.PORT));
     }
 
     /** The manifests make a pod's name the controller's id; a pod of the host's network does not have it as its host name. */

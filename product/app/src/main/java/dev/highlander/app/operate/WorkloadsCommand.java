@@ -55,7 +55,7 @@ public final class WorkloadsCommand extends ConsoleCommand {
     int ask(ConsoleClient console) throws IOException, InterruptedException {
         names.forEach(WorkloadChoice::checked);
         List<JsonNode> workloads = wanted(console);
-        warnOfRejectedFile(console);
+        warnOfConfigFile(console);
         for (String name : names) {
             if (workloads.stream().noneMatch(workload -> isCalled(workload, name))) {
                 throw WorkloadChoice.unknown(console, name, "no workload is called " + name
@@ -75,13 +75,18 @@ public final class WorkloadsCommand extends ConsoleCommand {
         return ExitCode.OK;
     }
 
-    private void warnOfRejectedFile(ConsoleClient console) throws IOException, InterruptedException {
-        String problems = console.get("api/status", Map.of()).at("/configuration/refused").asText();
+    private void warnOfConfigFile(ConsoleClient console) throws IOException, InterruptedException {
+        JsonNode status = console.get("api/status", Map.of());
+        PrintWriter err = err();
+        String problems = status.at("/configuration/refused").asText();
         if (!problems.isEmpty()) {
-            PrintWriter err = err();
             err.println("warning: the config file is rejected, and the last accepted one is in use: " + problems);
-            err.flush();
         }
+        String mismatch = status.path("configMismatch").asText();
+        if (!mismatch.isEmpty()) {
+            err.println("warning: " + mismatch);
+        }
+        err.flush();
     }
 
     private static final Comparator<JsonNode> ORDER = Comparator.comparing(WorkloadsCommand::key);

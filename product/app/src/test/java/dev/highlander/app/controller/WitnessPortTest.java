@@ -11,6 +11,7 @@ import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +92,8 @@ class WitnessPortTest {
         return switch (attempts.incrementAndGet()) {
             case 1 -> throw new KubernetesClientException("the API server does not respond");
             case 2 -> throw new UnknownHostException("api");
-            default -> new WitnessPort.Location(Optional.of("uid"), "node", "", InetAddress.getLoopbackAddress());
+            default -> new WitnessPort.Location(Optional.of("uid"), "node", "",
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         };
     }
 }

@@ -17,6 +17,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /**
@@ -26,12 +30,14 @@ import javax.net.ssl.SSLException;
  * {@code NAME.NAMESPACE.svc}.
  */
 public final class Reviewers implements AutoCloseable {
+    private static final Pattern LOOPBACK_URL = Pattern.compile("https://127\\.0\\.0\\.1:[0-9]+(/.*)");
     private static final int HTTPS = 443;
     private static final long LONGEST = 16L << 20;
     private static final int SHOWN = 200;
 
     private final ServiceResolver services;
     private final RemoteClients clients = new RemoteClients(null);
+    private final Map<String, JsonNode> redirectsByPath = new ConcurrentHashMap<>();
 
     public Reviewers(ServiceResolver services) {
         this.services = services;
@@ -46,6 +52,11 @@ public final class Reviewers implements AutoCloseable {
      */
     private record Target(URI uri, String shown, Trust trust) {}
 
+    /** Replaces the {@code clientConfig} of each webhook whose URL has this path, on any port of 127.0.0.1. */
+    public void redirectLoopback(String path, JsonNode config) {
+        redirectsByPath.put(path, config);
+    }
+
     /**
      * Calls a webhook.
      *
@@ -57,7 +68,9 @@ public final class Reviewers implements AutoCloseable {
      */
     public ObjectNode ask(JsonNode config, ObjectNode review, Duration timeout) throws RemoteFailedException {
         String query = "timeout=" + timeout.toSeconds() + "s";
-        Target target = target(config, query);
+        Matcher loopback = LOOPBACK_URL.matcher(config.path("url").asText());
+        Target target = target(loopback.matches() ? redirectsByPath.getOrDefault(loopback.group(1), config) : config,
+                query);
         HttpRequest request = HttpRequest.newBuilder(target.uri).timeout(timeout)
                 .header("Content-Type", "application/json").header("Accept", "application/json, */*")
                 .header("User-Agent", "kube-apiserver-admission")

@@ -20,13 +20,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 
 /** The client for the kubelet API ({@link NodeDoor}) of nodes on other machines. Thread-safe. */
 public final class RemoteNodes implements NodeStreams, AutoCloseable {
     private static final Duration CONNECT = Duration.ofSeconds(10);
+    /** Until the headers arrive. An open connection to a machine that is cut off would otherwise hang for minutes. */
+    private static final Duration RESPONSE = Duration.ofSeconds(30);
     private static final int REFUSED = 409;
     private static final int OK = 200;
 
@@ -81,12 +87,28 @@ public final class RemoteNodes implements NodeStreams, AutoCloseable {
     }
 
     private HttpResponse<InputStream> ask(HttpRequest request) throws IOException {
+        Future<HttpResponse<InputStream>> response = client.sendAsync(request,
+                HttpResponse.BodyHandlers.ofInputStream());
         try {
-            return client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+            return response.get(RESPONSE.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw unreachable(request.uri(), requireNonNullElse(e.getCause(), e));
+        } catch (TimeoutException e) {
+            throw unreachable(request.uri(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw (IOException) new InterruptedIOException("interrupted while asking a node").initCause(e);
+        } finally {
+            if (!response.isDone()) {
+                response.cancel(true);
+            }
         }
+    }
+
+    /** The JDK's exceptions for a refused connection and a timeout have no message. */
+    private static IOException unreachable(URI uri, Throwable cause) {
+        return new IOException("cannot reach the node at " + uri.getAuthority() + ": "
+                + requireNonNullElse(cause.getMessage(), "no response"), cause);
     }
 
     @Override
@@ -139,12 +161,13 @@ public final class RemoteNodes implements NodeStreams, AutoCloseable {
                         ? new NotRunningException(reason)
                         : new IOException(reason);
             }
-            throw new IOException(requireNonNullElse(e.getCause(), e).getMessage(), e);
+            throw unreachable(uri, requireNonNullElse(e.getCause(), e));
         }
     }
 
     private URI door(String node, String path, List<String> parts, String query) throws IOException {
-        URI door = doors.apply(node).orElseThrow(() -> new IOException("no address is known for node " + node));
+        URI door = doors.apply(node).orElseThrow(
+                () -> new IOException("no address is known for node " + node + "; start it with --address"));
         return URI.create(door + path + String.join("/", parts.stream().map(RemoteNodes::encode).toList()) + query);
     }
 

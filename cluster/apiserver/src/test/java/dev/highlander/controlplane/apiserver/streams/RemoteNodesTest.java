@@ -61,6 +61,19 @@ class RemoteNodesTest {
     }
 
     @Test
+    void aNodeThatIsDownIsReportedWithItsAddress() throws Exception {
+        String message = "cannot reach the node at localhost:" + door.port();
+        URI address = URI.create("https://localhost:" + door.port());
+        door.close();
+        try (RemoteNodes down = new RemoteNodes(_ -> Optional.of(address),
+                pki.client(pki.authority.client("kube-apiserver", List.of())))) {
+            assertThatThrownBy(() -> down.usage("node-a")).hasMessageStartingWith(message)
+                    .hasMessageNotContaining("null");
+            assertThatThrownBy(() -> down.connect("node-a", "default", "web", 80)).hasMessageStartingWith(message);
+        }
+    }
+
+    @Test
     void aCommandIsSpokenToAndTellsHowItEnded() throws Exception {
         try (Session session = nodes.exec("node-a", WEB, List.of("42", "a b&c"), new Wanted(true, true, true, false))) {
             assertThat(session.await(Duration.ZERO)).isEmpty();

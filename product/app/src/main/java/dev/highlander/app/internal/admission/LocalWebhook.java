@@ -1,6 +1,7 @@
 package dev.highlander.app.internal.admission;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.guard.lease.KubernetesApi;
@@ -25,6 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /** The label's webhooks for an API server on this machine, as in {@code highlander up}. */
 public final class LocalWebhook implements AutoCloseable {
+    /** Identifies these webhooks, whose port differs between the servers of a shared store. */
+    public static final String PATH = "/highlander-up";
+
     private static final Logger LOG = LoggerFactory.getLogger(LocalWebhook.class);
     private static final String HOST = "127.0.0.1";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -47,6 +51,12 @@ public final class LocalWebhook implements AutoCloseable {
                 true, admission::respond);
         this.rounds = Periodic.start("webhook", ROUND, time, this::round);
         round();
+    }
+
+    /** How an API server reaches this process. */
+    public ObjectNode clientConfig() {
+        return JsonNodeFactory.instance.objectNode().put("url", "https://" + HOST + ":" + server.port() + PATH)
+                .put("caBundle", CaBundles.encode(certificate.authority().stream().toList()));
     }
 
     /** The registration stays, so that no labelled pod is created unguarded during the next start. */
@@ -92,8 +102,7 @@ public final class LocalWebhook implements AutoCloseable {
 
     private void register(ObjectNode object) throws IOException {
         for (JsonNode webhook : object.path("webhooks")) {
-            webhook.withObject("/clientConfig").put("url", "https://" + HOST + ":" + server.port() + "/")
-                    .put("caBundle", CaBundles.encode(certificate.authority().stream().toList()));
+            webhook.withObject("/clientConfig").setAll(clientConfig());
         }
         String plural = object.path("kind").asText().toLowerCase(Locale.ROOT).replaceFirst("y$", "ie") + "s";
         String collection = "/apis/" + CaBundles.API_VERSION + "/" + plural;

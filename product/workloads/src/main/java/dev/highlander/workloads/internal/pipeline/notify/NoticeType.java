@@ -6,7 +6,8 @@ enum NoticeType {
     GaveUp("gave up"), RunStuck("stuck"),
     Unhealthy("unhealthy"), FailoverBlocked("failover blocked"), Failover("failed over"), Reminder("not recovered"),
     Recovered("recovered"), RunSucceeded("succeeded"), Test("test"),
-    ConfigRejected("config file rejected"), LowDisk("low on disk space"), LowMemory("low on memory");
+    ConfigRejected("config file rejected"), LowDisk("low on disk space"), LowMemory("low on memory"),
+    ServerUnreachable("server unreachable");
 
     final String label;
 

@@ -6,7 +6,8 @@ import java.util.stream.Stream;
 public enum ServerProblem {
     CONFIG_REJECTED(NoticeType.ConfigRejected, "the config file is accepted again"),
     LOW_DISK(NoticeType.LowDisk, "there is enough disk space again"),
-    LOW_MEMORY(NoticeType.LowMemory, "there is enough memory again");
+    LOW_MEMORY(NoticeType.LowMemory, "there is enough memory again"),
+    SERVER_UNREACHABLE(NoticeType.ServerUnreachable, "the servers reach each other again");
 
     final NoticeType type;
     final String recovery;

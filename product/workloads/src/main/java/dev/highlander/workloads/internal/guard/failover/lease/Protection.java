@@ -1,7 +1,6 @@
 package dev.highlander.workloads.internal.guard.failover.lease;
 
 import dev.highlander.guard.internal.witness.Witness;
-import dev.highlander.guard.internal.witness.WitnessServer;
 import dev.highlander.guard.internal.witness.WitnessedLease;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.guard.GuardedPod;
@@ -58,11 +57,13 @@ public record Protection(State state, String message, List<String> witnesses) {
     private static Protection withoutWitnesses(WitnessedLease lease, Pod holder) {
         if (lease.wantsWitnesses()) {
             List<String> candidates = lease.candidates().stream().map(Witness::name).toList();
+            String ports = lease.candidates().stream().map(witness -> Integer.toString(witness.port())).distinct()
+                    .collect(Collectors.joining(" and "));
             return unprotected(candidates.isEmpty()
                     ? "no standby or controller on another node has offered to be a witness; add one"
                     : "the holder has not reached " + String.join(" or ", candidates)
                             + "; if this lasts, check that NetworkPolicies and the nodes' firewalls or security groups"
-                            + " allow TCP or UDP port " + WitnessServer.PORT);
+                            + " allow TCP or UDP port " + ports);
         }
         return GuardedPod.outageTolerance(holder).isZero() && !GateVersion.isBash(holder)
                 ? new Protection(State.Off, "", List.of())

@@ -1,0 +1,73 @@
+package dev.highlander.app.up;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.app.UserError;
+import java.io.UncheckedIOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that make {@code up} reachable for the other servers of a shared store. */
+final class AddressOptions {
+    private static final int DEFAULT_PORT = 10_250;
+
+    @Option(names = "--address", paramLabel = "IP", description = "With --store: the IPv4 address at which the other servers reach this one, for logs, Services and as a witness. Console and API server stay on loopback.")
+    @Nullable
+    String address;
+
+    @Option(names = "--kubelet-port", paramLabel = "PORT", description = "With --address: the port that serves logs and exec to the other servers; 0 picks a free one. Default: 10250.")
+    @Nullable
+    Integer kubeletPort;
+
+    /**
+     * The address with the kubelet port, if one is given.
+     *
+     * @throws UserError if it is invalid, or not this machine's
+     */
+    Optional<InetSocketAddress> endpoint() {
+        if (address == null) {
+            if (kubeletPort != null) {
+                throw new UserError("--kubelet-port requires --address");
+            }
+            return Optional.empty();
+        }
+        int port = requireNonNullElse(kubeletPort, DEFAULT_PORT);
+        if (port < 0 || port > 65535) {
+            throw new UserError(
+                    "--kubelet-port " + port + ": expected a port from 1 to 65535, or 0 for any that is free");
+        }
+        InetAddress parsed = parse(address);
+        if (!isLocal(parsed)) {
+            throw new UserError(notLocal(parsed));
+        }
+        return Optional.of(new InetSocketAddress(parsed, port));
+    }
+
+    static boolean isLocal(InetAddress address) {
+        try {
+            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            throw new UncheckedIOException("cannot list this machine's addresses", e);
+        }
+    }
+
+    static String notLocal(InetAddress address) {
+        return "--address " + address.getHostAddress()
+                + " is not an address of this machine; start with one that `hostname -I` prints";
+    }
+
+    /** A host name is not accepted, because a machine's own often resolves to loopback. */
+    private static InetAddress parse(String text) {
+        try {
+            return Inet4Address.ofLiteral(text);
+        } catch (IllegalArgumentException _) {
+            throw new UserError("--address " + text + ": expected an IPv4 address of this machine, such as 10.0.0.1");
+        }
+    }
+}

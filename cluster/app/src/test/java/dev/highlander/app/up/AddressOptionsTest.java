@@ -1,0 +1,39 @@
+package dev.highlander.app.up;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.app.UserError;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AddressOptionsTest {
+    private final AddressOptions options = new AddressOptions();
+
+    @Test
+    void theKubeletPortDefaultsTo10250() {
+        assertThat(options.endpoint()).isEmpty();
+        options.address = "127.0.0.2";
+        assertThat(options.endpoint()).contains(new InetSocketAddress("127.0.0.2", 10250));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            localhost     |       | --address localhost: expected an IPv4 address
+            ::1           |       | --address ::1: expected an IPv4 address
+            ''            |       | --address : expected an IPv4 address
+            10.0.0.1:6443 |       | --address 10.0.0.1:6443: expected an IPv4 address
+            0.0.0.0       |       | --address 0.0.0.0 is not an address of this machine
+            203.0.113.77  |       | --address 203.0.113.77 is not an address of this machine
+            127.0.0.1     | 65536 | --kubelet-port 65536: expected a port
+                          | 1     | --kubelet-port requires --address
+            """)
+    void anInvalidOptionIsRejectedWithItsValue(@Nullable String address, @Nullable Integer port, String message) {
+        options.address = address;
+        options.kubeletPort = port;
+        assertThatThrownBy(options::endpoint).isInstanceOf(UserError.class).hasMessageStartingWith(message);
+    }
+}
