@@ -32,8 +32,7 @@ import java.util.stream.Stream;
 /** Adds agent and gate to a pod, and reads from a pod how it is guarded. */
 public final class GuardedPod {
     /** The name of the agent's container. */
-    public static final String AGENT = "highlander-guard";
-    private static final String SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
+    public static final String AGENT = GuardTemplate.AGENT;
     private static final String ARCHITECTURE = "kubernetes.io/arch";
     private static final int SECONDS_TO_NOTICE_EXIT = 5;
 
@@ -79,10 +78,7 @@ public final class GuardedPod {
 
     /** The annotations to put on a guarded pod that has these. They tell the cluster autoscaler that the guard's volumes hold no data. */
     public static Map<String, String> annotations(Map<String, String> present) {
-        return Map.of(SAFE_TO_EVICT, Stream
-                .concat(Stream.of(present.getOrDefault(SAFE_TO_EVICT, "").split(",", -1)),
-                        GuardTemplate.MEMORY_VOLUMES.stream())
-                .map(String::strip).filter(name -> !name.isEmpty()).distinct().collect(Collectors.joining(",")));
+        return GuardTemplate.autoscalerAnnotations(present);
     }
 
     /** Keeps a guarded pod that is not scheduled yet on nodes of the CPU architectures that the guard's image has, unless it selects one itself. */

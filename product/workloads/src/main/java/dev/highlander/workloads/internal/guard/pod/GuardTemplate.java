@@ -8,7 +8,6 @@ import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.guard.internal.pod.GuardedContainer.Role;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.workloads.guard.GuardSettings;
-import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.GuardShape;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
@@ -39,6 +38,10 @@ import java.util.stream.Stream;
 
 /** Turns a pod template into a guarded one, for declared workloads and injected objects alike. */
 public final class GuardTemplate {
+    /** The name of the agent's container. */
+    public static final String AGENT = "highlander-guard";
+
+    private static final String SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
     private static final String INSTALLER = "highlander-gate";
     private static final String TOOLS = "highlander-tools";
     private static final String GRANT = "highlander-grant";
@@ -52,9 +55,9 @@ public final class GuardTemplate {
     private static final long DEFAULT_GRACE_SECONDS = 30;
 
     /** The containers that are added. */
-    public static final List<String> OWN_CONTAINERS = List.of(INSTALLER, GuardedPod.AGENT);
+    public static final List<String> OWN_CONTAINERS = List.of(INSTALLER, AGENT);
     /** The volumes in memory that are added. */
-    public static final List<String> MEMORY_VOLUMES = List.of(TOOLS, GRANT, STATUS);
+    private static final List<String> MEMORY_VOLUMES = List.of(TOOLS, GRANT, STATUS);
 
     private final PodSpec pod;
     private final Container main;
@@ -105,7 +108,7 @@ public final class GuardTemplate {
 
     /** Sets a variable of a guarded pod's agent. */
     public static void setVariable(PodSpec pod, Variable variable, String value) {
-        pod.getInitContainers().stream().filter(container -> GuardedPod.AGENT.equals(container.getName()))
+        pod.getInitContainers().stream().filter(container -> AGENT.equals(container.getName()))
                 .forEach(agent -> agent.setEnv(concat(
                         agent.getEnv().stream().filter(env -> !variable.name().equals(env.getName())).toList(),
                         List.of(value(variable, value)))));
@@ -116,6 +119,14 @@ public final class GuardTemplate {
         pod.setVolumes(pod.getVolumes().stream().filter(volume -> !CREDENTIALS.equals(volume.getName())).toList());
         pod.getInitContainers().forEach(container -> container.setVolumeMounts(
                 container.getVolumeMounts().stream().filter(mount -> !CREDENTIALS.equals(mount.getName())).toList()));
+    }
+
+    /** Adds the guard's volumes to those that the present annotations declare safe to evict. */
+    public static Map<String, String> autoscalerAnnotations(Map<String, String> present) {
+        return Map.of(SAFE_TO_EVICT, Stream
+                .concat(Stream.of(present.getOrDefault(SAFE_TO_EVICT, "").split(",", -1)),
+                        MEMORY_VOLUMES.stream())
+                .map(String::strip).filter(name -> !name.isEmpty()).distinct().collect(Collectors.joining(",")));
     }
 
     /** A variable from the downward API. */
@@ -131,7 +142,7 @@ public final class GuardTemplate {
         all.addAll(passive);
         Map<String, String> annotations = new TreeMap<>(
                 requireNonNullElse(metadata.getAnnotations(), Map.<String, String>of()));
-        annotations.putAll(GuardedPod.annotations(annotations));
+        annotations.putAll(autoscalerAnnotations(annotations));
         if (!all.isEmpty()) {
             annotations.put(PodContainers.PASSIVE, String.join(",", all));
         }
@@ -206,7 +217,7 @@ public final class GuardTemplate {
     }
 
     private ContainerBuilder agent(GuardShape shape) {
-        ContainerBuilder agent = container(GuardedPod.AGENT, "agent").withRestartPolicy("Always")
+        ContainerBuilder agent = container(AGENT, "agent").withRestartPolicy("Always")
                 .withVolumeMounts(mount(GRANT, PodLayout.GRANT_VOLUME, false),
                         mount(STATUS, PodLayout.STATUS_VOLUME, true), mount(CREDENTIALS, PodLayout.CREDENTIALS, false),
                         mount(POD_CREDENTIALS, PodLayout.POD_CREDENTIALS, false))
