@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * may pass a pooler or belong to a pool, which closes them whenever it likes. It polls the leases that somebody here waits for.
  */
 final class DataSourceBackend implements Backend {
-    private final Database database;
+    private final LeaseDatabase database;
     private final StoreConnections connections;
     private final Schema schema;
     private final Timeline timeline;
@@ -38,7 +38,7 @@ final class DataSourceBackend implements Backend {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable UncontendedCall calls;
 
-    DataSourceBackend(DataSource source, Database database, Schema schema, Timeline timeline,
+    DataSourceBackend(DataSource source, LeaseDatabase database, Schema schema, Timeline timeline,
             Subscriptions subscriptions, Status status,
             TimeSource time) {
         this.database = database;
@@ -139,7 +139,7 @@ final class DataSourceBackend implements Backend {
 
     private Set<String> freeAmong(Connection connection, Set<String> leases) throws SQLException {
         Set<String> free = new HashSet<>(leases);
-        Database.bound(connection, database.config().answerTimeout());
+        LeaseDatabase.bound(connection, database.config().answerTimeout());
         try (PreparedStatement statement = connection.prepareStatement("select key from "
                 + database.qualified("leader_locks") + " where key = any (?) and expires_at > clock_timestamp()"
                 + " and not (released and own_expires_at = expires_at)")) {

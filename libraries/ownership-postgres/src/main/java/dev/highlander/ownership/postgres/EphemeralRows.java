@@ -16,7 +16,7 @@ final class EphemeralRows {
      * A statement for the start of a call's transaction, which gives each such lease that is acquired a row of {@code leader_epochs}. A row that
      * exists is only locked, so that no sweep deletes it before the grant. Empty if there is no such lease.
      */
-    static String seed(Database database, List<LeaseRequest> steps) {
+    static String seed(LeaseDatabase database, List<LeaseRequest> steps) {
         return steps.stream().anyMatch(EphemeralLeases::acquires)
                 ? "insert into " + database.qualified("leader_epochs") + " (key, epoch)"
                         + " select key, (date_part('epoch', clock_timestamp()) * 1000000)::bigint"
@@ -31,8 +31,8 @@ final class EphemeralRows {
     }
 
     /** Deletes old records, and returns how many. */
-    static int sweep(Connection connection, Database database, Duration timeout) throws SQLException {
-        Database.bound(connection, timeout);
+    static int sweep(Connection connection, LeaseDatabase database, Duration timeout) throws SQLException {
+        LeaseDatabase.bound(connection, timeout);
         try (Statement statement = connection.createStatement()) {
             statement.execute("""
                     select set_config('statement_timeout', '%s', true), set_config('synchronous_commit', 'off', true);

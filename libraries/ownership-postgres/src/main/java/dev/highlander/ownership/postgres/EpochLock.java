@@ -12,7 +12,7 @@ final class EpochLock {
 
     private EpochLock() {}
 
-    static boolean acquire(Connection transaction, Database database, Ownership ownership) throws SQLException {
+    static boolean acquire(Connection transaction, LeaseDatabase database, Ownership ownership) throws SQLException {
         try (PreparedStatement statement = transaction
                 .prepareStatement("select set_config('idle_in_transaction_session_timeout', ?, true) from "
                         + database.qualified("leader_epochs") + " where key = ? and epoch = ? for share")) {

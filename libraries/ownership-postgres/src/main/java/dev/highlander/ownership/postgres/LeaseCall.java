@@ -22,12 +22,12 @@ final class LeaseCall {
     private static final int PARTS = 7;
     private static final int LONGEST_NAME = 253;
 
-    private final Database database;
+    private final LeaseDatabase database;
     private final String start;
     private final String call;
 
     /** Each call begins with the {@link Timeline}'s {@code check}. */
-    LeaseCall(Database database, String check) {
+    LeaseCall(LeaseDatabase database, String check) {
         this.database = database;
         // The statements leave in one packet and are one transaction, in which the time-out and nothing else lives on.
         start = "select set_config('statement_timeout', ?, true), " + SynchronousStandby.SHOW_WARNINGS + ", " + check
@@ -60,7 +60,7 @@ final class LeaseCall {
      */
     List<Found> carryOut(Connection connection, List<LeaseRequest> steps, Duration longest, @Nullable Caller caller)
             throws SQLException {
-        Database.bound(connection, longest);
+        LeaseDatabase.bound(connection, longest);
         String seed = EphemeralRows.seed(database, steps);
         Long session = caller == null ? null : caller.id();
         List<LeaseRequest.Acquire> tied = session == null
@@ -116,7 +116,7 @@ final class LeaseCall {
 
     /** Fails if an earlier call still waits for a synchronous standby. */
     static void requireNoneWaiting(Connection connection, Duration timeout) throws SQLException {
-        Database.bound(connection, timeout);
+        LeaseDatabase.bound(connection, timeout);
         SynchronousStandby.requireNoneWaiting(connection, timeout.dividedBy(2));
     }
 

@@ -50,10 +50,10 @@ public final class PostgresDoctor {
      */
     public record Finding(String check, Severity severity, String message, String remedy) {}
 
-    private final Database database;
+    private final LeaseDatabase database;
     private final Connection connection;
 
-    private PostgresDoctor(Database database, Connection connection) {
+    private PostgresDoctor(LeaseDatabase database, Connection connection) {
         this.database = database;
         this.connection = connection;
     }
@@ -69,7 +69,7 @@ public final class PostgresDoctor {
      * @param config the connection settings, and the schema if one is configured
      */
     public static List<Finding> examine(PostgresLeaseStoreConfig config, Use use) {
-        Database database = new Database(config);
+        LeaseDatabase database = new LeaseDatabase(config);
         List<Finding> findings = new ArrayList<>();
         try (BorrowedConnection borrowed = database.borrow()) {
             PostgresDoctor doctor = new PostgresDoctor(database, borrowed.connection());

@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
 public final class PostgresLeaseStore implements JdbcLeaseStore {
     private static final Logger log = LoggerFactory.getLogger(PostgresLeaseStore.class);
 
-    private final Database database;
+    private final LeaseDatabase database;
     private final Subscriptions subscriptions = new Subscriptions();
     private final Backend backend;
     private final LeaseQueue queue;
@@ -65,7 +65,7 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
     private volatile @Nullable String trouble;
 
     private PostgresLeaseStore(PostgresLeaseStoreConfig config, TimeSource time) {
-        database = new Database(config);
+        database = new LeaseDatabase(config);
         Schema schema = new Schema(database, time);
         Timeline timeline = new Timeline(database, schema, time);
         EphemeralLeases ephemeral = new EphemeralLeases(time);

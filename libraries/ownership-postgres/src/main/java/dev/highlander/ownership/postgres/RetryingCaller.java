@@ -26,7 +26,7 @@ final class RetryingCaller implements LeaseQueue.Caller {
         void failed(String reason);
     }
 
-    private final Database database;
+    private final LeaseDatabase database;
     private final Schema schema;
     private final Timeline timeline;
     private final EphemeralLeases ephemeral;
@@ -34,7 +34,7 @@ final class RetryingCaller implements LeaseQueue.Caller {
     private final Observer observer;
     private boolean failed;
 
-    RetryingCaller(Database database, Schema schema, Timeline timeline, EphemeralLeases ephemeral,
+    RetryingCaller(LeaseDatabase database, Schema schema, Timeline timeline, EphemeralLeases ephemeral,
             Backend backend, Observer observer) {
         this.timeline = timeline;
         this.ephemeral = ephemeral;

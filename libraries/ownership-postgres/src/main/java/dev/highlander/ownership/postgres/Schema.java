@@ -39,7 +39,7 @@ final class Schema {
             "highlander_forget_sessions_1(bigint[])", "highlander_await_session_1(bigint, integer)",
             "highlander_end_session_1(bigint)");
 
-    private final Database database;
+    private final LeaseDatabase database;
     private final TimeSource time;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile boolean ready;
@@ -47,7 +47,7 @@ final class Schema {
     private @Nullable LeaseStoreException failure;
     private long failedAt;
 
-    Schema(Database database, TimeSource time) {
+    Schema(LeaseDatabase database, TimeSource time) {
         this.database = database;
         this.time = time;
     }
@@ -97,14 +97,14 @@ final class Schema {
             }
             // A migration commits, and would wait with all others that try.
             SynchronousStandby.requireNoneWaiting(connection, database.config().answerTimeout());
-            Database.bound(connection, LONGEST_MIGRATION);
+            LeaseDatabase.bound(connection, LONGEST_MIGRATION);
             // The lock is the transaction's, not the session's, which a pooler might keep for others.
             connection.setAutoCommit(false);
             alone(connection);
             if (isComplete(connection)) {
                 return;
             }
-            Database.bound(connection, LONGEST_MIGRATION);
+            LeaseDatabase.bound(connection, LONGEST_MIGRATION);
             int count = MIGRATIONS.apply(connection, database.schema());
             connection.commit();
             log.info("store=postgres database={} schema={} event=migrated migrations={}", database.config().location(),
@@ -113,7 +113,7 @@ final class Schema {
     }
 
     private boolean isComplete(Connection connection) throws SQLException {
-        Database.bound(connection, database.config().answerTimeout());
+        LeaseDatabase.bound(connection, database.config().answerTimeout());
         try (PreparedStatement statement = connection.prepareStatement(
                 "select bool_and(to_regprocedure(f) is not null) and to_regclass(?) is not null from unnest(?) as f")) {
             statement.setString(1, database.qualified("leader_sessions"));

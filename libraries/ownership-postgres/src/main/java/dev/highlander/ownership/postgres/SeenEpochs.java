@@ -24,7 +24,7 @@ final class SeenEpochs {
      * A statement to follow the acquisitions. It clears the session of each grant that is repeated or has a known epoch, so that only time
      * ends it. A repeated grant is one that has left {@code created_at} alone.
      */
-    static String clearSessionSql(Database database) {
+    static String clearSessionSql(LeaseDatabase database) {
         return ";update " + database.qualified("leader_locks") + " l set session = null, session_marks = null"
                 + " from unnest(?, ?, ?) as a(key, claim, seen)"
                 + " where l.key = a.key and l.holder || '#' || l.token = a.claim and l.session is not null"

@@ -31,7 +31,7 @@ final class Session {
     /** From this version the ways in which sessions end are counted before they leave the list of sessions. */
     private static final int FIRST_VERSION_WATCHED = 150000;
 
-    private final Database database;
+    private final LeaseDatabase database;
     private final TimeSource time;
     private final Connection connection;
     /** Unlike that of any other session, ever. */
@@ -39,7 +39,8 @@ final class Session {
     private final @Nullable String indirect;
     private volatile long heardAt;
 
-    private Session(Database database, TimeSource time, Connection connection, long id, @Nullable String indirect) {
+    private Session(LeaseDatabase database, TimeSource time, Connection connection, long id,
+            @Nullable String indirect) {
         this.database = database;
         this.time = time;
         this.connection = connection;
@@ -49,7 +50,7 @@ final class Session {
     }
 
     /** Opens a session, blocking. Nothing is recorded under it yet. */
-    static Session open(Database database, TimeSource time) throws SQLException {
+    static Session open(LeaseDatabase database, TimeSource time) throws SQLException {
         PostgresLeaseStoreConfig config = database.config();
         boolean ownSockets = !config.properties().containsKey("socketFactory");
         try (ObservedSocketFactory.Observation observation = new ObservedSocketFactory.Observation()) {
@@ -85,7 +86,8 @@ final class Session {
                 ? database.qualified("highlander_forget_sessions_1") + "(?)"
                 : database.qualified("highlander_move_sessions_1") + "(?, ?)";
         if (!earlier.isEmpty()) {
-            try (PreparedStatement statement = connection.prepareStatement(database.lockTimeout() + "select " + call)) {
+            try (PreparedStatement statement = connection
+                    .prepareStatement(database.setLockTimeout() + "select " + call)) {
                 statement.setArray(1, connection.createArrayOf("bigint", earlier.toArray(Long[]::new)));
                 if (own != null) {
                     statement.setLong(2, own);
@@ -94,7 +96,7 @@ final class Session {
             }
         }
         // From here on only its keeper gives it up.
-        Database.unbound(connection);
+        LeaseDatabase.unbound(connection);
         heardAt = time.nanos();
     }
 
@@ -174,7 +176,7 @@ final class Session {
     }
 
     /** Returns why the session proves nothing, or null. */
-    private static @Nullable String register(Database database, Connection connection, long id,
+    private static @Nullable String register(LeaseDatabase database, Connection connection, long id,
             @Nullable InetSocketAddress local) throws SQLException {
         int pid;
         try (Statement statement = connection.createStatement();

@@ -15,7 +15,7 @@ import java.util.Map;
 
 /** A store's own connections: some for lease requests, a session that listens and shows that this process lives, and watches on other sessions. */
 final class SessionBackend implements Backend, SessionKeeper.Observer {
-    private final Database database;
+    private final LeaseDatabase database;
     private final Subscriptions subscriptions;
     private final Status status;
     private final StoreConnections connections;
@@ -23,7 +23,7 @@ final class SessionBackend implements Backend, SessionKeeper.Observer {
     private final SessionWatch watch;
     private final SeenEpochs seen = new SeenEpochs();
 
-    SessionBackend(Database database, Schema schema, Subscriptions subscriptions, Status status, TimeSource time) {
+    SessionBackend(LeaseDatabase database, Schema schema, Subscriptions subscriptions, Status status, TimeSource time) {
         this.database = database;
         this.subscriptions = subscriptions;
         this.status = status;

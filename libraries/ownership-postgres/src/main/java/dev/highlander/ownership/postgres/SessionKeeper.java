@@ -49,7 +49,7 @@ final class SessionKeeper {
         void refused(String reason);
     }
 
-    private final Database database;
+    private final LeaseDatabase database;
     private final Schema schema;
     private final TimeSource time;
     private final Observer observer;
@@ -65,7 +65,7 @@ final class SessionKeeper {
     // Only used by the keeper's thread.
     private boolean warned;
 
-    SessionKeeper(Database database, Schema schema, TimeSource time, Observer observer) {
+    SessionKeeper(LeaseDatabase database, Schema schema, TimeSource time, Observer observer) {
         this.database = database;
         this.schema = schema;
         this.time = time;
@@ -278,7 +278,7 @@ final class SessionKeeper {
             try (Connection connection = database.connect(Map.of());
                     PreparedStatement statement = connection
                             .prepareStatement("select " + database.qualified("highlander_forget_sessions_1") + "(?)")) {
-                Database.bound(connection, database.config().answerTimeout());
+                LeaseDatabase.bound(connection, database.config().answerTimeout());
                 statement.setArray(1, connection.createArrayOf("bigint", ids.toArray(Long[]::new)));
                 statement.execute();
             } catch (SQLException e) {

@@ -44,7 +44,7 @@ final class SessionWatch {
     private static final int LINGERING_TRIES = 100;
     private static final int REMEMBERED = 1000;
 
-    private final Database database;
+    private final LeaseDatabase database;
     private final Consumer<String> wake;
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock.
@@ -62,7 +62,7 @@ final class SessionWatch {
     private boolean closed;
     private boolean toldOfLimit;
 
-    SessionWatch(Database database, Consumer<String> wake) {
+    SessionWatch(LeaseDatabase database, Consumer<String> wake) {
         this.database = database;
         this.wake = wake;
     }
@@ -251,12 +251,12 @@ final class SessionWatch {
         private @Nullable String watch(Connection opened) throws SQLException, InterruptedException {
             Duration heartbeat = database.config().heartbeat();
             Duration longest = heartbeat.compareTo(LONGEST_STATEMENT) < 0 ? heartbeat : LONGEST_STATEMENT;
-            Database.bound(opened, longest.plus(database.config().answerTimeout()));
+            LeaseDatabase.bound(opened, longest.plus(database.config().answerTimeout()));
             try (PreparedStatement await = opened
                     .prepareStatement("select set_config('statement_timeout', '0', true);select "
                             + database.qualified("highlander_await_session_1") + "(?, ?)");
                     PreparedStatement end = opened
-                            .prepareStatement(database.lockTimeout() + "select "
+                            .prepareStatement(database.setLockTimeout() + "select "
                                     + database.qualified("highlander_end_session_1") + "(?)")) {
                 await.setLong(1, session);
                 await.setInt(2, Math.toIntExact(longest.toMillis()));

@@ -46,12 +46,12 @@ final class Timeline {
     /** A server, and a reading of the time source that is not before the start of its timeline. */
     private record Server(String identity, String check, FailoverWait.Cause cause, long since) {}
 
-    private final Database database;
+    private final LeaseDatabase database;
     private final Schema schema;
     private final TimeSource time;
     private volatile @Nullable Server known;
 
-    Timeline(Database database, Schema schema, TimeSource time) {
+    Timeline(LeaseDatabase database, Schema schema, TimeSource time) {
         this.schema = schema;
         this.database = database;
         this.time = time;
@@ -89,7 +89,7 @@ final class Timeline {
     }
 
     private Server refresh(Connection connection) throws SQLException {
-        Database.bound(connection, database.config().answerTimeout());
+        LeaseDatabase.bound(connection, database.config().answerTimeout());
         String identity = identity(connection);
         Server server = known;
         if (server != null && server.identity().equals(identity)) {

@@ -34,7 +34,7 @@ final class UncontendedCall {
     private final List<String> acquires;
     private final List<String> releases;
 
-    UncontendedCall(Database database, String check) {
+    UncontendedCall(LeaseDatabase database, String check) {
         this.check = check;
         general = new LeaseCall(database, check);
         cluster = database.config().clusterName();
@@ -82,7 +82,7 @@ final class UncontendedCall {
         if (!suits(steps)) {
             return general.carryOut(connection, steps, timeout, null);
         }
-        Database.bound(connection, timeout);
+        LeaseDatabase.bound(connection, timeout);
         Map<LeaseRequest, LeaseCall.Found> found = new HashMap<>();
         execute(connection, releases, sorted(steps, LeaseRequest.Release.class), timeout, found);
         execute(connection, acquires, sorted(steps, LeaseRequest.Acquire.class), timeout, found);

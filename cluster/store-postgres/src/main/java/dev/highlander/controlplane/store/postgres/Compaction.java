@@ -24,7 +24,7 @@ final class Compaction implements AutoCloseable {
     /** The last minute of the log is always retained, so rows that one run skips can be deleted by the next. */
     private static final Duration DELETE_INTERVAL = Duration.ofMinutes(1);
 
-    private final Database database;
+    private final LogDatabase database;
     private final SnapshotTable table;
     private final Replica replica;
     private final StoreOptions options;
@@ -35,7 +35,7 @@ final class Compaction implements AutoCloseable {
     /** The replica's byte count at the last snapshot. Used only by the compaction thread. */
     private long counted;
 
-    Compaction(Database database, SnapshotTable table, Replica replica, StoreOptions options) {
+    Compaction(LogDatabase database, SnapshotTable table, Replica replica, StoreOptions options) {
         this.database = database;
         this.table = table;
         this.replica = replica;

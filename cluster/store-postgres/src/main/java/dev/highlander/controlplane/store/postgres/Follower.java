@@ -30,7 +30,7 @@ final class Follower implements AutoCloseable {
         void at(String logIdentity);
     }
 
-    private final Database database;
+    private final LogDatabase database;
     private final LogTable table;
     private final SnapshotTable snapshots;
     private final Replica replica;
@@ -54,7 +54,7 @@ final class Follower implements AutoCloseable {
     private LogIdentityListener identityListener = _ -> {};
     private LastSeen lastSeen = new LastSeen(null, System::nanoTime);
 
-    Follower(Database database, LogTable table, SnapshotTable snapshots, Replica replica, Outage outage) {
+    Follower(LogDatabase database, LogTable table, SnapshotTable snapshots, Replica replica, Outage outage) {
         this.database = database;
         this.table = table;
         this.snapshots = snapshots;

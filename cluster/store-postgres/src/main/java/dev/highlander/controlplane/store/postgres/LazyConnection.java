@@ -15,11 +15,11 @@ final class LazyConnection implements AutoCloseable {
         T on(Connection connection) throws SQLException;
     }
 
-    private final Database database;
+    private final LogDatabase database;
     private final AtomicReference<@Nullable Connection> held = new AtomicReference<>();
     private volatile boolean closed;
 
-    LazyConnection(Database database) {
+    LazyConnection(LogDatabase database) {
         this.database = database;
     }
 

@@ -28,7 +28,7 @@ final class LogTable {
     private final String lost;
     private final String logIdentity;
 
-    LogTable(Database database) {
+    LogTable(LogDatabase database) {
         // A procedure that commits must be the only statement in its round trip, and a pooled session's settings must
         // not change. So the transaction's settings are applied as a side effect of an argument.
         String bounded = "case when " + database.lockTimeout() + " || " + SynchronousStandby.SHOW_WARNINGS

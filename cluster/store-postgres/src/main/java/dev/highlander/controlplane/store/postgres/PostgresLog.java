@@ -21,11 +21,11 @@ import java.util.UUID;
  * Direct access to a PostgreSQL store's tables for checks, backups and restores. Methods throw {@link StoreException}.
  */
 public final class PostgresLog {
-    private final Database database;
+    private final LogDatabase database;
 
     /** Does not connect yet. */
     public PostgresLog(PostgresStoreConfig config) {
-        database = new Database(config);
+        database = new LogDatabase(config);
     }
 
     /**

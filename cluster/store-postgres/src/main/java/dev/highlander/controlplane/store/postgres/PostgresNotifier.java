@@ -23,7 +23,7 @@ final class PostgresNotifier implements ChangeNotifier {
     private static final Duration POOLED_POLL = Duration.ofMillis(50);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    private final Database database;
+    private final LogDatabase database;
     private final Follower follower;
     private final Outage outage;
     private final LazyConnection line;
@@ -31,7 +31,7 @@ final class PostgresNotifier implements ChangeNotifier {
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    PostgresNotifier(Database database, Follower follower, Outage outage) {
+    PostgresNotifier(LogDatabase database, Follower follower, Outage outage) {
         this.database = database;
         this.follower = follower;
         this.outage = outage;

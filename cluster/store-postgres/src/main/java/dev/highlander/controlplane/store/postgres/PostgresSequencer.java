@@ -48,7 +48,7 @@ final class PostgresSequencer implements Sequencer {
     /** The interval between attempts during a long outage. Writes in between fail fast. */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
-    private final Database database;
+    private final LogDatabase database;
     private final LogTable table;
     private final Replica replica;
     private final Follower follower;
@@ -74,7 +74,7 @@ final class PostgresSequencer implements Sequencer {
     /** Whether the last call failed. Used only by the sequencer thread. */
     private boolean failedBefore;
 
-    PostgresSequencer(Database database, LogTable table, Replica replica, Follower follower,
+    PostgresSequencer(LogDatabase database, LogTable table, Replica replica, Follower follower,
             ChangeNotifier notifier, Compaction compaction, StoreOptions options, Outage unreachable) {
         this.database = database;
         this.table = table;
@@ -271,7 +271,7 @@ final class PostgresSequencer implements Sequencer {
                 (SqlErrors.isConnectionFailure(e) ? unreachable : refusing).failed(failure);
                 boolean mayRetry = options.clock().getAsLong() - began < timeout.toNanos()
                         && !unreachable.lasts(timeout)
-                        && !refusing.lasts(timeout) && !Database.isForGood(e);
+                        && !refusing.lasts(timeout) && !LogDatabase.isForGood(e);
                 if (!mayRetry || awaitClose(pause)) {
                     throw sent ? outcomeUnknown(failure) : refused(failure);
                 }

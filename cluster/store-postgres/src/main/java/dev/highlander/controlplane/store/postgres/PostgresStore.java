@@ -54,7 +54,7 @@ public final class PostgresStore {
     }
 
     private static Store open(PostgresStoreConfig config, LastSeen lastSeen, StoreOptions options) {
-        Database database = new Database(config);
+        LogDatabase database = new LogDatabase(config);
         long began = options.clock().getAsLong();
         for (boolean told = false;; told = true) {
             try {
@@ -62,7 +62,7 @@ public final class PostgresStore {
                 return open(database, lastSeen, options);
             } catch (SQLException e) {
                 boolean mayRetry = options.clock().getAsLong() - began < config.startPatience().toNanos();
-                if (!mayRetry || Database.isForGood(e) || Thread.currentThread().isInterrupted()) {
+                if (!mayRetry || LogDatabase.isForGood(e) || Thread.currentThread().isInterrupted()) {
                     throw database.failure("open the store", e);
                 }
                 if (!told) {
@@ -73,7 +73,7 @@ public final class PostgresStore {
         }
     }
 
-    private static Store open(Database database, LastSeen lastSeen, StoreOptions options) throws SQLException {
+    private static Store open(LogDatabase database, LastSeen lastSeen, StoreOptions options) throws SQLException {
         PostgresStoreConfig config = database.config();
         LogTable table = new LogTable(database);
         SnapshotTable snapshots = new SnapshotTable(database);

@@ -30,7 +30,7 @@ final class Schema {
      * Runs the migrations if the schema is incomplete. If several servers start at once, only one migrates. A complete
      * schema needs no DDL privileges.
      */
-    static void ensure(Database database) throws SQLException {
+    static void ensure(LogDatabase database) throws SQLException {
         try (Connection connection = database.connect()) {
             if (exists(database, connection)) {
                 return;
@@ -56,12 +56,12 @@ final class Schema {
     }
 
     /** Chooses the schema, and tells whether the store has been set up there. Changes nothing. */
-    static boolean exists(Database database, Connection connection) throws SQLException {
+    static boolean exists(LogDatabase database, Connection connection) throws SQLException {
         database.chooseSchema(connection);
         return isComplete(database, connection);
     }
 
-    private static boolean isComplete(Database database, Connection connection) throws SQLException {
+    private static boolean isComplete(LogDatabase database, Connection connection) throws SQLException {
         try (PreparedStatement statement = connection
                 .prepareStatement("select bool_and(to_regprocedure(f) is not null) from unnest(?) as f")) {
             statement.setArray(1,

@@ -38,7 +38,7 @@ final class SnapshotTable {
     private final String forget;
     private final String housekeeping;
 
-    SnapshotTable(Database database) {
+    SnapshotTable(LogDatabase database) {
         String snapshots = database.qualified("highlander_snapshots");
         String partTable = database.qualified("highlander_snapshot_parts");
         first = "select batch from " + database.qualified("highlander_log") + " where revision = 0";

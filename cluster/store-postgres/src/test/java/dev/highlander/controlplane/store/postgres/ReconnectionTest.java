@@ -17,7 +17,7 @@ class ReconnectionTest {
     @Test
     void eachConnectionReadsThePasswordFile(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("password"), "first\n");
-        Database database = new Database(Server.config("cluster", 1).passwordFile(file).build());
+        LogDatabase database = new LogDatabase(Server.config("cluster", 1).passwordFile(file).build());
         assertThat(database.source(Duration.ofSeconds(1)).getPassword()).isEqualTo("first");
 
         Files.writeString(file, "second\n");
@@ -31,7 +31,7 @@ class ReconnectionTest {
     @Test
     void anotherServerOnTheSameFilesHasAnotherStream(@TempDir Path folder) throws Exception {
         try (Server server = Server.in(folder)) {
-            Database database = new Database(server.config(server.database()).build());
+            LogDatabase database = new LogDatabase(server.config(server.database()).build());
             String original = logIdentity(database);
             assertThat(logIdentity(database)).isEqualTo(original);
 
@@ -42,7 +42,7 @@ class ReconnectionTest {
         }
     }
 
-    private static String logIdentity(Database database) throws SQLException {
+    private static String logIdentity(LogDatabase database) throws SQLException {
         try (Connection connection = database.connect()) {
             return new LogTable(database).logIdentity(connection);
         }

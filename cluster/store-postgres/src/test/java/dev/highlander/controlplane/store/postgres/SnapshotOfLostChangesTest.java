@@ -22,7 +22,7 @@ class SnapshotOfLostChangesTest {
 
     private final Server server = Server.shared();
     private final String database = server.database();
-    private final SnapshotTable snapshots = new SnapshotTable(new Database(server.config(database).build()));
+    private final SnapshotTable snapshots = new SnapshotTable(new LogDatabase(server.config(database).build()));
 
     @BeforeEach
     void write() throws Exception {

@@ -4,40 +4,32 @@ import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.internal.BorrowedConnection;
 import dev.highlander.postgres.Connections;
 import dev.highlander.postgres.Schemas;
+import dev.highlander.postgres.internal.Database;
 import dev.highlander.postgres.internal.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Opens connections to the store's database, and turns its errors into messages. */
-final class Database {
+final class LeaseDatabase extends Database {
     private final PostgresLeaseStoreConfig config;
-    private volatile String schema;
 
-    Database(PostgresLeaseStoreConfig config) {
+    LeaseDatabase(PostgresLeaseStoreConfig config) {
+        super(config.schema(), config.answerTimeout());
         this.config = config;
-        this.schema = Objects.requireNonNullElse(config.schema(), "public");
     }
 
     PostgresLeaseStoreConfig config() {
         return config;
     }
 
-    /** The schema of the tables; final once {@link #chooseSchema} has succeeded. */
-    String schema() {
-        return schema;
-    }
-
-    /** Finds out where the tables are or belong, unless that is configured. */
-    void chooseSchema(Connection connection) throws SQLException {
-        if (config.schema() == null) {
-            schema = Schemas.choose(connection, config.properties(), "leader_locks", Schema.HISTORY);
-        }
+    @Override
+    protected String findSchema(Connection connection) throws SQLException {
+        return Schemas.choose(connection, config.properties(), "leader_locks", Schema.HISTORY);
     }
 
     /** Connections as they come from the driver, with some properties of their own and a timeout for each read and write. */
@@ -73,48 +65,40 @@ final class Database {
         return BorrowedConnection.of(connection, config.answerTimeout());
     }
 
-    /**
-     * A statement to put before one that locks rows. The server then gives up before the client does: a backend that waits for a lock does
-     * not notice that its client has gone.
-     */
-    String lockTimeout() {
-        return "select set_config('lock_timeout', '" + config.answerTimeout().toMillis() * 3 / 4 + "', true);";
-    }
-
-    /** The schema-qualified name of a table or function. */
-    String qualified(String name) {
-        return "\"" + schema + "\"." + name;
+    /** A statement to put before one that locks rows. */
+    String setLockTimeout() {
+        return "select " + lockTimeout() + ";";
     }
 
     /** The NOTIFY channel for leases that have become free. */
     String channel() {
-        return "highlander_leases_" + schema;
+        return "highlander_leases_" + schema();
     }
 
     /** An exception whose message names the operation, the cause and the remedy. */
     LeaseStoreException failure(String attempted, Throwable failure) {
-        SQLException found = SqlErrors.cause(failure);
-        String what = found == null ? String.valueOf(failure.getMessage()) : meaning(found);
-        return new LeaseStoreException("PostgreSQL at " + config.location() + ": " + attempted + ": " + masked(what),
+        return new LeaseStoreException("PostgreSQL at " + config.location() + ": " + attempted + ": " + reason(failure),
                 failure);
     }
 
-    private String meaning(SQLException found) {
+    @Override
+    protected String meaning(SQLException found) {
         String message = Connections.describe(found);
         return switch (SqlErrors.state(found)) {
             case "25006" -> "the server is read-only (" + message
                     + "): default_transaction_read_only is on, or it is a standby. Leases are granted again when it takes writes";
             case "57014", "55P03" -> "not done in time (" + message + ")";
-            case "42501" -> message + "; the role needs usage on schema " + schema
+            case "42501" -> message + "; the role needs usage on schema " + schema()
                     + ", select, insert, update and delete on its tables leader_locks, leader_epochs and leader_sessions,"
                     + " and execute on its functions highlander_*";
-            case "42883", "42P01", "3F000" -> message + "; the tables and functions in schema " + schema
+            case "42883", "42P01", "3F000" -> message + "; the tables and functions in schema " + schema()
                     + " are incomplete: start the store once as a role that may create them";
             default -> SqlErrors.explain(found);
         };
     }
 
-    private String masked(String text) {
+    @Override
+    protected String masked(String text) {
         return SqlErrors.mask(text, config.properties().getOrDefault("password", ""));
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.store.postgres;
 import dev.highlander.controlplane.store.StoreException;
 import dev.highlander.postgres.Connections;
 import dev.highlander.postgres.Schemas;
+import dev.highlander.postgres.internal.Database;
 import dev.highlander.postgres.internal.SqlErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,40 +14,31 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.postgresql.PGConnection;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Opens connections to the log's database, and turns its errors into messages. */
-final class Database {
+final class LogDatabase extends Database {
     private static final String DRIVERS_PREPARE_THRESHOLD = "5";
 
     private final PostgresStoreConfig config;
-    private volatile String schema;
     /** The last one used, to keep it out of messages. */
     private volatile String password;
 
-    Database(PostgresStoreConfig config) {
+    LogDatabase(PostgresStoreConfig config) {
+        super(config.schema(), config.answerTimeout());
         this.config = config;
         this.password = config.properties().getOrDefault("password", "");
-        this.schema = Objects.requireNonNullElse(config.schema(), "public");
     }
 
     PostgresStoreConfig config() {
         return config;
     }
 
-    /** The schema of the tables; final once {@link #chooseSchema} has succeeded. */
-    String schema() {
-        return schema;
-    }
-
-    /** Finds out where the tables are or belong, unless that is configured. */
-    void chooseSchema(Connection connection) throws SQLException {
-        if (config.schema() == null) {
-            schema = Schemas.choose(connection, config.properties(), "highlander_log", Schema.HISTORY);
-        }
+    @Override
+    protected String findSchema(Connection connection) throws SQLException {
+        return Schemas.choose(connection, config.properties(), "highlander_log", Schema.HISTORY);
     }
 
     /** A data source that works through any pooler, because it uses no named prepared statements. */
@@ -104,28 +96,9 @@ final class Database {
         }
     }
 
-    /**
-     * An SQL expression that has the server give up waiting for a lock, for the rest of the transaction, before the client gives up: a
-     * backend that waits does not notice that its client has gone.
-     */
-    String lockTimeout() {
-        return "set_config('lock_timeout', '" + config.answerTimeout().toMillis() * 3 / 4 + "', true)";
-    }
-
-    /** The schema-qualified name of a table or function. */
-    String qualified(String name) {
-        return "\"" + schema + "\"." + name;
-    }
-
     /** An exception whose message names the operation, the cause and the remedy. */
     StoreException failure(String attempted, Throwable failure) {
         return new StoreException("PostgreSQL at " + config + ": " + attempted + ": " + reason(failure), failure);
-    }
-
-    /** Why something failed and what to do, in one line without secrets. */
-    String reason(Throwable failure) {
-        SQLException found = SqlErrors.cause(failure);
-        return masked(found == null ? String.valueOf(failure.getMessage()) : meaning(found));
     }
 
     /** Whether a retry cannot help, because only an administrator can remove the cause. */
@@ -133,23 +106,25 @@ final class Database {
         return Stream.of("28", "3D", "42", "3F").anyMatch(SqlErrors.state(failure)::startsWith);
     }
 
-    private String meaning(SQLException found) {
+    @Override
+    protected String meaning(SQLException found) {
         String message = Connections.describe(found);
         return switch (SqlErrors.state(found)) {
             case "25006" ->
                 "the server is read-only (" + message + "): it is a standby, or default_transaction_read_only is on";
             case "55P03" -> "another session holds a lock (" + message + "); look for it in pg_stat_activity";
             case "53100" -> "its disk is full (" + message + ")";
-            case "42501" -> message + "; the role needs usage on schema " + schema
+            case "42501" -> message + "; the role needs usage on schema " + schema()
                     + ", select, insert and delete on its tables highlander_log, highlander_snapshots and"
                     + " highlander_snapshot_parts, update on highlander_snapshots, and execute on its functions highlander_*";
-            case "42883", "42P01", "3F000" -> message + "; the tables and functions in schema " + schema
+            case "42883", "42P01", "3F000" -> message + "; the tables and functions in schema " + schema()
                     + " are incomplete: start once as a role that may create them";
             default -> SqlErrors.explain(found);
         };
     }
 
-    private String masked(String text) {
+    @Override
+    protected String masked(String text) {
         return SqlErrors.mask(text, password);
     }
 }
