@@ -1,5 +1,6 @@
 package dev.highlander.bench.api;
 
+import dev.highlander.bench.internal.TextReport;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -10,29 +11,29 @@ import java.util.function.ToDoubleFunction;
 public final class ReportTable {
     private static final double MEBI = 1 << 20;
 
-    private final StringBuilder text = new StringBuilder();
+    private final TextReport text;
 
-    private ReportTable() {}
+    private ReportTable(TextReport text) {
+        this.text = text;
+    }
 
     /** Returns the table, ending with a line break. */
     public static String of(Report report) {
-        ReportTable table = new ReportTable();
-        table.machine(report.machine());
+        ReportTable table = new ReportTable(new TextReport(report.machine()));
+        table.head();
         table.row("", "server", "requests", "rate/s", "p50 ms", "p90 ms", "p99 ms", "max ms", "cpu µs", "");
         report.phases().forEach(phase -> table.phase(report, phase));
-        table.text.append(System.lineSeparator());
+        table.text.line("");
         table.server(report.subject());
         table.server(report.peer());
         return table.text.toString();
     }
 
-    private void machine(Machine machine) {
-        line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
-                machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / MEBI / 1024,
-                machine.system(), machine.java(), machine.load()));
-        line("Both servers and their clients share this machine. Clients run in a closed loop; figures are medians of the rounds.");
-        line("cpu: the server's CPU time per request.");
-        line("");
+    private void head() {
+        text.line(
+                "Both servers and their clients share this machine. Clients run in a closed loop; figures are medians of the rounds.");
+        text.line("cpu: the server's CPU time per request.");
+        text.line("");
     }
 
     private void phase(Report report, PhaseResult result) {
@@ -64,12 +65,12 @@ public final class ReportTable {
         if (facts.startUp().isEmpty() && facts.residentAfter().isEmpty()) {
             return;
         }
-        line("%-6s ready after %s; resident %s when ready, %s after the run".formatted(facts.name(),
+        text.line("%-6s ready after %s; resident %s when ready, %s after the run".formatted(facts.name(),
                 facts.startUp().map(time -> "%.2f s".formatted(time.toNanos() / 1e9)).orElse("?"),
                 mebibytes(facts.residentBefore().stream().boxed().findFirst()),
                 mebibytes(facts.residentAfter().stream().boxed().findFirst())));
         for (Aim aim : facts.aims()) {
-            line("       %s %.2f%s: aim %.1f%s, %s".formatted(aim.what(), aim.found(), aim.unit(), aim.bound(),
+            text.line("       %s %.2f%s: aim %.1f%s, %s".formatted(aim.what(), aim.found(), aim.unit(), aim.bound(),
                     aim.unit(),
                     aim.reached() ? "reached" : "MISSED"));
         }
@@ -80,10 +81,6 @@ public final class ReportTable {
     }
 
     private void row(String... cells) {
-        text.append(String.format(Locale.ROOT, "%-26s %-6s %9s %9s %8s %8s %8s %8s %8s%s%n", (Object[]) cells));
-    }
-
-    private void line(String line) {
-        text.append(line).append(System.lineSeparator());
+        text.line(String.format(Locale.ROOT, "%-26s %-6s %9s %9s %8s %8s %8s %8s %8s%s", (Object[]) cells));
     }
 }

@@ -1,24 +1,21 @@
 package dev.highlander.bench.raft;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static dev.highlander.bench.internal.JsonReport.millis;
+import static dev.highlander.bench.internal.JsonReport.put;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.bench.api.Aim;
-import java.time.Duration;
+import dev.highlander.bench.internal.JsonReport;
 import java.util.List;
-import java.util.Optional;
 
 /** Formats a {@link RaftReport} as JSON, with times in milliseconds. */
 public final class RaftJson {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private RaftJson() {}
 
     /** The report as a JSON object, indented. */
     public static String of(RaftReport report) {
-        ObjectNode root = JSON.createObjectNode();
-        root.put("began", report.began().toString()).put("elapsedMillis", report.elapsed().toMillis());
-        report.machine().describe(root.putObject("machine"));
+        ObjectNode root = JsonReport.begin(report.began(), report.elapsed(), report.machine());
         options(root.putObject("options"), report.options());
         report.failOvers().forEach(row -> failOver(root.withArray("failOvers").addObject(), row));
         report.transfers().forEach(row -> transfer(root.withArray("transfers").addObject(), row));
@@ -78,14 +75,6 @@ public final class RaftJson {
                 .put("failed", row.figures().failed()).put("perSecond", row.figures().perSecond())
                 .put("p50", row.figures().p50() / 1e6).put("p99", row.figures().p99() / 1e6)
                 .put("max", row.figures().max() / 1e6);
-    }
-
-    private static double millis(Duration duration) {
-        return duration.toNanos() / 1e6;
-    }
-
-    private static void put(ObjectNode node, String name, Optional<Double> value) {
-        value.ifPresent(found -> node.put(name, found));
     }
 
     private static void aims(ObjectNode node, List<Aim> aims) {

@@ -1,22 +1,21 @@
 package dev.highlander.bench.election.speed;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static dev.highlander.bench.internal.JsonReport.millis;
+import static dev.highlander.bench.internal.JsonReport.put;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.bench.api.Aim;
+import dev.highlander.bench.internal.JsonReport;
 import java.util.Optional;
 
 /** Formats a {@link SpeedReport} as JSON, with times in milliseconds. */
 public final class SpeedJson {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private SpeedJson() {}
 
     /** The report as a JSON object, indented. */
     public static String of(SpeedReport report) {
-        ObjectNode root = JSON.createObjectNode();
-        root.put("began", report.began().toString()).put("elapsedMillis", report.elapsed().toMillis());
-        report.machine().describe(root.putObject("machine"));
+        ObjectNode root = JsonReport.begin(report.began(), report.elapsed(), report.machine());
         options(root.putObject("options"), report.options());
         report.latencies().forEach(row -> latency(root.withArray("latencies").addObject(), row));
         report.gaps().forEach(row -> gap(root.withArray("gaps").addObject(), row));
@@ -50,11 +49,9 @@ public final class SpeedJson {
         put(node, "idleP99", row.idle(0.99));
         put(node, "idleMax", row.idle(1));
         ArrayNode idle = node.putArray("idle");
-        row.runs().forEach(run -> run.idle().ifPresent(gap -> idle.add(gap.toNanos() / 1e6)));
+        row.runs().forEach(run -> run.idle().ifPresent(gap -> idle.add(millis(gap))));
         aim(node, row.aim());
-        if (row.note() != null) {
-            node.put("note", row.note());
-        }
+        put(node, "note", row.note());
     }
 
     private static void cost(ObjectNode node, CostRow row) {
@@ -64,13 +61,7 @@ public final class SpeedJson {
         put(node, "requestsPerSecond", row.requests());
         put(node, "operationsPerSecond", row.operations());
         aim(node, row.aim());
-        if (row.note() != null) {
-            node.put("note", row.note());
-        }
-    }
-
-    private static void put(ObjectNode node, String name, Optional<Double> value) {
-        value.ifPresent(found -> node.put(name, found));
+        put(node, "note", row.note());
     }
 
     private static void aim(ObjectNode node, Optional<Aim> aim) {

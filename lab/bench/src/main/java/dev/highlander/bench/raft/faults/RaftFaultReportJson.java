@@ -1,25 +1,19 @@
 package dev.highlander.bench.raft.faults;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static dev.highlander.bench.internal.JsonReport.millis;
+import static dev.highlander.bench.internal.JsonReport.put;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.bench.api.Machine;
+import dev.highlander.bench.internal.JsonReport;
 
 /** Formats a {@link RaftFaultReport} as JSON, with times in milliseconds. */
 public final class RaftFaultReportJson {
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final double NANOS_PER_MILLI = 1e6;
-
     private RaftFaultReportJson() {}
 
     /** The report as a JSON object, indented. */
     public static String of(RaftFaultReport report) {
-        ObjectNode root = JSON.createObjectNode();
-        root.put("began", report.began().toString()).put("elapsedMillis", report.elapsed().toMillis());
-        Machine machine = report.machine();
-        root.putObject("machine").put("processors", machine.processors()).put("model", machine.model())
-                .put("memoryBytes", machine.memory()).put("system", machine.system()).put("java", machine.java())
-                .put("loadBefore", machine.load());
+        ObjectNode root = JsonReport.beginFaults(report.began(), report.elapsed(), report.machine());
         root.putObject("options").put("runs", report.options().runs())
                 .put("isolation", report.options().isolation().id())
                 .put("electionMillis", report.options().election().toMillis())
@@ -35,9 +29,7 @@ public final class RaftFaultReportJson {
         if (!row.isolation().isEmpty()) {
             node.put("isolation", row.isolation());
         }
-        if (row.notRun() != null) {
-            node.put("notRun", row.notRun());
-        }
+        put(node, "notRun", row.notRun());
         if (row.runs().isEmpty()) {
             return;
         }
@@ -48,8 +40,8 @@ public final class RaftFaultReportJson {
         ArrayNode runs = node.putArray("runs");
         for (RaftFaultRun run : row.runs()) {
             ObjectNode one = runs.addObject().put("operations", run.operations()).put("unknown", run.unknown())
-                    .put("withoutWrites", run.withoutWrites().toNanos() / NANOS_PER_MILLI)
-                    .put("withoutOwner", run.withoutOwner().toNanos() / NANOS_PER_MILLI)
+                    .put("withoutWrites", millis(run.withoutWrites()))
+                    .put("withoutOwner", millis(run.withoutOwner()))
                     .put("outcomeReached", run.reached()).put("goesOn", run.goesOn());
             ArrayNode violations = one.putArray("violations");
             run.violations().forEach(violation -> violations.addObject().put("promise", violation.promise().name())

@@ -1,25 +1,26 @@
 package dev.highlander.bench.raft.faults;
 
-import dev.highlander.bench.internal.ReportHeader;
-import java.time.Duration;
+import static dev.highlander.bench.internal.TextReport.faultRemark;
+import static dev.highlander.bench.internal.TextReport.millis;
+
+import dev.highlander.bench.internal.TextReport;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 
 /** Formats a {@link RaftFaultReport} as a text table. */
 public final class RaftFaultReportTable {
-    private static final int MOST_VIOLATIONS = 20;
+    private final TextReport text;
 
-    private final StringBuilder text = new StringBuilder();
-
-    private RaftFaultReportTable() {}
+    private RaftFaultReportTable(TextReport text) {
+        this.text = text;
+    }
 
     /** Returns the table, ending with a line break. */
     public static String of(RaftFaultReport report) {
-        RaftFaultReportTable table = new RaftFaultReportTable();
+        RaftFaultReportTable table = new RaftFaultReportTable(new TextReport(report.machine()));
         table.head(report);
         table.cells("", "", "", "", "", "no write", "accepted", "no", "owner", "");
         table.cells("fault", "runs", "operations", "unknown", "violations", "p50 ms", "max ms", "p50 ms", "max ms", "");
@@ -29,23 +30,18 @@ public final class RaftFaultReportTable {
     }
 
     private void head(RaftFaultReport report) {
-        line(ReportHeader.of(report.machine()));
         Set<String> isolations = new LinkedHashSet<>();
         report.rows().stream().map(RaftFaultRow::isolation).filter(name -> !name.isEmpty()).forEach(isolations::add);
-        line("Nodes in processes of their own%s, election time-outs %d to %d ms, seed %d."
+        text.line("Nodes in processes of their own%s, election time-outs %d to %d ms, seed %d."
                 .formatted(isolations.isEmpty() ? "" : ", " + String.join("; ", isolations),
                         report.options().election().toMillis(), 2 * report.options().election().toMillis(),
                         report.options().seed()));
-        line("violations (must be 0): of linearizability, one leader per term, one owner, or durability.");
-        line("");
+        text.line("violations (must be 0): of linearizability, one leader per term, one owner, or durability.");
+        text.line("");
     }
 
     private void row(RaftFaultRow row) {
-        List<String> remarks = new ArrayList<>(row.faults());
-        if (row.notRun() != null) {
-            remarks.add("not run: " + row.notRun());
-        }
-        String remark = remarks.isEmpty() ? "" : "  " + String.join(", ", remarks);
+        String remark = faultRemark(row.faults(), row.notRun());
         if (row.runs().isEmpty()) {
             cells(row.fault().title(), "0", "", "", "", "", "", "", "", remark);
             return;
@@ -55,40 +51,19 @@ public final class RaftFaultReportTable {
                 millis(row.withoutWrites(1)), millis(row.withoutOwner(0.5)), millis(row.withoutOwner(1)), remark);
     }
 
-    private static String millis(Optional<Duration> duration) {
-        return duration.map(length -> "%,.0f".formatted(length.toNanos() / 1e6)).orElse("-");
-    }
-
     private void remarks(RaftFaultReport report) {
-        line("");
+        text.line("");
         for (RaftFaultRow row : report.rows()) {
-            row.how().ifPresent(how -> line(row.fault().id() + ": " + how));
+            row.how().ifPresent(how -> text.line(row.fault().id() + ": " + how));
         }
         List<String> violations = new ArrayList<>();
         report.rows().forEach(row -> row.runs().forEach(run -> run.violations()
                 .forEach(violation -> violations.add(row.fault().id() + ": " + violation))));
-        violations.stream().limit(MOST_VIOLATIONS).forEach(this::line);
-        if (violations.size() > MOST_VIOLATIONS) {
-            line("… and %,d more violations".formatted(violations.size() - MOST_VIOLATIONS));
-        }
-        line("%s in %d min %d s.".formatted(verdict(report), report.elapsed().toMinutes(),
-                report.elapsed().toSecondsPart()));
-    }
-
-    private static String verdict(RaftFaultReport report) {
-        return !report.isClean()
-                ? "A guarantee was VIOLATED"
-                : report.isComplete()
-                        ? "Every guarantee held"
-                        : "Every guarantee held, with some faults not run,";
+        text.faultFooter(violations, report.isClean(), report.isComplete(), report.elapsed());
     }
 
     private void cells(String... cells) {
-        text.append(String.format(Locale.ROOT, "%-36s %5s %11s %8s %11s %9s %9s %9s %9s%s", (Object[]) cells)
-                .stripTrailing()).append(System.lineSeparator());
-    }
-
-    private void line(String line) {
-        text.append(line).append(System.lineSeparator());
+        text.line(String.format(Locale.ROOT, "%-36s %5s %11s %8s %11s %9s %9s %9s %9s%s", (Object[]) cells)
+                .stripTrailing());
     }
 }
