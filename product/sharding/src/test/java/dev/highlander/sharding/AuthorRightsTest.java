@@ -104,13 +104,13 @@ class AuthorRightsTest {
             workers: {template: {spec: {containers: [{name: worker}]}}}                  | spec.workers.template
             metric: {url: 'http://127.0.0.1:1', query: up, target: 1}                    | spec.metric.url
             """)
-    void whatTheAuthorMayNotDoIsRejectedButNotForAnAdministrator(String fields, String message) {
+    void aConfigBeyondItsAuthorsRightsIsRejectedButAnAdministratorMayCreateIt(String fields, String message) {
         assertThatThrownBy(() -> config(ann, "more", fields).dryRun().create()).hasMessageContaining(message);
         assertThat(config(admin, "more", fields).dryRun().create()).isNotNull();
     }
 
     @Test
-    void aFifthKindIsNotLeftUnchecked() {
+    void aConfigWithMoreThanFourKindsIsRejected() {
         String fields = "sharded: [" + "{apiVersion: v1, kind: ConfigMap}, ".repeat(4)
                 + "{apiVersion: v1, kind: Secret}]";
         assertThatThrownBy(() -> config(ann, "many", fields).dryRun().create())
@@ -124,12 +124,12 @@ class AuthorRightsTest {
             workers: {managed: false}, sharded: [{apiVersion: v1, kind: Secret, namespaceSelector: {}}]
             metric: {url: 'http://127.0.0.1:9090', query: up, target: 1}
             """)
-    void whatTheAuthorMayDoIsAdmitted(String fields) {
+    void aConfigWithinItsAuthorsRightsIsAdmitted(String fields) {
         assertThat(config(ann, "own", fields).dryRun().create()).isNotNull();
     }
 
     @Test
-    void anAdministratorsConfigCannotBeTurnedToAnotherUse() {
+    void aUserCannotChangeTheCommandOfAConfigThatGrantsMoreThanTheirRights() {
         config(admin, "wide", EVERYWHERE).create();
         Resource<?> binding = admin.rbac().clusterRoleBindings().withName("shard.io:default:wide");
         await().until(() -> binding.get() != null);

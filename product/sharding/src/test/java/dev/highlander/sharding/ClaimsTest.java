@@ -101,7 +101,7 @@ class ClaimsTest {
     }
 
     @Test
-    void whatIsLeftBehindIsDeletedByTheOwnerOfItsSlot() {
+    void anAbandonedClaimIsDeletedByTheNewOwnerOfItsSlot() {
         assertThat(first.tryClaim(old)).isTrue();
         claims("successor").sweep();
         await().until(() -> stored().isEmpty());

@@ -48,7 +48,7 @@ class RightsTest {
     private static final Path MANIFEST = Path.of("..", "..", "deploy", "shards", "manager.yaml");
 
     @Test
-    void managerAndWorkersNeedNoMoreThanTheyHave() throws Exception {
+    void managerAndWorkersRunWithOnlyTheirGrantedRights() throws Exception {
         try (TestCluster cluster = TestCluster.start(); SystemTime time = new SystemTime("test-time")) {
             KubernetesClient person = cluster.client();
             install(person);

@@ -213,7 +213,7 @@ class ShardConfigStatusTest {
     }
 
     @Test
-    void aPodThatAdmissionRejectsIsNamed() {
+    void theStatusReportsAPodThatAdmissionRejects() {
         ShardConfig config = config("host", RESTRICTED,
                 "workers: {template: {spec: {hostNetwork: true, containers: [{name: w}]}}}");
 
@@ -222,7 +222,7 @@ class ShardConfigStatusTest {
     }
 
     @Test
-    void aWorkerThatCannotStartIsNamed() {
+    void theStatusReportsAWorkerThatCannotStart() {
         ShardConfig config = config("failing", Map.of(), "minShards: 1");
         awaitCondition(config, "Reconciling", "Changing");
         client.resource(new PodBuilder(createPod(config)).editStatus().addNewContainerStatus().withName("worker")
@@ -234,7 +234,7 @@ class ShardConfigStatusTest {
     }
 
     @Test
-    void aRequestThatIsRejectedIsNamed() {
+    void theStatusReportsARejectedRequest() {
         ShardConfig config = config("invalid", Map.of(),
                 "workers: {template: {spec: {restartPolicy: Never, containers: [{name: w}]}}}");
 

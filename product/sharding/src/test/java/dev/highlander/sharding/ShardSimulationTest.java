@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ShardSimulationTest {
     @ParameterizedTest
     @EnumSource
-    void noSlotHasTwoOwnersAllHaveOneSoonAndFewMove(LoadBalanceStrategy strategy) throws IOException {
+    void underRandomFaultsNoSlotHasTwoOwnersEachSoonHasOneAndFewMove(LoadBalanceStrategy strategy) throws IOException {
         List<String> violations = new ArrayList<>();
         long effects = 0;
         long refused = 0;

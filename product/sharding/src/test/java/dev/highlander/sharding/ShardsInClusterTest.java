@@ -145,7 +145,7 @@ class ShardsInClusterTest {
     }
 
     @Test
-    void aShardToBeDrainedGivesEverythingAwayAndGetsItBack() throws Exception {
+    void aDrainedShardLosesAllSlotsAndGetsSlotsAgainWhenUndrained() throws Exception {
         ShardConfig config = config("2s");
         manager();
         worker(config, "a");
@@ -158,7 +158,7 @@ class ShardsInClusterTest {
     }
 
     @Test
-    void theApiServerRefusesAConfigThatMakesNoSenseAndSaysWhy() {
+    void theApiServerRejectsAnInvalidConfigWithTheReason() {
         assertRefused("{\"minShards\":5,\"maxShards\":2}", "minShards must not be greater than maxShards");
         assertRefused("{\"scaleUpThreshold\":0.5,\"scaleDownThreshold\":0.45}", "at least 0.1 below");
         assertRefused("{\"costPolicy\":{\"targetLoad\":0.8}}", "at least 0.05 below");

@@ -20,7 +20,7 @@ class AgentSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void neverTwoEpochsRiseAndOneRunsInTheEnd(Store store) {
+    void underRandomFaultsProgramsNeverOverlapEpochsRiseAndOneRunsInTheEnd(Store store) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimulatedWorld world = disturbed(store, Mistake.NONE, seed);
             world.heal();
@@ -32,7 +32,7 @@ class AgentSimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void aPlantedMistakeIsFound(Mistake mistake) {
+    void theSimulationDetectsAnInjectedBug(Mistake mistake) {
         Store store = mistake == Mistake.IGNORES_THE_SHARED_STORE ? Store.ACROSS_CLUSTERS : Store.KUBERNETES;
         assertThat(LongStream.rangeClosed(1, 2000)
                 .anyMatch(seed -> !disturbed(store, mistake, seed).violations.isEmpty())).isTrue();
@@ -85,7 +85,7 @@ class AgentSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {200, 60_000})
-    void aCrashReleasesTheLeaseAndIsNoLostNode(long restartsInMillis) {
+    void aCrashReleasesTheLeaseAndRecordsNoLostNode(long restartsInMillis) {
         SimulatedWorld world = settled(Store.KUBERNETES);
         long crashed = world.millis();
         world.running().orElseThrow().crash(restartsInMillis);
@@ -97,7 +97,7 @@ class AgentSimulationTest {
     }
 
     @Test
-    void aStopForAFailedRenewalIsRecordedAsThat() {
+    void aStopDuringAnOutageIsRecordedAsRenewalFailed() {
         SimulatedWorld world = settled(Store.KUBERNETES);
         SimulatedWorld.Node holder = world.running().orElseThrow();
         world.nodes.forEach(node -> node.cutOff = true);

@@ -41,7 +41,7 @@ class InboundCheckTest {
     }
 
     @Test
-    void aRefusedConnectionHasGotThrough() throws IOException {
+    void aRefusedConnectionCountsAsReachable() throws IOException {
         int port;
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             port = server.getLocalPort();

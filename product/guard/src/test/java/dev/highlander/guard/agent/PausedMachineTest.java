@@ -61,7 +61,7 @@ class PausedMachineTest {
     }
 
     @Test
-    void aSuccessorCountsEvenIfItsRenewalLooksOldByTheTimeOfDay() throws IOException {
+    void aResumedHolderKillsItsProgramEvenIfTheSuccessorsRenewTimeLooksOld() throws IOException {
         Agent agent = holder(Kind.KUBERNETES);
         GuardLease _ = takeOver(Kind.KUBERNETES);
         object.stored = object.stored.map(record -> record.with(LeaseRecord.Field.RENEWED, "2026-01-01T00:00:00Z"));
@@ -70,7 +70,7 @@ class PausedMachineTest {
 
     @ParameterizedTest
     @EnumSource
-    void aFreeLeaseCountsTooBecauseASuccessorCanStartAtAnyMoment(Kind kind) throws IOException {
+    void aResumedHolderKillsItsProgramIfASuccessorHasReleasedTheLease(Kind kind) throws IOException {
         Agent agent = holder(kind);
         takeOver(kind).release("successor", false, Duration.ZERO);
         assertOrders(agent, "kill");
@@ -78,7 +78,7 @@ class PausedMachineTest {
 
     @ParameterizedTest
     @EnumSource
-    void aLostRecordIsAnOrderlyStopBecauseEveryCandidateWaits(Kind kind) throws IOException {
+    void aResumedHolderStopsGracefullyIfTheLeaseRecordIsLost(Kind kind) throws IOException {
         Agent agent = holder(kind);
         object.stored = Optional.empty();
         store.data = new InProcessLeaseStore(worldTime);

@@ -79,7 +79,7 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
 
     @ParameterizedTest
     @CsvSource({"True, '', true", "False, '', false", "False, ReadinessGatesNotReady, true"})
-    void aStandbyOnASilentNodeAsksForNothing(String ready, String reason, boolean asks) throws IOException {
+    void aStandbyOnASilentNodeRequestsNoHandOver(String ready, String reason, boolean asks) throws IOException {
         holderTurnsUnready();
         own.ready = ready;
         own.readyReason = reason;
@@ -87,7 +87,7 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
     }
 
     @Test
-    void aStandbyThatCannotBeLabelledAsksForNothing() throws IOException {
+    void aStandbyThatCannotBeLabelledRequestsNoHandOver() throws IOException {
         holderTurnsUnready();
         rejectsLabels = true;
         assertThat(asksWithin(Duration.ofMinutes(1))).isFalse();
@@ -119,7 +119,7 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
     }
 
     @Test
-    void aPodThatIsEvictedTooAsksForNothing() throws IOException {
+    void aPodThatIsEvictedWithTheHolderRequestsNoHandOver() throws IOException {
         holder.delete(TAINT, 30);
         own.delete(TAINT, 30);
         assertThat(asksWithin(Duration.ofMinutes(1))).isFalse();

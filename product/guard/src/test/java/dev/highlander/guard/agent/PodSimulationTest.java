@@ -41,7 +41,7 @@ class PodSimulationTest {
     }
 
     @Test
-    void anAgentThatForgetsWhomItHasGrantedIsFound() {
+    void theSimulationDetectsAnAgentThatForgetsItsGrants() {
         assertThat(LongStream.rangeClosed(1, 500)
                 .anyMatch(seed -> !disturbed(WHOLE_POD, seed, true).violations.isEmpty())).isTrue();
     }
@@ -71,7 +71,7 @@ class PodSimulationTest {
     }
 
     @Test
-    void withoutTheApiServerItRestartsWithThePodsEpochEvenIfItHasStandbys() {
+    void withoutTheApiServerACrashedProgramRestartsWithThePodsEpochEvenIfItHasStandbys() {
         SimulatedPods world = settled("");
         world.hasStandbys = true;
         world.pods.forEach(pod -> pod.cutOff = true);
@@ -113,7 +113,7 @@ class PodSimulationTest {
     }
 
     @Test
-    void inAPauseItRestartsInPlaceAndThePauseLasts() {
+    void inAPauseACrashedProgramRestartsInPlaceAndThePauseLasts() {
         SimulatedPods world = settled("");
         world.hasStandbys = true;
         world.record = new LeaseRecord("paused", world.record.with(Field.PAUSED, "workload").fields());

@@ -31,7 +31,8 @@ class StandbyPolicyTest implements TimeSource {
             LABELLED,  false, true,  true,  false, false
             STOPPED,   false, true,  true,  false, false
             """)
-    void whenAStandbyTakesAFreeLease(Standing standing, boolean outdated, boolean seenServing,
+    void aStandbyTakesAFreeLeaseAtOnceLaterOrNeverDependingOnItsRevision(Standing standing, boolean outdated,
+            boolean seenServing,
             boolean holderFailed, boolean atOnce, boolean later) {
         proven = seenServing;
         Facts facts = new Facts(standing, outdated);

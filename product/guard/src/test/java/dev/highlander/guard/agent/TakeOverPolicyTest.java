@@ -50,7 +50,7 @@ class TakeOverPolicyTest implements TimeSource {
 
     @ParameterizedTest
     @CsvSource({"true, true", "false, false"})
-    void nothingIsAskedInAPauseOrByAPodThatCannotTakeOver(boolean paused, boolean canTakeOver) {
+    void noHandOverIsRequestedInAPauseOrByAPodThatCannotTakeOver(boolean paused, boolean canTakeOver) {
         situation = new Situation(paused, canTakeOver);
         assertThat(secondsUntilRequest(peer(1, false, true))).isEqualTo(NEVER);
         assertThat(secondsUntilRequest(old(2))).isEqualTo(NEVER);

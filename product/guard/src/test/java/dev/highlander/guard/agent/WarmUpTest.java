@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class WarmUpTest {
     @Test
-    void itGoesThroughAnAcquisitionAndARelease() throws IOException {
+    void theWarmUpAcquiresAndReleasesALease() throws IOException {
         LeaseRecord left = WarmUp.run(Duration.ofSeconds(15), new ManualTime(), InstantSource.fixed(Instant.EPOCH));
 
         assertThat(left.epoch()).isEqualTo(1);

@@ -107,7 +107,7 @@ abstract class GateContract {
     }
 
     @Test
-    void theWatchdogKillsEveryProcessWhileTheGateGetsNoTurn() throws Exception {
+    void theWatchdogKillsEveryProcessWhileTheGateGetsNoCpu() throws Exception {
         Process gate = rig.start(rig.container(STUBBORN));
         rig.holdUntil("orphan");
         long seen = rig.status(_ -> true).clock();
@@ -124,7 +124,7 @@ abstract class GateContract {
 
     /** A session that the gate has not seen is not on the fuse, so the gate needs time to kill it. */
     @Test
-    void withRenewalsOverdueASilentGatesFuseBlowsEarlyEnoughForAnUnseenSession() throws Exception {
+    void withRenewalsOverdueAndTheGatePausedTheWatchdogKillsEarlyEnoughForANewSession() throws Exception {
         Process gate = rig.start(rig.container("echo $$ >main; touch started; until [ -e go ]; do sleep 0.05; done; "
                 + "setsid sh -c 'echo $$ >unseen; touch escaped; exec sleep 1000' & wait"));
         long deadline = rig.grant(1, 1200);
@@ -142,7 +142,7 @@ abstract class GateContract {
     }
 
     @Test
-    void aGateThatGetsNoTurnCostsAProgramNothingWhileItsLeaseIsRenewed() throws Exception {
+    void aProgramRunsOnWhileItsGateGetsNoCpuAndItsLeaseIsRenewed() throws Exception {
         Process gate = rig.start(rig.container(IDLE));
         rig.watchdog(Map.of("GUARD_LEASE_MILLIS", "3000"), "exec sleep 1000");
         long deadline = rig.holdUntil("started");
@@ -156,7 +156,7 @@ abstract class GateContract {
     }
 
     @Test
-    void withoutAWatchdogAGateThatHasWaitedForItsTurnKillsEarly() throws Exception {
+    void withoutAWatchdogAGateThatWasStarvedOfCpuKillsEarly() throws Exception {
         Process gate = rig.start(rig.container(IDLE));
         long deadline = rig.grant(1, 1000);
         rig.awaitFile("started");
@@ -209,7 +209,7 @@ abstract class GateContract {
     }
 
     @Test
-    void itDoesNotGoOnUnderAnotherEpochAndAnExitWithZeroIsThenNoCompletion() throws Exception {
+    void aGrantWithAnotherEpochStopsTheProgramAndItsExitWithZeroIsNoCompletion() throws Exception {
         Process gate = rig.running("trap 'exit 0' TERM; " + IDLE);
         rig.grant(2, HOUR);
         assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
@@ -230,7 +230,7 @@ abstract class GateContract {
     }
 
     @Test
-    void theWatchdogCarriesOutAnOrderToKillWhileTheGateGetsNoTurn() throws Exception {
+    void theWatchdogCarriesOutAnOrderToKillWhileTheGateGetsNoCpu() throws Exception {
         Process gate = rig.running("echo $$ >main; " + IDLE);
         // It restarts an agent only after it has read the grant.
         rig.watchdog("[ -e first ] && : >second && exec sleep 1000; : >first");
@@ -314,7 +314,7 @@ abstract class GateContract {
     }
 
     @Test
-    void workThatIsDoneIsSkipped() throws Exception {
+    void aGateThatIsToldToSkipExitsWithZeroAndStartsNothing() throws Exception {
         Process gate = rig.start(rig.container(IDLE));
         rig.files.skip(rig.status(State.WAITING).id());
         assertThat(gate.waitFor()).isZero();

@@ -34,7 +34,7 @@ class StaticGateTest extends GateContract {
     }
 
     @Test
-    void aPreloadedLibraryIsTheProgramsAlone() throws Exception {
+    void aPreloadedLibraryIsLoadedIntoTheProgramButNotTheGate() throws Exception {
         rig.start(words(List.of("env", "LD_PRELOAD=/missing.so"), rig.container(IDLE)));
         rig.status(State.WAITING);
         assertThat(rig.read("log")).isEmpty();
@@ -55,7 +55,7 @@ class StaticGateTest extends GateContract {
     }
 
     @Test
-    void itsCodeNeedsNoDiskEvenWithoutLockedMemory() throws Exception {
+    void theGatesCodeNeedsNoDiskEvenWithoutLockedMemory() throws Exception {
         assumeRoot();
         assumeTrue(!Files.getFileStore(rig.folder).type().equals("tmpfs"), "needs a temporary folder on a disk");
         Process gate = rig.start(

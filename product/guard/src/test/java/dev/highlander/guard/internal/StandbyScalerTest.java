@@ -13,7 +13,7 @@ class StandbyScalerTest {
     private static final String GUARDED = "\"" + StandbyScaler.REPLICAS + "\": \"3\"";
 
     @Test
-    void itScalesOnceAndOnlyTheVersionThatItHasRead() throws IOException {
+    void standbysAreScaledOnceAndOnlyAtTheResourceVersionThatWasRead() throws IOException {
         assertThat(patches(1, GUARDED)).singleElement().asString().contains("/deployments/web/scale", "\"replicas\":3",
                 "\"resourceVersion\":\"7\"");
     }

@@ -37,7 +37,7 @@ class HeartbeatsTest {
     }
 
     @Test
-    void aNewWatcherGivesEverybodyAWholeLease() {
+    void aNewWatcherWaitsAWholeLeaseBeforeDeclaringAWorkerDead() {
         assertThat(judge(500)).isEqualTo(Health.ALIVE);
         pass(Duration.ofMillis(29_999));
         assertThat(judge(500)).isNotEqualTo(Health.LAPSED);
@@ -46,7 +46,7 @@ class HeartbeatsTest {
     }
 
     @Test
-    void whoReportsIrregularlyIsSuspectedLater() {
+    void aWorkerWithIrregularHeartbeatsIsSuspectedLater() {
         PhiAccrual steady = new PhiAccrual(100);
         PhiAccrual restless = new PhiAccrual(100);
         Random chance = new Random(1);

@@ -30,7 +30,7 @@ class LabellingTest {
     }
 
     @Test
-    void anObjectIsTakenFromNobodyWhoMayBeAtWork() {
+    void anObjectIsNotReassignedWhileItsReplicaMayBeActive() {
         Optional<String> b = Optional.of("b");
         assertThat(next("", false, ReplicaState.UNKNOWN, b)).isEqualTo(new Labelling.Assign("b", 7));
         assertThat(next("a", false, ReplicaState.ACTING, b)).isEqualTo(new Labelling.Drain("a"));

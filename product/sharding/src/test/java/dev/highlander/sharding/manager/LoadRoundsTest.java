@@ -37,7 +37,7 @@ class LoadRoundsTest {
     }
 
     @Test
-    void loadsAreHeededOnceAndTheirCourseIsHeldUntilTheNextRound() {
+    void loadsSetTheTargetRingOnceAndItStaysUntilTheNextRound() {
         Ring course = turn(even, LEASE);
 
         assertThat(turn(even, LEASE + 1)).as("while nothing has set out yet").isEqualTo(course);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class PrometheusMetricTest {
     @Test
-    void aFigureIsAskedForInTheBackground() throws Exception {
+    void aMetricIsQueriedInTheBackground() throws Exception {
         AtomicReference<String> asked = new AtomicReference<>("");
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {

@@ -24,13 +24,13 @@ class WorkerAvailabilityTest {
     private long now;
 
     @Test
-    void aDrainedWorkerIsMadeUpForAndIsNeverTheOnlyOneLeft() {
+    void aDrainedWorkerGetsAReplacementAndIsNeverTheOnlyOneLeft() {
         assertThat(afterAnHour(1, Set.of(0), _ -> true)).isEqualTo(3);
         assertThat(afterAnHour(0, Set.of(0), _ -> true)).isEqualTo(2);
     }
 
     @Test
-    void aWorkerThatNeverStartsIsMadeUpFor() {
+    void aWorkerThatNeverStartsGetsAReplacement() {
         assertThat(afterAnHour(1, Set.of(), ordinal -> ordinal != 1)).isEqualTo(3);
     }
 
@@ -41,7 +41,7 @@ class WorkerAvailabilityTest {
     }
 
     @Test
-    void withoutAnyWorkerTheNumberStays() {
+    void withoutAnyWorkerTheShardCountIsUnchanged() {
         desired = 5;
         assertThat(afterAnHour(0, Set.of(), _ -> false)).isEqualTo(5);
     }

@@ -38,7 +38,7 @@ class WorkerBudgetTest {
     }
 
     @Test
-    void itYieldsToAnotherBudgetForTheSamePods() {
+    void theBudgetIsRemovedWhileAnotherSelectsTheSamePods() {
         assertThat(maxUnavailableWith(3)).isPresent();
         var other = cluster.client()
                 .resource(new PodDisruptionBudgetBuilder().withNewMetadata().withName("mine").endMetadata()

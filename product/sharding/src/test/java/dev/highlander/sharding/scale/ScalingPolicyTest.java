@@ -34,7 +34,7 @@ class ScalingPolicyTest {
     private boolean lastUp;
 
     @Test
-    void workersAreAddedWhenTheLoadHasAskedForThemForAMinuteAndNotBefore() {
+    void workersAreAddedOnlyAfterAMinuteOfHighLoad() {
         ShardConfigSpec config = config("{\"minShards\":2}");
         run(config, 59, 1.9);
         assertThat(shards).isEqualTo(2);
@@ -45,7 +45,7 @@ class ScalingPolicyTest {
     }
 
     @Test
-    void someAreRemovedAfterFiveMinutesOfLittleToDo() {
+    void workersAreRemovedAfterFiveMinutesOfLowLoad() {
         ShardConfigSpec config = config("{\"minShards\":1}");
         shards = 8;
         run(config, 299, 1.0);
@@ -65,7 +65,7 @@ class ScalingPolicyTest {
     }
 
     @Test
-    void aConstantLoadNeverAsksForTheWayBackWhateverTheThresholds() {
+    void underConstantLoadScalingNeverReversesWhateverTheThresholds() {
         Random chance = new Random(5);
         for (int i = 0; i < 300; i++) {
             double up = 0.2 + chance.nextInt(80) / 100.0;
@@ -83,7 +83,7 @@ class ScalingPolicyTest {
     @ParameterizedTest
     @EnumSource
     @Tag("long")
-    void overDaysWorkersFollowTheSunAndNoMoreKeysMoveThanMust(LoadBalanceStrategy rule) {
+    void theWorkerCountFollowsADailyLoadCycleWithMinimalKeyMovement(LoadBalanceStrategy rule) {
         ShardConfigSpec config = config(
                 "{\"minShards\":2,\"maxShards\":20,\"loadBalanceStrategy\":\"" + rule + "\"}");
         Strategy strategy = Strategy.of(config);
@@ -154,7 +154,7 @@ class ScalingPolicyTest {
     }
 
     @Test
-    void boundsHoldAtOnce() {
+    void aCountBelowMinShardsIsRaisedAtOnce() {
         ShardConfigSpec config = config("{\"minShards\":5}");
         apply(policy.decide(config, new Demand(2, 0.5, 0, OptionalDouble.empty()), true, now));
         assertThat(shards).isEqualTo(5);

@@ -80,7 +80,7 @@ class AgentTokensTest {
     }
 
     @Test
-    void withoutAnyCredentialItGivesTheRemedyUntilTheSecretIsFilled() throws IOException {
+    void withoutAnyCredentialTheErrorGivesTheRemedyUntilTheSecretIsFilled() throws IOException {
         assertThatThrownBy(this::current).hasMessageContainingAll(pod + " is missing", ACCOUNT, "RoleBinding");
 
         Files.writeString(pod, "pod");

@@ -55,7 +55,7 @@ class WatchCacheTest implements TimeSource {
     }
 
     @Test
-    void aLargeObjectIsCutOutWhole() throws IOException {
+    void aLargeObjectIsExtractedWholeFromItsWatchEvent() throws IOException {
         String object = "{\"text\":\"" + "x".repeat(200_000) + "\"}";
         assertThat(get().status()).isEqualTo(200);
         scripts.add(lines -> {
@@ -98,7 +98,7 @@ class WatchCacheTest implements TimeSource {
     }
 
     @Test
-    void aReadThatMustBeCurrentIsSent() throws IOException {
+    void aReadThatMustBeCurrentBypassesTheCache() throws IOException {
         scripts.add(lines -> {
             lines.accept("{\"type\":\"ADDED\",\"object\":{}}");
             assertThat(get().body()).isEqualTo("{}");

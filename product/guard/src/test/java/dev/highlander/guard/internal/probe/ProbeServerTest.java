@@ -97,7 +97,7 @@ class ProbeServerTest {
     }
 
     @Test
-    void aServerThatStallsOrBabblesFails() throws Exception {
+    void aProbeFailsIfTheServerStallsOrSendsAnInvalidResponse() throws Exception {
         Future<List<String>> _ = respond("+PONG\r\n");
         assertThat(ask("probe", "http", "/")).startsWith("1").endsWith("not HTTP/1");
         assertThat(send("probe", "50", "127.0.0.1", "http", "", port(), "/")).startsWith("1")

@@ -28,7 +28,7 @@ class EtcdRestoreTest {
     }
 
     @Test
-    void theseSchedulesFindAMissingVeto() {
+    void theSimulationDetectsAWitnessThatDoesNotVeto() {
         assertThat(LongStream.rangeClosed(1, SEEDS).anyMatch(seed -> restored(Mistake.NO_VETO_FOR_THE_OWN_LEASE,
                 seed).violations.stream().anyMatch(violation -> violation.endsWith("run at once")))).isTrue();
     }

@@ -73,7 +73,7 @@ class EvidenceTest {
     }
 
     @Test
-    void aNeighborThatIsOlderThanTheHoldersSilenceKnowsNothingOfItsKubelet() {
+    void aNeighborThatStartedBeforeTheHoldersLastWriteWaitsForTheTolerance() {
         SimulatedPod neighbor = world.podBeside(holder, CURRENT);
         world.pass(LEASE);
         world.passUntilWritten();
@@ -82,7 +82,7 @@ class EvidenceTest {
     }
 
     @Test
-    void norDoesOneThatHasStartedBetweenTwoWritesOfAHolderThatWasDeletedLater() {
+    void aNeighborThatStartedAfterTheHoldersLastWriteButBeforeItsDeletionWaitsForTheTolerance() {
         world.passUntilWritten();
         SimulatedPod neighbor = world.podBeside(holder, SimulatedPod.Kind.NO_WITNESSES);
         world.pass(SLACK);
@@ -99,7 +99,7 @@ class EvidenceTest {
     }
 
     @Test
-    void soIsOneWhoseNodeHasRebooted() {
+    void aHolderWhoseNodeHasRebootedIsWaitedForOneLease() {
         holder.frozen = true;
         standby.frozen = true;
         SimulatedPod taker = world.podBeside(holder, CURRENT);

@@ -167,7 +167,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void nothingThatTheLeaseShowsReleasesIt() {
+    void aWitnessRejectsAReleaseWithAValueReadFromTheLease() {
         world.pod(CURRENT);
         SimulatedPod standby = world.pod(CURRENT);
         WitnessedLease lease = new WitnessedLease(world.record());

@@ -97,7 +97,7 @@ class OutageTest {
     }
 
     @Test
-    void withoutWitnessesTheLeaseIsAsShortAsEver() {
+    void withoutWitnessesAnIsolatedHolderFailsOverWithinALeaseAndATenth() {
         assertThat(world.record().duration()).isEqualTo(LEASE);
         world.pod(NO_WITNESSES);
         assertThat(world.witnesses()).isEmpty();
@@ -237,7 +237,7 @@ class OutageTest {
     }
 
     @Test
-    void anOperatorCanForceThat() {
+    void aForcedFailoverTakesOneLeaseIfHolderAndWitnessAreLost() {
         Host witness = world.controller(false);
         SimulatedPod taker = world.pod(NO_WITNESSES);
         holder.frozen = true;

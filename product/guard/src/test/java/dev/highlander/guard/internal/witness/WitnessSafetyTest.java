@@ -27,7 +27,7 @@ class WitnessSafetyTest {
     /** An agent of 0.2.0 that has never seen a Lease cannot know that it had witnesses, so with one, none is deleted. */
     @ParameterizedTest
     @EnumSource
-    void randomFaultsNeverMakeTwoAndOneRunsInTheEnd(SimulatedPod.Kind third) {
+    void underRandomFaultsProgramsNeverOverlapAndOneRunsInTheEnd(SimulatedPod.Kind third) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             World world = disturbed(Mistake.NONE, seed, third);
             world.heal();
@@ -39,7 +39,7 @@ class WitnessSafetyTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void theScheduleThatAMistakeFailsIsSafeWithoutIt(Mistake mistake) {
+    void aScheduleFailsWithAnInjectedBugAndPassesWithoutIt(Mistake mistake) {
         World right = new World(Mistake.NONE, 1);
         provoke(mistake, right);
         assertThat(right.violations).as("%s", mistake).isEmpty();

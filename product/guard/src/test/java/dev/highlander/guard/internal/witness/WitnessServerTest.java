@@ -174,7 +174,7 @@ class WitnessServerTest {
     }
 
     @Test
-    void anAddressThatIsNoneIsAWitnessThatDoesNotRespond() throws IOException {
+    void aWitnessWithAnInvalidAddressCountsAsNotResponding() throws IOException {
         assertThat(network.ask(Witness.parse("a,place,id,no-address,1,node, malformed b,place,id,::1,99999,node,"),
                 new Question(Kind.PING, World.NAME, KEY, 0, 0), TIMEOUT)).isEmpty();
     }

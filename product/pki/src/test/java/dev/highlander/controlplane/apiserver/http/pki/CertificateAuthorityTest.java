@@ -25,7 +25,7 @@ class CertificateAuthorityTest {
     CertificateAuthorityTest() throws PkiException {}
 
     @Test
-    void aLeafHasWhatWasAskedFor() throws Exception {
+    void anIssuedCertificateHasTheRequestedAttributes() throws Exception {
         X509Certificate leaf = authority
                 .member("j\u00fcrgen", List.of("a,b", "c"), List.of("*.example.org", "10.0.0.1", "::1")).certificate();
 

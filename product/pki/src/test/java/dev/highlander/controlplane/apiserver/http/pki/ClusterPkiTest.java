@@ -40,7 +40,7 @@ class ClusterPkiTest {
     }
 
     @Test
-    void filesAreTheirOwnersAlone() throws Exception {
+    void keyFilesAreReadableOnlyByTheirOwner() throws Exception {
         Path inner = folder.resolve("a/pki");
         ClusterPki.open(inner, List.of(), CLOCK).client("admin", "admin", List.of("system:masters"));
         try (var files = Files.list(inner)) {
@@ -53,7 +53,7 @@ class ClusterPkiTest {
     }
 
     @Test
-    void certificatesSayWhatTheyAreFor() throws Exception {
+    void caServerAndClientCertificatesHaveTheirKeyUsagesAndValidity() throws Exception {
         ClusterPki pki = open(CLOCK, "10.1.2.3", "example.test");
         X509Certificate ca = pki.authority().certificate();
         X509Certificate server = pki.server().certificate();
@@ -76,7 +76,7 @@ class ClusterPkiTest {
     }
 
     @Test
-    void whatIsThereIsUsedAgain() throws Exception {
+    void reopeningReusesValidCertificates() throws Exception {
         ClusterPki first = open(CLOCK);
         Credential admin = first.client("admin", "admin", List.of());
         ClusterPki second = open(InstantSource.fixed(NOW.plus(Duration.ofDays(300))));
@@ -86,7 +86,7 @@ class ClusterPkiTest {
     }
 
     @Test
-    void whatSoonEndsIsRenewed() throws Exception {
+    void aCertificateThatExpiresSoonIsRenewed() throws Exception {
         ClusterPki first = open(CLOCK);
         ClusterPki later = open(InstantSource.fixed(NOW.plus(Duration.ofDays(340))));
         assertThat(later.authority().certificate()).isEqualTo(first.authority().certificate());
@@ -109,7 +109,7 @@ class ClusterPkiTest {
     }
 
     @Test
-    void aRenewedAuthorityStillVouchesForWhatItHadSigned() throws Exception {
+    void aRenewedCaStillVerifiesEarlierCertificates() throws Exception {
         open(CLOCK);
         ClusterPki before = open(InstantSource.fixed(NOW.plus(Duration.ofDays(3600))));
         Credential node = before.authority().client("node", List.of());
@@ -123,7 +123,7 @@ class ClusterPkiTest {
     }
 
     @Test
-    void aFurtherNameMakesANewServerCertificate() throws Exception {
+    void anAdditionalNameReissuesTheServerCertificate() throws Exception {
         ClusterPki first = open(CLOCK);
         ClusterPki second = open(CLOCK, "::1", "db8::7");
         assertThat(second.server().certificate()).isNotEqualTo(first.server().certificate());
@@ -131,7 +131,7 @@ class ClusterPkiTest {
     }
 
     @Test
-    void damageIsReportedAndNotOverwritten() throws Exception {
+    void aCorruptFileIsReportedAndNotOverwritten() throws Exception {
         open(CLOCK);
         Path key = folder.resolve("ca.key");
         String good = Files.readString(key);
@@ -150,7 +150,7 @@ class ClusterPkiTest {
     }
 
     @Test
-    void keysAreReadInEitherForm() throws Exception {
+    void privateKeysSurviveAPemRoundTripInBothEncodings() throws Exception {
         for (String curve : List.of("secp256r1", "secp384r1", "secp521r1")) {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec(curve));
@@ -168,7 +168,7 @@ class ClusterPkiTest {
 
     /** Mirrors what the official Java client does. */
     @Test
-    void clientsThatWantThePublicKeyFindItBesideThePrivateOne() throws Exception {
+    void anEncodedPrivateKeyIncludesItsPublicKey() throws Exception {
         KeyPair pair = Credential.newKeys();
         try (PEMParser parser = new PEMParser(new StringReader(Pem.encode(pair.getPrivate(), pair.getPublic())))) {
             KeyPair read = new JcaPEMKeyConverter().getKeyPair((PEMKeyPair) parser.readObject());
