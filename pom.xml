@@ -90,6 +90,7 @@
     <errorprone.version>2.50.0</errorprone.version>
     <fabric8.version>7.8.0</fabric8.version>
     <flyway.version>13.12.0</flyway.version>
+    <google-http-client.version>2.2.0</google-http-client.version>
     <helm.version>0.0.19</helm.version>
     <hikari.version>7.1.0</hikari.version>
     <jackson.version>2.23.0</jackson.version>

@@ -24,6 +24,7 @@
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-pki</artifactId>
     </dependency>
+    <!-- highlander-pki needs it to read signing requests, and declares it optional. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>

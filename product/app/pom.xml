@@ -31,6 +31,12 @@
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-ownership-postgres</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.zaxxer</groupId>
+          <artifactId>HikariCP</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
@@ -120,12 +126,12 @@
       <!-- Jib's transport, which is given a trust store. -->
       <groupId>com.google.http-client</groupId>
       <artifactId>google-http-client-apache-v2</artifactId>
-      <version>1.42.2</version>
+      <version>${google-http-client.version}</version>
     </dependency>
     <dependency>
       <groupId>com.google.http-client</groupId>
       <artifactId>google-http-client</artifactId>
-      <version>1.42.2</version>
+      <version>${google-http-client.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -65,7 +65,7 @@ lock_omits() {
     highlander-controlplane-* | highlander-cluster-app-* | highlander-lab-app-* | highlander-bench-* | highlander-testkit-* | \
       highlander-operator-* | highlander-ownership-simulator-* | docker-java-* | jna-* | jetty-* | jmh-* | jopt-* | commons-* | \
       prometheus-* | guava-* | protobuf-* | cel-* | common-* | compiler-* | runtime-* | v1alpha1-* | antlr4-* | re2j-* | threeten-* | \
-      dnsjava-* | checker-qual-* | jib-* | google-http-* | httpclient-* | httpcore-* | opencensus-* | grpc-context-*) ;;
+      dnsjava-* | checker-qual-* | jib-* | google-http-* | httpclient-* | httpcore-* | opencensus-* | grpc-*) ;;
     *) return 1 ;;
   esac
 }
