@@ -17,6 +17,7 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.resources.config.HighlanderConfig;
@@ -346,6 +347,17 @@ class FailoverCheckTest {
         controller("[disk.example.com]");
         assertThat(finding(client).message()).endsWith("(replacement, volume)");
         assertThat(finding(client).remedy()).contains("backup can write a volume without the lease");
+    }
+
+    @Test
+    void nodesWithTheProcessRuntimeNeedNoImage() {
+        database("StatefulSet", DISK, pod -> pod.getSpec().getContainers().getFirst().setImagePullPolicy("Always"));
+        controller("[disk.example.com]");
+        node("c", List.of(), List.of());
+        client.nodes().resources().forEach(node -> node
+                .edit(old -> old.edit().editMetadata().addToLabels(HostProgram.NODE_LABEL, "true").endMetadata()
+                        .build()));
+        assertThat(finding(client).remedy()).doesNotContain("postgres:17");
     }
 
     @Test

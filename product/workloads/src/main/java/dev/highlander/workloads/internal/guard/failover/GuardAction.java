@@ -38,7 +38,7 @@ public sealed interface GuardAction {
 
     /** Why a pod is removed. */
     enum RemovalCause {
-        SILENT_NODE, EXPIRED_LEASE, DRILL
+        SILENT_NODE, NODE_SHUTDOWN, EXPIRED_LEASE, DRILL
     }
 
     /** Why a Lease is written. */

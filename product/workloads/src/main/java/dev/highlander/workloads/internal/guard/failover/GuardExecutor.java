@@ -91,6 +91,7 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
         String removed = "removed pod " + pod.getMetadata().getName() + " of node " + pod.getSpec().getNodeName();
         switch (cause) {
             case SILENT_NODE -> events.warning(subject, Reason.PodLost, removed + ": the node does not answer");
+            case NODE_SHUTDOWN -> events.warning(subject, Reason.PodLost, removed + ": the node has shut down");
             case EXPIRED_LEASE -> events.warning(subject, Reason.PodLost, removed + ": a lease has expired there");
             case DRILL -> events.normal(subject, api.epoch(), Reason.Drill, removed + ": a drill let the lease expire");
         }

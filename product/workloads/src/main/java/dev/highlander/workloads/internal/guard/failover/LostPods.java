@@ -16,6 +16,7 @@ import dev.highlander.workloads.internal.guard.storage.LateWrites;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.util.Objects;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  * <li>A pod whose lease has expired is removed at once, unless its kubelet reports that only its agent has crashed.
  * <li>Standbys on that node are removed when a pod on another node holds the lease. Until then one of them may be taking over.
  * <li>A pod without the lease is removed at once if it keeps a volume on a lost node for which another pod waits.
+ * <li>A pod that the shutdown of an embedded node has stopped is removed at once, if there are other nodes.
  * <li>Other pods on a silent node are removed once it is clear that this node alone is silent.
  * <li>A holder that still renews there is asked to hand over first, and only if a successor can run. If no node can take one, an autoscaler is asked for one.
  * <li>Nothing moves while most nodes are silent. A pod with {@link UnguardedWriters} is never removed.
@@ -64,12 +66,29 @@ final class LostPods {
         }
         boolean expired = isLostByExpiry(lease, pod, snapshot.now())
                 || snapshot.volumes().blockingMove().contains(pod.getMetadata().getUid());
-        if (!expired && silentNode(snapshot, pod).isEmpty()) {
+        boolean shutDown = isStoppedByShutdown(pod) && !snapshot.nodes().of(pod).map(NodeView::isReady).orElse(true)
+                && snapshot.nodes().census().filter(census -> census.all() > 1).isPresent();
+        if (!expired && !shutDown && silentNode(snapshot, pod).isEmpty()) {
             return GuardPlan.NONE;
         }
-        RemovalCause cause = expired ? causeOfExpiry(snapshot, lease, pod) : RemovalCause.SILENT_NODE;
-        return reasonToWait(snapshot, lease, pod, expired).orElseGet(() -> GuardPlan
+        RemovalCause ofNode = shutDown ? RemovalCause.NODE_SHUTDOWN : RemovalCause.SILENT_NODE;
+        RemovalCause cause = expired ? causeOfExpiry(snapshot, lease, pod) : ofNode;
+        return reasonToWait(snapshot, lease, pod, expired || shutDown).orElseGet(() -> GuardPlan
                 .of(new GuardAction.RemovePod(pod, cause, NodeMarkers.lostNode(snapshot.target(), pod))));
+    }
+
+    /** A kubelet fails its pods when it shuts down. An embedded node keeps them for its next start, and stops the agent last. */
+    static boolean isStoppedByShutdown(Pod pod) {
+        if (pod.getStatus() == null || new PodFacts(pod).ended()) {
+            return false;
+        }
+        for (ContainerStatus container : pod.getStatus().getInitContainerStatuses()) {
+            if (GuardedPod.AGENT.equals(container.getName()) && container.getState() != null
+                    && container.getState().getTerminated() != null) {
+                return "NodeShutdown".equals(container.getState().getTerminated().getReason());
+            }
+        }
+        return false;
     }
 
     /** A node that falls silent during a drill is a real loss. */
@@ -81,18 +100,18 @@ final class LostPods {
 
     /** The plan for a lost pod that must stay for now. */
     private static Optional<GuardPlan> reasonToWait(GuardSnapshot snapshot, ObservedLease lease, Pod pod,
-            boolean expired) {
+            boolean stopped) {
         if (mayWriteLate(snapshot, lease, pod)) {
             return Optional.of(leaveAlone(snapshot, lease, pod));
         }
         Optional<NodeView> silent = silentNode(snapshot, pod);
         Optional<Nodes.Census> census = snapshot.nodes().census();
         if (silent.isPresent() && census.filter(Nodes.Census::isMostlySilent).isPresent()
-                && !(expired && lease.view().isForced())) {
+                && !(stopped && lease.view().isForced())) {
             return Optional.of(GuardPlan.blocked(Reason.MostNodesSilent, "nothing is moved while most nodes are silent;"
                     + " the fault is probably in the network or the control plane"));
         }
-        if (!expired && (lease.recovering() || census.filter(Nodes.Census::recovering).isPresent()
+        if (!stopped && (lease.recovering() || census.filter(Nodes.Census::recovering).isPresent()
                 || (hasStarted(pod) && silent.orElseThrow().silentFor().compareTo(Timings.SETTLING) < 0))) {
             return Optional.of(GuardPlan.after(Timings.SLOW_POLL));
         }

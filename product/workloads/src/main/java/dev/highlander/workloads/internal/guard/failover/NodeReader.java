@@ -38,7 +38,7 @@ final class NodeReader {
         this.time = time;
     }
 
-    /** The nodes of unready pods, and of a holder that does not renew. If one of them is silent, also those of standbys, and a census. */
+    /** The nodes of unready pods, and of a holder that does not renew. If one of them is silent or has shut down, also those of standbys, and a census. */
     Nodes read(List<ObservedLease> leases) {
         Map<String, NodeView> nodes = new TreeMap<>();
         for (ObservedLease lease : leases) {
@@ -48,9 +48,14 @@ final class NodeReader {
             }
             // The standbys of a process are never ready, so each of them asks at every turn.
             lease.pods().stream().filter(pod -> !new PodFacts(pod).ready()).forEach(pod -> add(nodes,
-                    pod.getSpec().getNodeName(), view.isHeldBy(pod) ? Duration.ZERO : Timings.trust(lease.duration())));
+                    pod.getSpec().getNodeName(),
+                    view.isHeldBy(pod) || LostPods.isStoppedByShutdown(pod)
+                            ? Duration.ZERO
+                            : Timings.trust(lease.duration())));
         }
-        if (nodes.values().stream().noneMatch(NodeView::isSilent)) {
+        boolean shutDown = leases.stream().flatMap(lease -> lease.pods().stream())
+                .anyMatch(LostPods::isStoppedByShutdown);
+        if (!shutDown && nodes.values().stream().noneMatch(NodeView::isSilent)) {
             return new Nodes(nodes, Optional.empty());
         }
         leases.stream().flatMap(lease -> lease.standbys().stream())

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.guard.outage;
 
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.workloads.internal.guard.outage.OutageFacts.Candidates;
 import dev.highlander.workloads.internal.guard.outage.OutagePart.Delay;
 import dev.highlander.workloads.internal.guard.outage.OutagePart.Kind;
@@ -26,6 +27,10 @@ final class ImageDelays {
     private ImageDelays() {}
 
     static List<OutagePart> of(OutageFacts facts) {
+        if (facts.candidates() instanceof Candidates.Known(List<Node> next) && !next.isEmpty()
+                && next.stream().allMatch(ImageDelays::pullsNoImages)) {
+            return List.of();
+        }
         List<Container> containers = facts.standby().map(ImageDelays::notStarted)
                 .orElseGet(() -> PodContainers.all(facts.holder().getSpec())).toList();
         List<OutagePart> parts = new ArrayList<>();
@@ -49,6 +54,11 @@ final class ImageDelays {
                         "image " + image + " has imagePullPolicy Always, so its start waits for the registry",
                         "set IfNotPresent")));
         return parts;
+    }
+
+    /** Only the process runtime sets this label. */
+    private static boolean pullsNoImages(Node node) {
+        return node.getMetadata().getLabels().containsKey(HostProgram.NODE_LABEL);
     }
 
     private static Optional<OutagePart> missing(String image, List<Node> nodes, String remedy) {

@@ -364,6 +364,25 @@ class GuardPlannerTest {
         neighbours.add(YAML.unmarshal(yaml, Pod.class));
     }
 
+    @Test
+    void aPodStoppedByItsNodesShutdownIsRemovedOnceItsLeaseIsFreeIfThereIsAnotherNode() {
+        pods.add(GuardedPods.in(pod("old", "node-1", MAIN), "Running",
+                Map.of(GuardedPod.AGENT, "{terminated: {exitCode: 0, reason: NodeShutdown}}")));
+        node("node-1", "False", "");
+        node("node-2", "True", "");
+        assertThat(plan()).as("it still holds the lease").isEmpty();
+
+        view = view(State.FREE, LeaseRecord.fresh());
+        assertThat(plan()).isEqualTo("remove old");
+
+        node("node-1", "True", "");
+        assertThat(plan()).as("its node is back").isEmpty();
+
+        node("node-1", "False", "");
+        nodes.remove("node-2");
+        assertThat(plan()).as("a single server").isEmpty();
+    }
+
     private void threePods() {
         Stream.of(pod("old", "node-1", MAIN), pod("beside", "node-1", MAIN), pod("elsewhere", "node-2", MAIN))
                 .map(GuardedPods::running).forEach(pods::add);

@@ -10,7 +10,7 @@ import java.util.Optional;
  * The nodes that a decision needs. None is read while all pods are ready.
  *
  * @param byName those of unready pods and silent holders; if one of them is silent, also those of standbys
- * @param census empty if no node is silent, or the controller cannot list nodes
+ * @param census empty if no node is silent or has shut down, or the controller cannot list nodes
  */
 public record Nodes(Map<String, NodeView> byName, Optional<Census> census) {
     public static final Nodes NONE = new Nodes(Map.of(), Optional.empty());
