@@ -23,13 +23,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the servers of a shared store learn from each other's Nodes. {@code scripts/three-servers} runs real ones. */
-class SeveralServersTest {
+class ServerNodesTest {
     @AutoClose
     private final Store store = MemoryStore.open(StoreOptions.defaults());
     @AutoClose
     private final ApiServer api = ApiServer.over(store, ApiServerOptions.defaults(new ManualTime()));
     @AutoClose
-    private final KubernetesClient client = EmbeddedCluster.client(new LocalClients(api.handler(), new KubernetesSerialization()), "test");
+    private final KubernetesClient client = EmbeddedCluster
+            .client(new LocalClients(api.handler(), new KubernetesSerialization()), "test");
     private final Set<InetSocketAddress> blocked = new HashSet<>();
 
     @Test
@@ -38,7 +39,8 @@ class SeveralServersTest {
         NodeClaims second = new NodeClaims(client, "second");
         assertThat(first.claim("web")).isTrue();
         assertThat(first.claim("web")).isFalse();
-        assertThatThrownBy(() -> second.claim("web")).isInstanceOf(UserError.class).hasMessageContaining("kubectl delete node web");
+        assertThatThrownBy(() -> second.claim("web")).isInstanceOf(UserError.class)
+                .hasMessageContaining("kubectl delete node web");
 
         client.nodes().withName("web").delete();
 
@@ -77,7 +79,8 @@ class SeveralServersTest {
 
     @Test
     void anAddressThatTheMachineHasLostIsReported() {
-        assertThat(check(server("one", "203.0.113.77", 10250))).contains("203.0.113.77 is not an address of this machine");
+        assertThat(check(server("one", "203.0.113.77", 10250)))
+                .contains("203.0.113.77 is not an address of this machine");
     }
 
     private static String check(PeerServers server) {
