@@ -54,8 +54,9 @@ final class Compaction implements AutoCloseable {
             try {
                 boolean taken = replica.bytes() - counted >= options.snapshotBytes() && attempt();
                 if (taken || options.clock().getAsLong() - deleted >= DELETE_INTERVAL.toNanos()) {
-                    delete();
+                    // Set first, so that an outage of the database does not log a failure at every check.
                     deleted = options.clock().getAsLong();
+                    delete();
                 }
             } catch (SQLException | RuntimeException e) {
                 if (!isClosed()) {
