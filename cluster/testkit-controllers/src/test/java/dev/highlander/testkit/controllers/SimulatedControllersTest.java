@@ -48,9 +48,11 @@ class SimulatedControllersTest {
 
     @Test
     void aPodWaitsForTheDefaultAccountOfItsNewNamespaceAndCanBeResized(KubernetesClient client) {
-        await().atMost(BOUND).until(() -> client.serviceAccounts().inNamespace("kube-system").withName("default").get() != null);
+        await().atMost(BOUND)
+                .until(() -> client.serviceAccounts().inNamespace("kube-system").withName("default").get() != null);
         Pod pod = new PodBuilder().withNewMetadata().withNamespace("new").withName("web").endMetadata().withNewSpec()
-                .addNewContainer().withName("web").withImage("web").withNewResources().addToRequests("cpu", new Quantity("100m"))
+                .addNewContainer().withName("web").withImage("web").withNewResources()
+                .addToRequests("cpu", new Quantity("100m"))
                 .endResources().endContainer().endSpec().build();
 
         client.resource(new NamespaceBuilder().withNewMetadata().withName("new").endMetadata().build()).create();
@@ -60,8 +62,9 @@ class SimulatedControllersTest {
         client.resource(pod).waitUntilReady(1, TimeUnit.MINUTES);
         client.resource(pod).subresource("resize").patch(PatchContext.of(PatchType.JSON), """
                 [{"op": "replace", "path": "/spec/containers/0/resources/requests/cpu", "value": "200m"}]""");
-        await().atMost(BOUND).untilAsserted(() -> assertThat(client.resource(pod).get().getStatus().getContainerStatuses()
-                .getFirst().getResources().getRequests()).containsEntry("cpu", new Quantity("200m")));
+        await().atMost(BOUND)
+                .untilAsserted(() -> assertThat(client.resource(pod).get().getStatus().getContainerStatuses()
+                        .getFirst().getResources().getRequests()).containsEntry("cpu", new Quantity("200m")));
     }
 
     @Test
