@@ -31,7 +31,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /** Needs a real server that holds nothing yet: {@code scripts/differential} starts one. */
 @EnabledIfSystemProperty(named = "differential.url", matches = ".+")
 class DifferentialTest {
-    /** The differences that docs/cluster/compatibility.md lists stay below this share of the cases. */
+    /** The differences that docs/reference/differences.md lists stay below this share of the cases. */
     private static final double KNOWN_DISAGREEMENT = 0.01;
 
     private final long seed = Long.getLong("differential.seed", 1);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The differences for custom resources that docs/cluster/compatibility.md lists. */
+/** The differences for custom resources that docs/reference/differences.md lists. */
 enum KnownDifference {
     /** Kubernetes fails with a 500, or reports a conflict in terms of the {@code Scale}. */
     APPLY_TO_SCALE,
