@@ -8,6 +8,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.controller.Clusters;
 import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.StorageOptions;
+import dev.highlander.app.internal.leases.StoreWarmUp;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.PlainLog;
 import dev.highlander.app.lifecycle.Signals;
@@ -20,6 +21,8 @@ import dev.highlander.guard.lease.KubernetesGuardLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.guard.lease.StoreGuardLease;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.Guard;
@@ -183,12 +186,13 @@ public final class LockCommand implements Callable<Integer> {
             return new KubernetesGuardLease(new RemoteLeaseObject(api, config.namespace(), lock.inKubernetes()),
                     new LeaseRecord.Candidate(config.id(), "", "", leaseDuration), "", time, clock);
         }
-        return new StoreGuardLease(
-                closing.add("store",
-                        OwnershipStores.forGuard(config,
-                                () -> closing.add("client", Clusters.connect(config.cluster(), storage.context())),
-                                time, clock)),
-                lock.inStore(config.tenant()), config.id(), leaseDuration, time, clock);
+        StoreWarmUp warmUp = new StoreWarmUp(time);
+        LeaseStore store = closing.add("store", OwnershipStores.forGuard(config,
+                () -> closing.add("client", Clusters.connect(config.cluster(), storage.context())), time, clock));
+        LeaseName stored = lock.inStore(config.tenant());
+        GuardLease lease = new StoreGuardLease(store, stored, config.id(), leaseDuration, time, clock);
+        warmUp.await(store, stored);
+        return lease;
     }
 
     private int administer(GuardLease lease) {
