@@ -161,7 +161,7 @@ class LockTest {
 
     @Test
     void aSignalToTheProcessOrToItsGroupArrivesOnce() throws Exception {
-        Process lock = shell("exec setsid $LOCK -- sh witness");
+        Process lock = shell("exec $LOCK -- sh witness");
         ProcessHandle _ = command();
 
         assertThat(exitCode(shell("kill -TERM -- -" + lock.pid()))).isZero();
@@ -222,7 +222,8 @@ class LockTest {
 
         assertThat(inProcess(name, "--init", "--redis-addr", address)).contains("exists already");
         assertThat(lease().holder()).isEqualTo(held.holder());
-        assertThat(exitCode(shell("$LOCK --no-wait --store-error-exit-code 69 -- touch ran"))).isEqualTo(75);
+        assertThat(exitCode(shell("$LOCK --no-wait --store-error-exit-code 69 -- touch ran"))).as(read("log"))
+                .isEqualTo(75);
         assertThat(exitCode(shell("highlander lock job --redis-addr 127.0.0.1:" + Ports.next()
                 + " --no-wait --store-error-exit-code 69 -- touch ran"))).isEqualTo(69);
         assertThat(work.resolve("ran")).doesNotExist();
@@ -248,8 +249,12 @@ class LockTest {
         assertThat(inProcess(name, "--init", "--", "true")).contains("--init takes no COMMAND");
     }
 
+    /**
+     * Starts a shell in a session of its own. When a locked command exits, its process group can become orphaned. If another test has stopped a process in
+     * that group, the kernel then sends SIGHUP and SIGCONT to all of it.
+     */
     private Process shell(String script) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("bash", "-c", script).directory(work.toFile())
+        ProcessBuilder builder = new ProcessBuilder("setsid", "bash", "-c", script).directory(work.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(work.resolve("log").toFile()));
         builder.environment().keySet().removeIf(variable -> variable.startsWith("HIGHLANDER_"));
