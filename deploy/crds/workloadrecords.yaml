@@ -105,7 +105,7 @@ spec:
                     log:
                       type: string
                       maxLength: 65536
-                      description: Its last log lines, with timestamps.
+                      description: The start and end of its output, with timestamps.
                     message:
                       type: string
                       maxLength: 65536
@@ -404,7 +404,7 @@ spec:
                             output:
                               type: string
                               maxLength: 65536
-                              description: Its last log lines with timestamps, if they are kept.
+                              description: The start and end of its output with timestamps, if they are kept.
                         description: Its last attempts, oldest first, as far as they were observed and there is room.
                       parameters:
                         type: object

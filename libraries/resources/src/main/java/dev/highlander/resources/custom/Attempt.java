@@ -19,7 +19,7 @@ public record Attempt(
         @Field(doc = "Why it did not succeed, in one word.") Cause cause,
         @Field(doc = "The exit code; -1 if there is none.") int exitCode,
         @Field(doc = "Why it did not succeed.") String message,
-        @Field(doc = "Its last log lines with timestamps, if they are kept.") String output) {
+        @Field(doc = "The start and end of its output with timestamps, if they are kept.") String output) {
 
     /** Why an attempt did not succeed. */
     public enum Cause {

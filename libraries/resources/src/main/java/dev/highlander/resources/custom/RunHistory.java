@@ -207,7 +207,7 @@ public record RunHistory(
             @Field(doc = "The name of the pod.") String pod,
             @Field(doc = "The exit code.") int exitCode,
             @Field(doc = "When it exited.") String time,
-            @Field(doc = "Its last log lines, with timestamps.") String log,
+            @Field(doc = "The start and end of its output, with timestamps.") String log,
             @Field(doc = "Why the attempt failed.") String message) {
         /** Without a message. */
         public Exit(String id, String pod, int exitCode, String time, String log) {

@@ -134,7 +134,7 @@ public record WorkloadDetail(Cause cause, boolean guarded, List<Condition> condi
         }
     }
 
-    /** An exit of the main container, with its cause and its last log lines. */
+    /** An exit of the main container, with its cause and its output. */
     public record Exit(String pod, int exitCode, Optional<Instant> at, List<String> log, String message) {
         /** Without a cause. */
         public Exit(String pod, int exitCode, Optional<Instant> at, List<String> log) {

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
-/** Saves the cause and the last log lines of a failed attempt in the workload's record, before its pod goes. */
+/** Saves the cause and the output of a failed attempt in the workload's record, before its pod goes. */
 public record ExitRecorder(KubernetesClient client) {
     private record Ended(Pod pod, Attempt attempt) {
         Instant time() {
