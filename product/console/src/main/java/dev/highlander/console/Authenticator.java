@@ -2,6 +2,7 @@ package dev.highlander.console;
 
 import dev.highlander.console.access.Access;
 import dev.highlander.console.access.Role;
+import dev.highlander.console.internal.Answer;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,5 +1,8 @@
 package dev.highlander.console;
 
+import dev.highlander.console.internal.Answer;
+import dev.highlander.console.internal.ControllerWorkloads;
+import dev.highlander.console.internal.WorkloadRoutes;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.metrics.StateMetrics;
 import dev.highlander.console.model.LeaderControl;

@@ -2,6 +2,8 @@ package dev.highlander.console;
 
 import dev.highlander.console.access.Access;
 import dev.highlander.console.access.Role;
+import dev.highlander.console.internal.Answer;
+import dev.highlander.console.internal.WorkloadRoutes;
 import dev.highlander.console.model.LeaderControl;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;

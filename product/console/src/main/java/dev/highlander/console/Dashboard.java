@@ -1,5 +1,7 @@
 package dev.highlander.console;
 
+import dev.highlander.console.internal.ConsoleJson;
+import dev.highlander.console.internal.StatusDocuments;
 import dev.highlander.console.model.ControllerStatus;
 import dev.highlander.console.model.StatusSource;
 import dev.highlander.console.model.WorkloadStatusView;
@@ -49,7 +51,7 @@ final class Dashboard {
         state.put("events", source.events().stream().limit(100).toList());
         state.put("history", source.leadership().stream().limit(50).toList());
         state.put("raft", source.raft());
-        return Json.bytes(state);
+        return ConsoleJson.bytes(state);
     }
 
     byte[] shards() {
@@ -58,14 +60,14 @@ final class Dashboard {
         state.put("controller", Map.of("id", controller.id(), "tenant", controller.tenant(), "cluster",
                 controller.clusterName(), "version", controller.version()));
         state.put("shards", source.shards());
-        return Json.bytes(state);
+        return ConsoleJson.bytes(state);
     }
 
     byte[] pulse() {
         Map<String, Object> pulse = new LinkedHashMap<>();
         pulse.put("now", clock.instant());
         pulse.put("remaining", source.controller().leadership().remaining().toMillis());
-        return Json.bytes(pulse);
+        return ConsoleJson.bytes(pulse);
     }
 
     private static long count(List<WorkloadStatusView> workloads, boolean active) {

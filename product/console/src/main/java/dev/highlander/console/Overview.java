@@ -1,5 +1,8 @@
 package dev.highlander.console;
 
+import dev.highlander.console.internal.Answer;
+import dev.highlander.console.internal.StatusDocuments;
+import dev.highlander.console.internal.WorkloadRow;
 import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.PodView;
 import dev.highlander.console.model.StatusSource;

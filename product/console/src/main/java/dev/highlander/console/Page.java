@@ -1,5 +1,6 @@
 package dev.highlander.console;
 
+import dev.highlander.console.internal.Answer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,5 +1,8 @@
 package dev.highlander.console;
 
+import dev.highlander.console.internal.Answer;
+import dev.highlander.console.internal.ControllerWorkloads;
+import dev.highlander.console.internal.StatusDocuments;
 import dev.highlander.console.model.LeaderControl;
 import dev.highlander.console.model.Readiness;
 import dev.highlander.console.model.RefusedException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.highlander.console.internal.StatusDocuments;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;

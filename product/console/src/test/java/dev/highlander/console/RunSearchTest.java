@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.highlander.console.internal.ControllerWorkloads;
+import dev.highlander.console.internal.LocalRoutes;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -44,6 +46,6 @@ class RunSearchTest {
         source.addBackup("TimedOut");
         LocalRoutes routes = new LocalRoutes(new ControllerWorkloads(source), source,
                 InstantSource.fixed(SampleSource.NOW));
-        return new JsonMapper().readTree(routes.respond(false, RunSearch.PATH, Map.of(name, value)).body());
+        return new JsonMapper().readTree(routes.respond(false, "/api/runs", Map.of(name, value)).body());
     }
 }

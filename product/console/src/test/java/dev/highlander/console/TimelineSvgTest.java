@@ -3,6 +3,7 @@ package dev.highlander.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.highlander.console.internal.TimelineSvg;
 import dev.highlander.console.model.WorkloadStatusView;
 import java.io.StringReader;
 import java.util.List;

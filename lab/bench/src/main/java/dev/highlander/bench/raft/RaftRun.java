@@ -5,6 +5,7 @@ import dev.highlander.bench.election.AtExit;
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.election.Waiting;
 import dev.highlander.bench.election.server.NotAvailableException;
+import dev.highlander.bench.internal.WriteWarmUp;
 import dev.highlander.bench.raft.node.NodeFlags;
 import dev.highlander.bench.raft.node.RaftLaunch;
 import dev.highlander.bench.raft.node.RaftProcess;
@@ -220,8 +221,8 @@ public final class RaftRun {
             RaftProcess follower = group.others(leader).getFirst();
             for (boolean warm : List.of(false, true)) {
                 // Through the follower, which runs the code of both roles.
-                if (warm && !WriteLoad.warmUp(options.warmUpWrites(),
-                        () -> follower.load(1, options.writing(), options.valueBytes()))) {
+                if (warm && !WriteWarmUp.run(options.warmUpWrites(),
+                        () -> follower.load(1, options.writing(), options.valueBytes()).writes())) {
                     throw new ElectionException("the group stopped accepting writes during the warm-up", null);
                 }
                 for (int clients : options.clients()) {

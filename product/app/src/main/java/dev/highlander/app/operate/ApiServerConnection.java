@@ -2,7 +2,7 @@ package dev.highlander.app.operate;
 
 import dev.highlander.app.UserError;
 import dev.highlander.app.console.ControllerOrders;
-import dev.highlander.console.LocalRoutes;
+import dev.highlander.console.internal.LocalRoutes;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadSettings;

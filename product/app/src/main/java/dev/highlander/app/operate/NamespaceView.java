@@ -2,11 +2,11 @@ package dev.highlander.app.operate;
 
 import dev.highlander.app.console.WorkloadDetails;
 import dev.highlander.app.controller.RecentEvents;
+import dev.highlander.console.internal.WorkloadSource;
 import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadDetail;
-import dev.highlander.console.model.WorkloadSource;
 import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadInspection;

@@ -1,5 +1,6 @@
 package dev.highlander.bench.peers;
 
+import dev.highlander.bench.internal.WriteWarmUp;
 import dev.highlander.bench.raft.node.WriteLoad;
 import dev.highlander.ownership.time.SystemTime;
 import io.etcd.jetcd.ByteSequence;
@@ -42,7 +43,8 @@ public final class EtcdLoad {
             KV kv = client.getKVClient();
             WriteLoad.Target target = (key, value) -> kv.put(sequence(key), sequence(value));
             for (boolean warm : List.of(false, true)) {
-                if (warm && !WriteLoad.warmUp(warmUpWrites, () -> WriteLoad.run(target, 1, length, bytes, time))) {
+                if (warm && !WriteWarmUp.run(warmUpWrites,
+                        () -> WriteLoad.run(target, 1, length, bytes, time).writes())) {
                     throw new IOException(endpoints + " stopped accepting writes during the warm-up");
                 }
                 for (String clients : arguments[3].split(",", -1)) {

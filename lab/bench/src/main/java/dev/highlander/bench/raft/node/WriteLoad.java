@@ -84,26 +84,6 @@ public final class WriteLoad {
         return new Figures(all.count(), failed, took, all.percentile(0.5), all.percentile(0.99), all.max(), failure);
     }
 
-    /** Runs a load for the time of one measurement. */
-    @FunctionalInterface
-    public interface Round<E extends Exception> {
-        /** Returns its results. */
-        Figures run() throws E, InterruptedException;
-    }
-
-    /** Repeats a load until so many writes are acknowledged, and returns false if one round gets none. */
-    public static <E extends Exception> boolean warmUp(long writes, Round<E> round) throws E, InterruptedException {
-        long left = writes;
-        while (left > 0) {
-            long acknowledged = round.run().writes();
-            if (acknowledged == 0) {
-                return false;
-            }
-            left -= acknowledged;
-        }
-        return true;
-    }
-
     private static final class Writer implements Runnable {
         private final Target target;
         private final String prefix;

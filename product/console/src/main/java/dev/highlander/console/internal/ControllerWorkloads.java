@@ -1,16 +1,15 @@
-package dev.highlander.console;
+package dev.highlander.console.internal;
 
 import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.StatusSource;
 import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadDetail;
-import dev.highlander.console.model.WorkloadSource;
 import dev.highlander.console.model.WorkloadStatusView;
 import java.util.List;
 import java.util.Map;
 
 /** Adapts a controller's {@link StatusSource} to a {@link WorkloadSource}. */
-record ControllerWorkloads(StatusSource source) implements WorkloadSource {
+public record ControllerWorkloads(StatusSource source) implements WorkloadSource {
     @Override
     public String tenant() {
         return source.controller().tenant();

@@ -1,4 +1,4 @@
-package dev.highlander.console;
+package dev.highlander.console.internal;
 
 import dev.highlander.console.model.ConfigurationView;
 import dev.highlander.console.model.ControllerStatus;
@@ -7,7 +7,6 @@ import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.PodView;
 import dev.highlander.console.model.StatusSource;
 import dev.highlander.console.model.WorkloadControl;
-import dev.highlander.console.model.WorkloadSource;
 import dev.highlander.console.model.WorkloadStatusView;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -25,20 +24,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Builds the JSON documents of the status API from a {@link StatusSource}. */
-final class StatusDocuments {
+public final class StatusDocuments {
     private static final int MAX_FAILOVERS = 10;
     private static final int MAX_AT_RISK = 10;
 
     private final StatusSource source;
     private final InstantSource clock;
 
-    StatusDocuments(StatusSource source, InstantSource clock) {
+    public StatusDocuments(StatusSource source, InstantSource clock) {
         this.source = source;
         this.clock = clock;
     }
 
     /** The response to {@code GET /status}. */
-    Map<String, Object> status() {
+    public Map<String, Object> status() {
         ControllerStatus c = source.controller();
         ControllerStatus.Leadership l = c.leadership();
         Map<String, Object> status = new LinkedHashMap<>();
@@ -100,11 +99,11 @@ final class StatusDocuments {
     }
 
     /** A workload with a pause of its own, which stays if the workload is deleted. */
-    record PausedWorkload(String type, String namespace, String name, boolean exists, Optional<Instant> since,
+    public record PausedWorkload(String type, String namespace, String name, boolean exists, Optional<Instant> since,
             String reason) {}
 
     /** A pause that was written on a Lease shows only in its workload's status, and there only while the tenant has none. */
-    List<PausedWorkload> pausedWorkloads(List<WorkloadStatusView> workloads) {
+    public List<PausedWorkload> pausedWorkloads(List<WorkloadStatusView> workloads) {
         Map<WorkloadControl.Name, PauseView> pauses = new LinkedHashMap<>(source.workloadPauses());
         if (source.tenantPause().isEmpty()) {
             workloads.stream().filter(WorkloadStatusView::paused)
@@ -150,7 +149,7 @@ final class StatusDocuments {
     private record ActiveIn(boolean active, String namespace) {}
 
     /** The response to {@code GET /debug/status}. */
-    Map<String, Object> debug() {
+    public Map<String, Object> debug() {
         ControllerStatus c = source.controller();
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         long collections = ManagementFactory.getGarbageCollectorMXBeans().stream()
@@ -173,7 +172,7 @@ final class StatusDocuments {
     }
 
     /** The data of {@code GET /api/history}: changes of leadership, the newest first. */
-    List<Map<String, Object>> history() {
+    public List<Map<String, Object>> history() {
         return source.leadership().stream().map(StatusDocuments::change).toList();
     }
 
@@ -193,11 +192,11 @@ final class StatusDocuments {
     }
 
     /** The data of {@code GET /api/workloads}. */
-    Map<String, Map<String, Object>> workloads() {
+    public Map<String, Map<String, Object>> workloads() {
         return workloads(new ControllerWorkloads(source));
     }
 
-    static Map<String, Map<String, Object>> workloads(WorkloadSource source) {
+    public static Map<String, Map<String, Object>> workloads(WorkloadSource source) {
         Map<String, Map<String, Object>> groups = new LinkedHashMap<>();
         for (WorkloadStatusView.Kind kind : WorkloadStatusView.Kind.values()) {
             groups.put(kind.group(), new LinkedHashMap<>());
@@ -217,18 +216,18 @@ final class StatusDocuments {
     }
 
     /** The data of {@code GET /api/workloads/NAME}. */
-    Optional<Map<String, Object>> workload(String name, Optional<String> namespace) {
+    public Optional<Map<String, Object>> workload(String name, Optional<String> namespace) {
         return source.workloads(name.substring(name.indexOf('/') + 1)).stream()
                 .filter(w -> w.name().equals(name) || (w.namespace() + "/" + w.name()).equals(name))
                 .filter(w -> namespace.isEmpty() || namespace.get().equals(w.namespace())).findFirst()
                 .map(StatusDocuments::workload);
     }
 
-    static List<String> names(WorkloadSource source) {
+    public static List<String> names(WorkloadSource source) {
         return source.workloads().stream().map(WorkloadStatusView::name).distinct().sorted().toList();
     }
 
-    static Map<String, Object> workload(WorkloadStatusView workload) {
+    public static Map<String, Object> workload(WorkloadStatusView workload) {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("name", workload.name());
         document.put("type", workload.kind().type());
@@ -247,7 +246,7 @@ final class StatusDocuments {
     }
 
     /** The data of {@code GET /api/pods}. */
-    List<Map<String, Object>> pods() {
+    public List<Map<String, Object>> pods() {
         return source.pods().stream().map(this::pod).toList();
     }
 
@@ -263,7 +262,7 @@ final class StatusDocuments {
     }
 
     /** The data of {@code GET /api/dbinfo}. */
-    Map<String, Object> store() {
+    public Map<String, Object> store() {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("type", source.store().type());
         document.put("address", source.store().address());

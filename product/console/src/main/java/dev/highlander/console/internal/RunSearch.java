@@ -1,4 +1,4 @@
-package dev.highlander.console;
+package dev.highlander.console.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -85,7 +85,7 @@ record RunSearch(Instant since, Instant until, Set<String> results, int limit) {
 
     private void collect(History history, PriorityQueue<Match> newest, Map<String, Integer> counts) {
         for (Object each : history.runs) {
-            ObjectNode run = (ObjectNode) Json.tree(each);
+            ObjectNode run = (ObjectNode) ConsoleJson.tree(each);
             Instant start = time(run, "startedAt");
             if (start.isAfter(until) || time(run, "finishedAt").isBefore(since)) {
                 continue;

@@ -1,9 +1,8 @@
-package dev.highlander.console;
+package dev.highlander.console.internal;
 
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadDetail;
-import dev.highlander.console.model.WorkloadSource;
 import dev.highlander.console.model.WorkloadStatusView;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +10,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * The routes for workloads' details, runs, logs and commands. They may block on the API server, so they must not run on
  * a selector thread.
  */
-final class WorkloadRoutes {
+public final class WorkloadRoutes {
     /** Response header: the pod that wrote the log. */
     static final String POD = "X-Highlander-Pod";
     /** Response header: the workload's number of pods. */
@@ -58,81 +56,64 @@ final class WorkloadRoutes {
     private static final Pattern RUNS = Pattern.compile("/api/runs/" + NAME);
     private static final Pattern TIMELINE = Pattern.compile("/api/timeline/" + NAME);
     private static final Pattern OUTAGE = Pattern.compile("/api/expected-outage/" + NAME);
-    private static final Pattern TEXT = Pattern.compile("[a-z0-9][-a-z0-9.]{0,252}");
-    private static final int MAX_NUMBER = 10_000_000;
 
     private final WorkloadSource source;
     private final WorkloadControl control;
     private final InstantSource clock;
 
-    WorkloadRoutes(WorkloadSource source, WorkloadControl control, InstantSource clock) {
+    public WorkloadRoutes(WorkloadSource source, WorkloadControl control, InstantSource clock) {
         this.source = source;
         this.control = control;
         this.clock = clock;
     }
 
-    /** An invalid request, with the HTTP status for its response. */
-    static final class InvalidRequest extends RuntimeException {
-        private static final long serialVersionUID = 1;
-        private final int code;
-
-        InvalidRequest(int code, String message) {
-            super(message, null, false, false);
-            this.code = code;
-        }
-
-        Answer answer() {
-            return Answer.error(code, String.valueOf(getMessage()));
-        }
-    }
-
-    static boolean isOrder(String path) {
+    public static boolean isOrder(String path) {
         return TENANT_ORDERS.contains(path) || ORDER.matcher(path).matches();
     }
 
     /** The command in a path, such as {@code suspend}. */
-    static String order(String path) {
+    public static String order(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    static boolean isLog(String path) {
+    public static boolean isLog(String path) {
         return LOG.matcher(path).matches();
     }
 
-    static boolean isRuns(String path) {
+    public static boolean isRuns(String path) {
         return path.equals(RunSearch.PATH) || RUNS.matcher(path).matches();
     }
 
-    static boolean isTimeline(String path) {
+    public static boolean isTimeline(String path) {
         return TIMELINE.matcher(path).matches();
     }
 
-    static boolean isOutage(String path) {
+    public static boolean isOutage(String path) {
         return OUTAGE.matcher(path).matches();
     }
 
     /** Whether a path asks for a workload's detail, and is not the full name of a workload called {@code detail}. */
-    boolean isDetail(String path) {
+    public boolean isDetail(String path) {
         Matcher matcher = DETAIL.matcher(path);
         return matcher.matches() && (matcher.group(1).contains("/")
                 || source.workloads("detail").stream().noneMatch(w -> w.namespace().equals(matcher.group(1))));
     }
 
     /** The document of {@code GET /api/workloads/NAME}, with the fields of its {@link WorkloadDetail}. */
-    Answer detail(String path, Fields query) {
+    public Answer detail(String path, Fields query) {
         return show(path, () -> Answer.success(readDetail(path, query)));
     }
 
     Map<String, Object> readDetail(String path, Fields query) {
         WorkloadStatusView workload = status(DETAIL, path, query);
         Map<String, Object> document = StatusDocuments.workload(workload);
-        Json.tree(source.detail(workload)).properties()
+        ConsoleJson.tree(source.detail(workload)).properties()
                 .forEach(field -> document.put(field.getKey(), field.getValue()));
         return document;
     }
 
     /** A workload's timeline as an SVG image. */
-    Answer timeline(String path, Fields query) {
+    public Answer timeline(String path, Fields query) {
         return show(TIMELINE, path, query,
                 workload -> new Answer(200, "image/svg+xml",
                         TimelineSvg.draw(workload, source.detail(workload).timeline(), clock.instant())
@@ -141,34 +122,36 @@ final class WorkloadRoutes {
     }
 
     /** The expected outage. It has its own route because, unlike the detail, it needs requests to the API server. */
-    Answer outage(String path, Fields query) {
+    public Answer outage(String path, Fields query) {
         return show(OUTAGE, path, query, workload -> Answer.success(control.expectedOutage(workload.fullName())));
     }
 
-    Answer runs(String path, Fields query) {
+    public Answer runs(String path, Fields query) {
         return show(path, () -> Answer.success(readRuns(path, query)));
     }
 
     Object readRuns(String path, Fields query) {
         if (!path.equals(RunSearch.PATH)) {
-            return control.runs(find(RUNS, path, query), text(query, "run"));
+            return control.runs(find(RUNS, path, query), QueryParameters.text(query, "run"));
         }
-        Set<String> results = read(query, "result",
+        Set<String> results = QueryParameters.read(query, "result",
                 "some of " + String.join(",", RunSearch.RESULTS) + ", not \"" + query.getValue("result") + "\"",
                 RunSearch::parseResults).orElse(Set.of());
-        int limit = Math.min(number(query, "limit").orElse(RunSearch.DEFAULT_LIMIT), RunSearch.MAX_LIMIT);
-        return new RunSearch(time(query, "since").orElse(Instant.MIN), time(query, "until").orElse(Instant.MAX),
+        int limit = Math.min(QueryParameters.number(query, "limit").orElse(RunSearch.DEFAULT_LIMIT),
+                RunSearch.MAX_LIMIT);
+        return new RunSearch(QueryParameters.time(query, "since").orElse(Instant.MIN),
+                QueryParameters.time(query, "until").orElse(Instant.MAX),
                 results, limit).search(searchedJobs(query), control);
     }
 
     /** The workload with the query's {@code name}, or else the declared cron jobs that match its {@code namespace} and {@code filter}. */
     private List<WorkloadControl.Name> searchedJobs(Fields query) {
-        Optional<String> name = read(query, "name", "a name",
+        Optional<String> name = QueryParameters.read(query, "name", "a name",
                 text -> text.matches(NAME) ? Optional.of(text) : Optional.empty());
         if (name.isPresent()) {
             return List.of(find(RUNS, RunSearch.PATH + "/" + name.get(), query));
         }
-        Optional<String> namespace = text(query, "namespace");
+        Optional<String> namespace = QueryParameters.text(query, "namespace");
         String filter = Objects.requireNonNullElse(query.getValue("filter"), "").toLowerCase(Locale.ROOT);
         return source.workloads().stream()
                 .filter(job -> job.kind() == WorkloadStatusView.Kind.CRON_JOB && !job.details().containsKey("injected"))
@@ -177,7 +160,7 @@ final class WorkloadRoutes {
                 .map(WorkloadStatusView::fullName).toList();
     }
 
-    Answer nodeLoss(Fields query) {
+    public Answer nodeLoss(Fields query) {
         return Answer.success(control.nodeLoss(Objects.requireNonNullElse(query.getValue("node"), "")));
     }
 
@@ -198,7 +181,7 @@ final class WorkloadRoutes {
         }
     }
 
-    Answer carryOut(String path, Fields query) {
+    public Answer carryOut(String path, Fields query) {
         try {
             if (TENANT_ORDERS.contains(path)) {
                 return Answer.success(orderTenant(path, query));
@@ -232,7 +215,7 @@ final class WorkloadRoutes {
     Map<String, Object> orderWorkload(String path, Fields query) {
         String order = order(path).toUpperCase(Locale.ROOT);
         WorkloadControl.Name name = order.equals("UNPAUSE") ? findOrPaused(path, query) : find(ORDER, path, query);
-        Map<String, String> parameters = runParameters(query);
+        Map<String, String> parameters = QueryParameters.runParameters(query);
         if (!parameters.isEmpty() && !order.equals("RUN")) {
             throw new InvalidRequest(400, "only /run takes set.NAME=VALUE");
         }
@@ -246,12 +229,13 @@ final class WorkloadRoutes {
                 yield run.message();
             }
             case "STOP" ->
-                control.stop(name, text(query, "run")) + (source.isLeaderless()
+                control.stop(name, QueryParameters.text(query, "run")) + (source.isLeaderless()
                         ? ". No controller leads, and it runs on until one does"
                         : "");
-            case "SWITCHOVER" -> control.switchover(name, text(query, "to"));
-            case "BACKFILL" -> control.backfill(name, requiredTime(query, "from"), requiredTime(query, "to"),
-                    flag(query, "force"));
+            case "SWITCHOVER" -> control.switchover(name, QueryParameters.text(query, "to"));
+            case "BACKFILL" -> control.backfill(name, QueryParameters.requiredTime(query, "from"),
+                    QueryParameters.requiredTime(query, "to"),
+                    QueryParameters.flag(query, "force"));
             case "CANCEL" -> control.cancelBackfill(name);
             case "PAUSE", "UNPAUSE" -> pauseOrUnpause(order, Optional.of(name), query);
             default -> control.carryOut(WorkloadControl.Order.valueOf(order), name);
@@ -278,7 +262,7 @@ final class WorkloadRoutes {
      *
      * @return the error response if the log cannot be opened; empty if the response is complete
      */
-    Optional<Answer> log(String path, Fields query, Response response, Callback callback) {
+    public Optional<Answer> log(String path, Fields query, Response response, Callback callback) {
         WorkloadControl.Log found;
         try {
             found = openLog(path, query);
@@ -308,9 +292,9 @@ final class WorkloadRoutes {
 
     WorkloadControl.Log openLog(String path, Fields query) {
         WorkloadControl.Name workload = find(LOG, path, query);
-        WorkloadControl.LogPart part = part(query);
-        Optional<String> run = text(query, "run");
-        Optional<Integer> attempt = number(query, "attempt");
+        WorkloadControl.LogPart part = QueryParameters.logPart(query);
+        Optional<String> run = QueryParameters.text(query, "run");
+        Optional<Integer> attempt = QueryParameters.number(query, "attempt");
         if (run.isEmpty() ? attempt.isPresent() : part.previous() || part.pod().isPresent()) {
             throw new InvalidRequest(400, "choose a log either by run and attempt, or by pod and previous");
         }
@@ -323,75 +307,6 @@ final class WorkloadRoutes {
                 .map(w -> w.fullName().toString())
                 .collect(Collectors.joining(", "));
         return others.isEmpty() ? "no workload is called " + name : "no such workload; there is " + others;
-    }
-
-    /** The fields {@code set.NAME=VALUE}. */
-    private static Map<String, String> runParameters(Fields query) {
-        Map<String, String> parameters = new LinkedHashMap<>();
-        for (Fields.Field field : query) {
-            String[] parts = field.getName().split("\\.", 2);
-            if (!parts[0].equals("set")) {
-                continue;
-            }
-            if (parts.length < 2 || field.getValues().size() != 1) {
-                throw new InvalidRequest(400, field.getName() + ": expected set.NAME=VALUE, once for each name");
-            }
-            parameters.put(parts[1], field.getValue());
-        }
-        return parameters;
-    }
-
-    private static WorkloadControl.LogPart part(Fields query) {
-        return new WorkloadControl.LogPart(text(query, "pod"), text(query, "container"), flag(query, "previous"),
-                number(query, "tail"), number(query, "sinceSeconds"),
-                time(query, "sinceTime"), flag(query, "timestamps"));
-    }
-
-    private static Optional<Instant> time(Fields query, String name) {
-        return read(query, name, "a time such as 2026-03-14T12:00:00Z", text -> {
-            try {
-                return Optional.of(Instant.parse(text));
-            } catch (DateTimeParseException e) {
-                return Optional.empty();
-            }
-        });
-    }
-
-    private static Instant requiredTime(Fields query, String name) {
-        return time(query, name).orElseThrow(() -> new InvalidRequest(400,
-                "the parameter " + name + " is missing; expected a time such as 2027-03-01T02:00:00Z"));
-    }
-
-    private static Optional<String> text(Fields query, String name) {
-        return read(query, name, "a name", text -> Optional.of(text).filter(it -> TEXT.matcher(it).matches()));
-    }
-
-    private static Optional<Integer> number(Fields query, String name) {
-        return read(query, name, "a whole number from 0 to " + MAX_NUMBER,
-                text -> text.matches("[0-9]{1,8}") && Integer.parseInt(text) <= MAX_NUMBER
-                        ? Optional.of(Integer.valueOf(text))
-                        : Optional.empty());
-    }
-
-    private static boolean flag(Fields query, String name) {
-        return read(query, name, "true or false", text -> switch (text) {
-            case "true" -> Optional.of(true);
-            case "false" -> Optional.of(false);
-            default -> Optional.<Boolean>empty();
-        }).orElse(false);
-    }
-
-    private static <T> Optional<T> read(Fields query, String name, String expected,
-            Function<String, Optional<T>> reading) {
-        String text = query.getValue(name);
-        if (text == null || text.isEmpty()) {
-            return Optional.empty();
-        }
-        Optional<T> value = reading.apply(text);
-        if (value.isEmpty()) {
-            throw new InvalidRequest(400, name + ": expected " + expected);
-        }
-        return value;
     }
 
     private WorkloadControl.Name find(Pattern pattern, String path, Fields query) {
@@ -418,15 +333,15 @@ final class WorkloadRoutes {
             throw new IllegalArgumentException(path);
         }
         String name = matcher.group(1);
-        Optional<String> namespace = text(query, "namespace");
-        Optional<WorkloadStatusView.Kind> kind = read(query, "kind",
+        Optional<String> namespace = QueryParameters.text(query, "namespace");
+        Optional<WorkloadStatusView.Kind> kind = QueryParameters.read(query, "kind",
                 "one of " + Arrays.stream(WorkloadStatusView.Kind.values()).map(WorkloadStatusView.Kind::type)
                         .collect(Collectors.joining(", ")),
                 text -> Arrays.stream(WorkloadStatusView.Kind.values()).filter(it -> it.type().equals(text))
                         .findFirst());
         List<T> named = candidates.apply(name.substring(name.indexOf('/') + 1));
         Predicate<WorkloadControl.Name> meant = called(name, named.stream().map(fullName).toList(),
-                namespace.or(() -> text(query, "defaultNamespace")))
+                namespace.or(() -> QueryParameters.text(query, "defaultNamespace")))
                 .and(w -> (namespace.isEmpty() || namespace.get().equals(w.namespace()))
                         && (kind.isEmpty() || kind.get() == w.kind()));
         List<T> found = named.stream().filter(candidate -> meant.test(fullName.apply(candidate))).toList();

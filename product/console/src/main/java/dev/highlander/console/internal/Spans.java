@@ -1,4 +1,4 @@
-package dev.highlander.console;
+package dev.highlander.console.internal;
 
 import java.time.Duration;
 

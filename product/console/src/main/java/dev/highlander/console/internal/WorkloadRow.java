@@ -1,4 +1,4 @@
-package dev.highlander.console;
+package dev.highlander.console.internal;
 
 import dev.highlander.console.model.WorkloadStatusView;
 import java.time.Duration;
@@ -11,48 +11,48 @@ import java.util.Set;
  *
  * @param changedHands whether its lease has gone to another holder within the last hour, for whatever cause
  */
-record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
+public record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
     private static final Duration RECENT = Duration.ofHours(1);
     private static final Set<String> FAILED_PHASES = Set.of("Failed", "Refused", "Stalled");
 
-    static WorkloadRow of(WorkloadStatusView workload, Instant now) {
+    public static WorkloadRow of(WorkloadStatusView workload, Instant now) {
         return new WorkloadRow(workload, workload.guard().flatMap(guard -> guard.lastFailover().at())
                 .filter(at -> at.isAfter(now.minus(RECENT))).isPresent());
     }
 
-    boolean healthy() {
+    public boolean healthy() {
         return workload.healthy();
     }
 
     /** Whether it will not recover without an operator, or is a cron job whose last run has failed. */
-    boolean failed() {
+    public boolean failed() {
         return FAILED_PHASES.contains(workload.phase())
                 || (!healthy() && Boolean.TRUE.equals(workload.details().get("lastRunFailed")));
     }
 
-    boolean guarded() {
+    public boolean guarded() {
         return workload.guard().isPresent();
     }
 
-    boolean atRisk() {
+    public boolean atRisk() {
         return workload.atRisk();
     }
 
-    boolean hasStandby() {
+    public boolean hasStandby() {
         return workload.guard().filter(guard -> guard.standbys() > 0).isPresent();
     }
 
-    boolean injected() {
+    public boolean injected() {
         return workload.details().get("injected") instanceof Map;
     }
 
     /** Whether it had an unplanned change of holder within the last hour. */
-    boolean failedOver() {
+    public boolean failedOver() {
         return changedHands && workload.guard().filter(guard -> !guard.lastFailover().planned()).isPresent();
     }
 
     /** The sort key for the state; the most urgent is lowest. */
-    int urgency() {
+    public int urgency() {
         if (failed()) {
             return 0;
         }

@@ -1,4 +1,4 @@
-package dev.highlander.console;
+package dev.highlander.console.internal;
 
 import dev.highlander.console.model.Timeline;
 import dev.highlander.console.model.Timeline.Entry;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Draws the newest periods of a timeline as a self-contained SVG image, with the lanes of the page's chart. It has a background of its own, so it is
  * legible on any page, and no style sheet, which the console's content security policy would block.
  */
-final class TimelineSvg {
+public final class TimelineSvg {
     private static final int PERIODS = 10;
     private static final int WIDTH = 880;
     private static final int MARGIN = 20;
@@ -67,7 +67,7 @@ final class TimelineSvg {
                 .mapToInt(period -> Math.min(LONGEST_LABEL, lane(period).length())).max().orElse(0);
     }
 
-    static String draw(WorkloadStatusView workload, Timeline timeline, Instant now) {
+    public static String draw(WorkloadStatusView workload, Timeline timeline, Instant now) {
         TimelineSvg image = new TimelineSvg(timeline, workload.kind() == WorkloadStatusView.Kind.CRON_JOB, now);
         String title = "Ownership timeline of " + workload.namespace() + "/" + workload.name();
         image.text(MARGIN, 34, INK, "font-size=\"16\" font-weight=\"600\"", shortened(title, 90));

@@ -1,8 +1,7 @@
-package dev.highlander.console;
+package dev.highlander.console.internal;
 
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.WorkloadControl;
-import dev.highlander.console.model.WorkloadSource;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.time.InstantSource;
@@ -38,7 +37,7 @@ public final class LocalRoutes {
                         log.text());
             }
             return response(post ? Answer.success(routes.orderWorkload(path, query)) : read(path, query));
-        } catch (WorkloadRoutes.InvalidRequest e) {
+        } catch (InvalidRequest e) {
             return response(e.answer());
         } catch (RefusedException e) {
             return response(Answer.error(409, String.valueOf(e.getMessage())));

@@ -1,9 +1,9 @@
-package dev.highlander.console;
+package dev.highlander.console.internal;
 
 import java.nio.charset.StandardCharsets;
 
 /** An HTTP response with its whole body in memory. */
-final class Answer {
+public final class Answer {
     static final String JSON = "application/json";
     static final String TEXT = "text/plain; charset=utf-8";
 
@@ -17,45 +17,45 @@ final class Answer {
      *
      * @param cacheable whether a browser may cache it, and revalidate it by its {@code ETag}
      */
-    Answer(int status, String contentType, byte[] body, boolean cacheable) {
+    public Answer(int status, String contentType, byte[] body, boolean cacheable) {
         this.status = status;
         this.contentType = contentType;
         this.body = body;
         this.cacheable = cacheable;
     }
 
-    int status() {
+    public int status() {
         return status;
     }
 
-    String contentType() {
+    public String contentType() {
         return contentType;
     }
 
     /** The body. The array is shared between requests, so do not modify it. */
-    byte[] body() {
+    public byte[] body() {
         return body;
     }
 
-    boolean cacheable() {
+    public boolean cacheable() {
         return cacheable;
     }
 
-    static Answer text(int status, String text) {
+    public static Answer text(int status, String text) {
         return new Answer(status, TEXT, text.getBytes(StandardCharsets.UTF_8), false);
     }
 
-    static Answer json(Object document) {
-        return new Answer(200, JSON, Json.bytes(document), false);
+    public static Answer json(Object document) {
+        return new Answer(200, JSON, ConsoleJson.bytes(document), false);
     }
 
     /** The envelope of everything under {@code /api}. */
-    static Answer success(Object data) {
+    public static Answer success(Object data) {
         return json(new Envelope("success", data));
     }
 
-    static Answer error(int status, String message) {
-        return new Answer(status, JSON, Json.bytes(new Failure(message)), false);
+    public static Answer error(int status, String message) {
+        return new Answer(status, JSON, ConsoleJson.bytes(new Failure(message)), false);
     }
 
     private record Envelope(String status, Object data) {}

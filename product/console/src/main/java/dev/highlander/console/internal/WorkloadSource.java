@@ -1,5 +1,10 @@
-package dev.highlander.console.model;
+package dev.highlander.console.internal;
 
+import dev.highlander.console.model.PauseView;
+import dev.highlander.console.model.StatusSource;
+import dev.highlander.console.model.WorkloadControl;
+import dev.highlander.console.model.WorkloadDetail;
+import dev.highlander.console.model.WorkloadStatusView;
 import java.util.List;
 import java.util.Map;
 
