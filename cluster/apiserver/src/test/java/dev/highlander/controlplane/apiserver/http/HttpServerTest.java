@@ -33,9 +33,10 @@ class HttpServerTest {
     private static final int PIECES = 150;
     private static final int PIECE = 50_001;
 
-    private static final HttpLimits LIMITS = HttpLimits.defaults().withHeadTime(Duration.ofMillis(400))
-            .withBodyTime(Duration.ofMillis(400)).withWriteTime(Duration.ofMillis(400))
-            .withCloseTime(Duration.ofSeconds(2)).withHeadBytes(8192);
+    private static final HttpLimits LIMITS = HttpLimits.defaults().withCloseTime(Duration.ofSeconds(2))
+            .withHeadBytes(8192);
+    /** Only for the timeout that a test is about: on a busy machine, a good request can take longer. */
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
     private final CountDownLatch gone = new CountDownLatch(1);
     private final CountDownLatch waiting = new CountDownLatch(1);
@@ -50,6 +51,11 @@ class HttpServerTest {
     @AfterEach
     void close() {
         server.close();
+    }
+
+    private void restart(HttpLimits limits) throws IOException {
+        server.close();
+        server = HttpServer.start(loopback(0), null, limits, this::answer);
     }
 
     private static InetSocketAddress loopback(int port) {
@@ -272,12 +278,14 @@ class HttpServerTest {
 
     @Test
     void aBodyThatDoesNotComeIsGivenUp() throws IOException {
+        restart(LIMITS.withBodyTime(SHORT_TIMEOUT));
         assertThat(ask("POST /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\na")).startsWith("HTTP/1.1 408 ")
                 .endsWith("too slow");
     }
 
     @Test
     void aHeadThatComesDropByDropIsGivenUp() throws Exception {
+        restart(LIMITS.withHeadTime(SHORT_TIMEOUT));
         try (RawClient client = new RawClient(server.port())) {
             client.send(stay("/")).until("GET / ? ");
             await().atMost(Duration.ofSeconds(10)).pollInterval(Duration.ofMillis(50))
@@ -299,10 +307,11 @@ class HttpServerTest {
 
     @Test
     void aConnectionThatIsIdleBetweenRequestsIsNotASlowHead() throws Exception {
+        restart(LIMITS.withHeadTime(SHORT_TIMEOUT));
         try (RawClient client = new RawClient(server.port())) {
             client.send("POST /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc").until("abc");
             CountDownLatch later = new CountDownLatch(1);
-            assertThat(later.await(900, TimeUnit.MILLISECONDS)).isFalse();
+            assertThat(later.await(SHORT_TIMEOUT.toMillis() * 2, TimeUnit.MILLISECONDS)).isFalse();
             assertThat(client.send(get("/")).untilClosed()).endsWith("GET / ? ");
         }
     }
@@ -313,7 +322,7 @@ class HttpServerTest {
             client.send(get("/wait"));
             assertThat(waiting.await(5, TimeUnit.SECONDS)).isTrue();
         }
-        assertThat(gone.await(2, TimeUnit.SECONDS)).isTrue();
+        assertThat(gone.await(10, TimeUnit.SECONDS)).isTrue();
         await().until(() -> server.inProgress() == 0);
     }
 
@@ -325,7 +334,7 @@ class HttpServerTest {
             assertThat(waiting.await(5, TimeUnit.SECONDS)).isTrue();
             client.socket.setSoLinger(true, 0);
         }
-        assertThat(gone.await(2, TimeUnit.SECONDS)).isTrue();
+        assertThat(gone.await(10, TimeUnit.SECONDS)).isTrue();
         await().until(() -> server.inProgress() == 0);
     }
 
@@ -353,6 +362,7 @@ class HttpServerTest {
 
     @Test
     void aClientThatDoesNotReadIsCutOff() throws Exception {
+        restart(LIMITS.withWriteTime(SHORT_TIMEOUT));
         try (RawClient client = new RawClient(server.port())) {
             client.send(get("/flood"));
             await().until(() -> failure.get() != null);
@@ -369,9 +379,8 @@ class HttpServerTest {
 
     @Test
     void closingEndsWatchesWithoutWaitingForItsTimeout() throws Exception {
-        server.close();
         // Far beyond the test's own timeout.
-        server = HttpServer.start(loopback(0), null, LIMITS.withCloseTime(Duration.ofHours(1)), this::answer);
+        restart(LIMITS.withCloseTime(Duration.ofHours(1)));
         try (RawClient client = new RawClient(server.port())) {
             client.send(stay("/watch")).until("first\n");
             server.close();

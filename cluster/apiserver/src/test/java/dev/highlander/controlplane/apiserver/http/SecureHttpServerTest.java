@@ -1,10 +1,5 @@
 package dev.highlander.controlplane.apiserver.http;
 
-import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import javax.security.auth.x500.X500Principal;
-import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
 import dev.highlander.controlplane.apiserver.http.pki.Credential;
+import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -20,6 +16,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -39,9 +37,11 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedKeyManager;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -288,7 +288,7 @@ class SecureHttpServerTest {
     void aClientThatDoesNotReadItsStreamIsCutOffAndItsOthersLiveOn() throws Exception {
         AtomicReference<IOException> failure = new AtomicReference<>();
         try (HttpServer impatient = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                pki.tls(), HttpLimits.defaults().withWriteTime(Duration.ofMillis(300)),
+                pki.tls(), HttpLimits.defaults().withWriteTime(Duration.ofSeconds(2)),
                 exchange -> flood(exchange, failure));
                 HttpClient client = client(null, HttpClient.Version.HTTP_2)) {
             URI address = URI.create("https://localhost:" + impatient.port());

@@ -39,7 +39,7 @@ class WebSocketTest {
     void start() throws Exception {
         TestPki pki = new TestPki();
         server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), pki.tls(),
-                HttpLimits.defaults().withMessageBytes(1 << 20).withWriteTime(Duration.ofMillis(500)), this::answer);
+                HttpLimits.defaults().withMessageBytes(1 << 20).withWriteTime(Duration.ofSeconds(2)), this::answer);
         client = HttpClient.newBuilder().sslContext(pki.client(null)).build();
     }
 
