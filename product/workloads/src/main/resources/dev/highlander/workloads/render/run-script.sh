@@ -26,6 +26,7 @@ hl_collect() {
 
 # A script that was told to stop has not completed, so the exit code is never 0.
 hl_stop() {
+  [ -z "$hl_starting" ] || { hl_pending=$1; return; }
   trap : TERM INT QUIT
   [ -n "$!" ] || exit 143
   { hl_collect ${hl_script:-$!}; kill -"$1" $hl_pids; kill -CONT $hl_pids; } 2>/dev/null
@@ -45,10 +46,14 @@ hl_text="trap 'exit 143' TERM INT QUIT; $2"
 if env --default-signal=INT,QUIT "$0" -c : 2>/dev/null; then
   env --default-signal=INT,QUIT "$0" -c "$hl_text" <&9 9<&- &
 elif (eval ': < <(:)') 2>/dev/null; then
+  # The script runs before its process id is known here, so a stop signal has to wait. A subshell reads the id, as a signal interrupts `read`.
+  hl_starting=1
   exec 7>&1
   eval 'exec 8< <("$0" -c "echo \${$}; exec >&7 7>&-; $hl_text" <&9 9<&-; echo $?)'
-  read -r hl_script <&8
+  hl_script=$(read -r hl_pid <&8; echo "$hl_pid")
   { read -r hl_code <&8; exit "${hl_code:-137}"; } &
+  hl_starting=
+  [ -z "$hl_pending" ] || hl_stop "$hl_pending"
 else
   "$0" -c "$hl_text" <&9 9<&- &
 fi

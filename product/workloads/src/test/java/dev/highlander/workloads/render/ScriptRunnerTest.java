@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,30 @@ class ScriptRunnerTest {
         assertThat(container.waitFor()).as("a script that was stopped has not completed").isEqualTo(143);
         assertThat(folder.resolve("clean")).exists();
         assertThat(folder.resolve("went-on")).doesNotExist();
+    }
+
+    @Test
+    void aStopSignalWhileTheScriptStartsReachesTheScript() throws Exception {
+        // The runner and the script are both started through this wrapper. It signals the runner just before the script's shell begins.
+        Path wrapper = folder.resolve(name());
+        Files.move(wrapper, Files.createDirectory(folder.resolve("real")).resolve(name()));
+        Files.writeString(wrapper, """
+                #!/bin/sh
+                case $2 in
+                  hl_read*) echo $$ >runner ;;
+                  *'sleep 600'*) echo $$ >script; kill -TERM "$(cat runner)" && sleep 0.2 ;;
+                esac
+                exec real/%s "$@"
+                """.formatted(name()));
+        Files.setPosixFilePermissions(wrapper, PosixFilePermissions.fromString("rwx------"));
+
+        int code = start("true", "exec sleep 600").waitFor();
+
+        Optional<ProcessHandle> survivor = ProcessHandle
+                .of(Long.parseLong(Files.readString(folder.resolve("script")).strip()));
+        survivor.ifPresent(ProcessHandle::destroyForcibly);
+        assertThat(survivor).isEmpty();
+        assertThat(code).isEqualTo(143);
     }
 
     @Test
