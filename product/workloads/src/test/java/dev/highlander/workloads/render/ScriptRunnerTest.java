@@ -75,13 +75,13 @@ class ScriptRunnerTest {
                 #!/bin/sh
                 case $2 in
                   hl_read*) echo $$ >runner ;;
-                  *'sleep 600'*) echo $$ >script; kill -TERM "$(cat runner)" && sleep 0.2 ;;
+                  *'sleep 0.05'*) echo $$ >script; kill -TERM "$(cat runner)" && sleep 0.2 ;;
                 esac
                 exec real/%s "$@"
                 """.formatted(name()));
         Files.setPosixFilePermissions(wrapper, PosixFilePermissions.fromString("rwx------"));
 
-        int code = start("true", "exec sleep 600").waitFor();
+        int code = start("while :; do sleep 0.05; done").waitFor();
 
         Optional<ProcessHandle> survivor = ProcessHandle
                 .of(Long.parseLong(Files.readString(folder.resolve("script")).strip()));
