@@ -2,7 +2,7 @@ package dev.highlander.console;
 
 import dev.highlander.console.access.Access;
 import dev.highlander.console.access.Role;
-import dev.highlander.console.internal.Answer;
+import dev.highlander.console.internal.BufferedResponse;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -42,25 +42,26 @@ final class Authenticator {
     }
 
     /** The error response if the request lacks the role; otherwise empty. */
-    Optional<Answer> refusal(Request request, Response response, Role needed) {
+    Optional<BufferedResponse> refusal(Request request, Response response, Role needed) {
         Optional<Role> role = role(request);
         if (role.isEmpty()) {
             return Optional.of(unauthenticated(request, response));
         }
         return role.get().covers(needed)
                 ? Optional.empty()
-                : Optional.of(Answer.error(403, "this needs the role " + needed + "; yours is " + role.get()));
+                : Optional
+                        .of(BufferedResponse.error(403, "this needs the role " + needed + "; yours is " + role.get()));
     }
 
     /** Serves {@code /api/session}: returns the caller's role, exchanges a token for a session cookie, or signs out. */
-    Answer session(Request request, Response response) {
+    BufferedResponse session(Request request, Response response) {
         return switch (request.getMethod()) {
             case "GET", "HEAD" ->
                 role(request).map(this::sessionResponse).orElseGet(() -> unauthenticated(request, response));
             case "POST" -> {
                 Optional<String> session = access.open(authorization(request));
                 if (!"session".equals(request.getHeaders().get(ConsoleHandler.INTENT))) {
-                    yield Answer.error(403, "expected the header " + ConsoleHandler.INTENT + ": session");
+                    yield BufferedResponse.error(403, "expected the header " + ConsoleHandler.INTENT + ": session");
                 }
                 if (session.isEmpty()) {
                     yield unauthenticated(request, response);
@@ -70,25 +71,25 @@ final class Authenticator {
             }
             case "DELETE" -> {
                 cookie(request, response, "", 0);
-                yield Answer.success(Map.of());
+                yield BufferedResponse.success(Map.of());
             }
             default -> {
                 response.getHeaders().put(HttpHeader.ALLOW, "GET, HEAD, POST, DELETE");
-                yield Answer.error(405, "only GET, POST and DELETE are served here");
+                yield BufferedResponse.error(405, "only GET, POST and DELETE are served here");
             }
         };
     }
 
-    private Answer sessionResponse(Role role) {
+    private BufferedResponse sessionResponse(Role role) {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("role", role.toString());
         document.put("guarded", access.isGuarded());
-        return Answer.success(document);
+        return BufferedResponse.success(document);
     }
 
-    private static Answer unauthenticated(Request request, Response response) {
+    private static BufferedResponse unauthenticated(Request request, Response response) {
         response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer realm=\"highlander\"");
-        return Answer.error(401, authorization(request).isEmpty()
+        return BufferedResponse.error(401, authorization(request).isEmpty()
                 ? "this console requires a token: Authorization: Bearer …"
                 : "this token is not valid");
     }

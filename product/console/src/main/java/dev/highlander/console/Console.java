@@ -1,6 +1,6 @@
 package dev.highlander.console;
 
-import dev.highlander.console.internal.Answer;
+import dev.highlander.console.internal.BufferedResponse;
 import dev.highlander.console.internal.ControllerWorkloads;
 import dev.highlander.console.internal.WorkloadRoutes;
 import dev.highlander.console.metrics.HighlanderMetrics;
@@ -55,9 +55,10 @@ public final class Console implements AutoCloseable {
         });
         // Jetty's own errors, such as for a malformed request, use the same JSON format as ours.
         server.setErrorHandler((_, response, callback) -> {
-            Answer answer = Answer.error(response.getStatus(), HttpStatus.getMessage(response.getStatus()));
-            response.getHeaders().put(HttpHeader.CONTENT_TYPE, answer.contentType());
-            response.write(true, ByteBuffer.wrap(answer.body()), callback);
+            BufferedResponse error = BufferedResponse.error(response.getStatus(),
+                    HttpStatus.getMessage(response.getStatus()));
+            response.getHeaders().put(HttpHeader.CONTENT_TYPE, error.contentType());
+            response.write(true, ByteBuffer.wrap(error.body()), callback);
             return true;
         });
         StateMetrics.register(metrics.registry(), source);

@@ -2,7 +2,8 @@ package dev.highlander.console;
 
 import dev.highlander.console.access.Access;
 import dev.highlander.console.access.Role;
-import dev.highlander.console.internal.Answer;
+import dev.highlander.console.internal.BufferedResponse;
+import dev.highlander.console.internal.QueryParameters;
 import dev.highlander.console.internal.WorkloadRoutes;
 import dev.highlander.console.model.LeaderControl;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -81,14 +83,15 @@ final class ConsoleHandler extends Handler.Abstract {
         String path = Request.getPathInContext(request);
         boolean metricsOnly = METRICS_CONNECTOR.equals(request.getConnectionMetaData().getConnector().getName());
         if (!hosts.accepts(Request.getServerName(request))) {
-            send(request, response, callback, Answer.error(403, "this console accepts only the host name localhost"));
+            send(request, response, callback,
+                    BufferedResponse.error(403, "this console accepts only the host name localhost"));
             return true;
         }
         if (path.equals(SESSION) && !metricsOnly) {
             send(request, response, callback, authenticator.session(request, response));
             return true;
         }
-        Optional<Answer> refusal = requiredRole(request, path)
+        Optional<BufferedResponse> refusal = requiredRole(request, path)
                 .flatMap(role -> authenticator.refusal(request, response, role));
         if (refusal.isPresent()) {
             send(request, response, callback, refusal.get());
@@ -98,11 +101,12 @@ final class ConsoleHandler extends Handler.Abstract {
             order(request, response, callback, path);
         } else if (!isRead(request)) {
             response.getHeaders().put(HttpHeader.ALLOW, "GET, HEAD");
-            send(request, response, callback, Answer.error(405, "only GET and HEAD are served here"));
+            send(request, response, callback, BufferedResponse.error(405, "only GET and HEAD are served here"));
         } else if (path.equals(metricsPath)) {
             send(request, response, callback, metrics(request));
         } else if (metricsOnly) {
-            send(request, response, callback, Answer.error(404, "only " + metricsPath + " is served on this port"));
+            send(request, response, callback,
+                    BufferedResponse.error(404, "only " + metricsPath + " is served on this port"));
         } else if (path.equals(Overview.PATH)) {
             Fields query = Request.extractQueryParameters(request);
             runBlocking(request, response, callback, () -> send(request, response, callback, router.overview(query)));
@@ -111,28 +115,18 @@ final class ConsoleHandler extends Handler.Abstract {
         } else if (request.getMethod().equals("GET") && WorkloadRoutes.isLog(path)) {
             log(request, response, callback, path);
         } else if (WorkloadRoutes.isRuns(path)) {
-            Fields query = Request.extractQueryParameters(request);
-            runBlocking(request, response, callback,
-                    () -> send(request, response, callback, workloads.runs(path, query)));
+            sendBlocking(request, response, callback, query -> workloads.runs(path, query));
         } else if (WorkloadRoutes.isTimeline(path)) {
-            Fields query = Request.extractQueryParameters(request);
-            runBlocking(request, response, callback,
-                    () -> send(request, response, callback, workloads.timeline(path, query)));
+            sendBlocking(request, response, callback, query -> workloads.timeline(path, query));
         } else if (WorkloadRoutes.isOutage(path)) {
-            Fields query = Request.extractQueryParameters(request);
-            runBlocking(request, response, callback,
-                    () -> send(request, response, callback, workloads.outage(path, query)));
+            sendBlocking(request, response, callback, query -> workloads.outage(path, query));
         } else if (path.equals("/api/node-loss")) {
-            Fields query = Request.extractQueryParameters(request);
-            runBlocking(request, response, callback,
-                    () -> send(request, response, callback, workloads.nodeLoss(query)));
+            sendBlocking(request, response, callback, query -> workloads.nodeLoss(query));
         } else if (workloads.isDetail(path)) {
-            Fields query = Request.extractQueryParameters(request);
-            runBlocking(request, response, callback,
-                    () -> send(request, response, callback, workloads.detail(path, query)));
+            sendBlocking(request, response, callback, query -> workloads.detail(path, query));
         } else {
             Fields query = Request.extractQueryParameters(request);
-            send(request, response, callback, router.answer(path, Optional.ofNullable(query.getValue("namespace"))));
+            send(request, response, callback, router.respond(path, Optional.ofNullable(query.getValue("namespace"))));
         }
         return true;
     }
@@ -155,32 +149,38 @@ final class ConsoleHandler extends Handler.Abstract {
         String order = WorkloadRoutes.order(path);
         if (!request.getMethod().equals("POST")) {
             response.getHeaders().put(HttpHeader.ALLOW, "POST");
-            send(request, response, callback, Answer.error(405, "only POST is served here"));
+            send(request, response, callback, BufferedResponse.error(405, "only POST is served here"));
         } else if (!order.equals(request.getHeaders().get(INTENT))) {
-            send(request, response, callback, Answer.error(403, "expected the header " + INTENT + ": " + order));
+            send(request, response, callback,
+                    BufferedResponse.error(403, "expected the header " + INTENT + ": " + order));
         } else {
-            Fields query = Request.extractQueryParameters(request);
-            runBlocking(request, response, callback,
-                    () -> send(request, response, callback, workloads.carryOut(path, query)));
+            sendBlocking(request, response, callback, query -> workloads.carryOut(path, query));
         }
     }
 
     private void log(Request request, Response response, Callback callback, String path) {
-        Fields query = Request.extractQueryParameters(request);
+        QueryParameters query = new QueryParameters(Request.extractQueryParameters(request));
         runBlocking(request, response, callback, () -> {
-            Optional<Answer> fault = workloads.log(path, query, response, callback);
-            fault.ifPresent(answer -> send(request, response, callback, answer));
+            Optional<BufferedResponse> fault = workloads.log(path, query, response, callback);
+            fault.ifPresent(result -> send(request, response, callback, result));
         });
+    }
+
+    private void sendBlocking(Request request, Response response, Callback callback,
+            Function<QueryParameters, BufferedResponse> route) {
+        QueryParameters query = new QueryParameters(Request.extractQueryParameters(request));
+        runBlocking(request, response, callback, () -> send(request, response, callback, route.apply(query)));
     }
 
     /** Runs a request that may block on a virtual thread. Responds with 503 if too many are in flight. */
     private void runBlocking(Request request, Response response, Callback callback, Runnable work) {
         if (!blockingRequests.tryAcquire()) {
             response.getHeaders().put(HttpHeader.RETRY_AFTER, "1");
-            send(request, response, callback, Answer.error(503, "too many concurrent requests; try again later"));
+            send(request, response, callback,
+                    BufferedResponse.error(503, "too many concurrent requests; try again later"));
             return;
         }
-        Thread.ofVirtual().name("console-errand").start(() -> {
+        Thread.ofVirtual().name("console-request").start(() -> {
             try {
                 work.run();
             } catch (RuntimeException e) {
@@ -195,14 +195,15 @@ final class ConsoleHandler extends Handler.Abstract {
     private void stepDown(Request request, Response response, Callback callback) {
         if (!request.getMethod().equals("POST")) {
             response.getHeaders().put(HttpHeader.ALLOW, "POST");
-            send(request, response, callback, Answer.error(405, "only POST is served here"));
+            send(request, response, callback, BufferedResponse.error(405, "only POST is served here"));
         } else if (!"step-down".equals(request.getHeaders().get(INTENT))) {
-            send(request, response, callback, Answer.error(403, "expected the header " + INTENT + ": step-down"));
+            send(request, response, callback,
+                    BufferedResponse.error(403, "expected the header " + INTENT + ": step-down"));
         } else {
             Optional<String> successor = Optional
                     .ofNullable(Request.extractQueryParameters(request).getValue("successor"))
                     .filter(name -> !name.isEmpty());
-            router.stepDown(control, successor).thenAccept(answer -> send(request, response, callback, answer));
+            router.stepDown(control, successor).thenAccept(result -> send(request, response, callback, result));
         }
     }
 
@@ -210,26 +211,27 @@ final class ConsoleHandler extends Handler.Abstract {
         if (!broadcast.join(response, callback, authenticator.stillAuthorized(request, Role.READ))) {
             response.getHeaders().put(HttpHeader.RETRY_AFTER, "10");
             send(request, response, callback,
-                    Answer.error(503, "too many open event streams; close a console page or try again later"));
+                    BufferedResponse.error(503,
+                            "too many open event streams; close a console page or try again later"));
         }
     }
 
-    private Answer metrics(Request request) {
+    private BufferedResponse metrics(Request request) {
         ExpositionFormatWriter writer = formats.findWriter(request.getHeaders().get(HttpHeader.ACCEPT));
         ByteArrayOutputStream out = new ByteArrayOutputStream(16_384);
         try {
             writer.write(out, registry.scrape());
-            return new Answer(200, writer.getContentType(), out.toByteArray(), false);
+            return new BufferedResponse(200, writer.getContentType(), out.toByteArray(), false);
         } catch (IOException | RuntimeException e) {
             log.error("metrics could not be collected", e);
-            return Answer.error(500, "the metrics could not be collected; the log says why");
+            return BufferedResponse.error(500, "the metrics could not be collected; the log says why");
         }
     }
 
-    private static void send(Request request, Response response, Callback callback, Answer answer) {
-        response.getHeaders().put(HttpHeader.CONTENT_TYPE, answer.contentType());
-        if (answer.cacheable()) {
-            String tag = tag(answer.body());
+    private static void send(Request request, Response response, Callback callback, BufferedResponse result) {
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, result.contentType());
+        if (result.cacheable()) {
+            String tag = tag(result.body());
             response.getHeaders().put(HttpHeader.ETAG, tag).put(HttpHeader.CACHE_CONTROL, "no-cache");
             if (tag.equals(request.getHeaders().get(HttpHeader.IF_NONE_MATCH))) {
                 response.setStatus(HttpStatus.NOT_MODIFIED_304);
@@ -239,10 +241,10 @@ final class ConsoleHandler extends Handler.Abstract {
         } else {
             response.getHeaders().put(HttpHeader.CACHE_CONTROL, "no-store");
         }
-        response.setStatus(answer.status());
-        response.getHeaders().put(HttpHeader.CONTENT_LENGTH, answer.body().length);
+        response.setStatus(result.status());
+        response.getHeaders().put(HttpHeader.CONTENT_LENGTH, result.body().length);
         boolean bodiless = request.getMethod().equals("HEAD");
-        response.write(true, bodiless ? ByteBuffer.allocate(0) : ByteBuffer.wrap(answer.body()), callback);
+        response.write(true, bodiless ? ByteBuffer.allocate(0) : ByteBuffer.wrap(result.body()), callback);
     }
 
     private static String tag(byte[] body) {

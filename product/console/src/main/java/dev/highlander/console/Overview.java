@@ -1,6 +1,6 @@
 package dev.highlander.console;
 
-import dev.highlander.console.internal.Answer;
+import dev.highlander.console.internal.BufferedResponse;
 import dev.highlander.console.internal.StatusDocuments;
 import dev.highlander.console.internal.WorkloadRow;
 import dev.highlander.console.model.EventView;
@@ -82,7 +82,7 @@ final class Overview {
         }
     }
 
-    Answer answer(Fields query) {
+    BufferedResponse respond(Fields query) {
         String filter = parameter(query, "filter", "").strip().toLowerCase(Locale.ROOT);
         String namespace = parameter(query, "namespace", "");
         BiPredicate<String, String> named = (space, name) -> (namespace.isEmpty() || namespace.equals(space))
@@ -114,13 +114,13 @@ final class Overview {
                             .sorted(order(query, "podSort", "name", POD_ORDERS).thenComparing(POD_NAME)).toList(),
                     page(query, "podPage"), PODS_PER_PAGE, Function.identity()));
         } catch (BadParameter e) {
-            return Answer.error(400, String.valueOf(e.getMessage()));
+            return BufferedResponse.error(400, String.valueOf(e.getMessage()));
         }
         overview.put("events",
                 EventView.firstOfEach(source.events().stream().filter(event -> contains(event.subject(), filter)
                         && (namespace.isEmpty() || event.subject().contains(" " + namespace + "/"))).toList(),
                         MAX_EVENTS));
-        return Answer.success(overview);
+        return BufferedResponse.success(overview);
     }
 
     private Map<String, Object> document(WorkloadRow row) {

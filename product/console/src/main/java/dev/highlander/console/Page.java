@@ -1,6 +1,6 @@
 package dev.highlander.console;
 
-import dev.highlander.console.internal.Answer;
+import dev.highlander.console.internal.BufferedResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,14 +23,14 @@ final class Page {
     /** {@code /workloads/KIND/NAMESPACE/NAME}. The page is the same for all, so it reveals no name before sign-in. */
     private static final Pattern WORKLOAD = Pattern.compile("/workloads/[^/]+/[^/]+/[^/]+");
 
-    private final Map<String, Answer> files = new HashMap<>();
-    private final Answer workload = page("workload.html", "workload.js", "/");
+    private final Map<String, BufferedResponse> files = new HashMap<>();
+    private final BufferedResponse workload = page("workload.html", "workload.js", "/");
 
     Page() {
         SCRIPTS.forEach(name -> add(name, SCRIPT));
         add("console.css", "text/css; charset=utf-8");
         add("icon.svg", "image/svg+xml");
-        Answer overview = page("workloads.html", "console.js", "/");
+        BufferedResponse overview = page("workloads.html", "console.js", "/");
         files.put("/", overview);
         // The Go controller's address of the dashboard.
         files.put("/dashboard", overview);
@@ -41,20 +41,20 @@ final class Page {
         files.put("/shards", page("shards.html", "shards.js", "/shards"));
     }
 
-    Optional<Answer> file(String path) {
+    Optional<BufferedResponse> file(String path) {
         return WORKLOAD.matcher(path).matches() ? Optional.of(workload) : Optional.ofNullable(files.get(path));
     }
 
     private void add(String name, String type) {
-        files.put("/" + name, new Answer(200, type, read(name), true));
+        files.put("/" + name, new BufferedResponse(200, type, read(name), true));
     }
 
     /** A main part and its script in the common frame, with the navigation's link to {@code section} marked. */
-    private static Answer page(String main, String script, String section) {
+    private static BufferedResponse page(String main, String script, String section) {
         String link = "<a href=\"" + section + "\"";
         String html = text("frame.html").replace(link + ">", link + " aria-current=\"page\">")
                 .replace("<!--script-->", "/" + script).replace("<!--main-->\n", text(main));
-        return new Answer(200, "text/html; charset=utf-8", html.getBytes(StandardCharsets.UTF_8), true);
+        return new BufferedResponse(200, "text/html; charset=utf-8", html.getBytes(StandardCharsets.UTF_8), true);
     }
 
     private static String text(String name) {

@@ -1,6 +1,6 @@
 package dev.highlander.console;
 
-import dev.highlander.console.internal.Answer;
+import dev.highlander.console.internal.BufferedResponse;
 import dev.highlander.console.internal.ControllerWorkloads;
 import dev.highlander.console.internal.StatusDocuments;
 import dev.highlander.console.model.LeaderControl;
@@ -45,31 +45,32 @@ final class Router {
      * @param path the decoded path
      * @param namespace the query's {@code namespace}, which distinguishes workloads of the same name
      */
-    Answer answer(String path, Optional<String> namespace) {
+    BufferedResponse respond(String path, Optional<String> namespace) {
         try {
             return switch (path) {
-                case "/healthz", "/health" -> Answer.text(200, "OK");
+                case "/healthz", "/health" -> BufferedResponse.text(200, "OK");
                 case "/readyz" -> readiness();
-                case "/status" -> Answer.json(documents.status());
-                case "/api/status" -> Answer.success(documents.status());
-                case "/debug/status" -> Answer.json(documents.debug());
-                case "/api/summary" -> Answer.success(dashboard.summary());
-                case "/api/workloads" -> Answer.success(documents.workloads());
-                case "/api/workload-names" -> Answer.success(StatusDocuments.names(new ControllerWorkloads(source)));
-                case "/api/pods" -> Answer.success(documents.pods());
-                case "/api/dbinfo" -> Answer.success(documents.store());
-                case "/api/shards" -> Answer.success(source.shards());
-                case "/api/controllers" -> Answer.success(source.controllers());
-                case "/api/events" -> Answer.success(source.events());
-                case "/api/history" -> Answer.success(documents.history());
-                case "/api/raft" -> source.raft().map(Answer::success)
-                        .orElseGet(() -> Answer.error(404, "this controller does not use Raft"));
+                case "/status" -> BufferedResponse.json(documents.status());
+                case "/api/status" -> BufferedResponse.success(documents.status());
+                case "/debug/status" -> BufferedResponse.json(documents.debug());
+                case "/api/summary" -> BufferedResponse.success(dashboard.summary());
+                case "/api/workloads" -> BufferedResponse.success(documents.workloads());
+                case "/api/workload-names" ->
+                    BufferedResponse.success(StatusDocuments.names(new ControllerWorkloads(source)));
+                case "/api/pods" -> BufferedResponse.success(documents.pods());
+                case "/api/dbinfo" -> BufferedResponse.success(documents.store());
+                case "/api/shards" -> BufferedResponse.success(source.shards());
+                case "/api/controllers" -> BufferedResponse.success(source.controllers());
+                case "/api/events" -> BufferedResponse.success(source.events());
+                case "/api/history" -> BufferedResponse.success(documents.history());
+                case "/api/raft" -> source.raft().map(BufferedResponse::success)
+                        .orElseGet(() -> BufferedResponse.error(404, "this controller does not use Raft"));
                 default ->
                     path.startsWith(WORKLOAD) ? workload(path.substring(WORKLOAD.length()), namespace) : file(path);
             };
         } catch (RuntimeException e) {
             log.error("path={} failed", path, e);
-            return Answer.error(500, "the status could not be read; the log says why");
+            return BufferedResponse.error(500, "the status could not be read; the log says why");
         }
     }
 
@@ -79,10 +80,10 @@ final class Router {
      *
      * @param successor the preferred next leader; empty for any
      */
-    CompletionStage<Answer> stepDown(LeaderControl control, Optional<String> successor) {
+    CompletionStage<BufferedResponse> stepDown(LeaderControl control, Optional<String> successor) {
         if (successor.isPresent() && !ID.matcher(successor.get()).matches()) {
             return CompletableFuture.completedFuture(
-                    Answer.error(400, "successor: expected the id of a controller, such as node-b"));
+                    BufferedResponse.error(400, "successor: expected the id of a controller, such as node-b"));
         }
         String self = source.controller().id();
         return control.stepDown(successor).handle((led, failure) -> {
@@ -90,23 +91,23 @@ final class Router {
                     ? failure.getCause()
                     : failure;
             if (cause instanceof RefusedException) {
-                return Answer.error(409, String.valueOf(cause.getMessage()));
+                return BufferedResponse.error(409, String.valueOf(cause.getMessage()));
             }
             if (failure != null) {
                 log.error("event=step-down-failed", failure);
-                return Answer.error(500, "leadership could not be handed over; the log says why");
+                return BufferedResponse.error(500, "leadership could not be handed over; the log says why");
             }
             if (led) {
-                return Answer.success(Map.of("steppedDown", self));
+                return BufferedResponse.success(Map.of("steppedDown", self));
             }
             String leader = source.controller().leadership().currentLeader();
-            return Answer.error(409, self + " does not lead; "
+            return BufferedResponse.error(409, self + " does not lead; "
                     + (leader.isEmpty() || leader.equals(self) ? "nobody is known to" : leader + " does"));
         });
     }
 
-    Answer overview(Fields query) {
-        return overview.answer(query);
+    BufferedResponse overview(Fields query) {
+        return overview.respond(query);
     }
 
     /** Whether a path is a file of the dashboard. */
@@ -114,21 +115,24 @@ final class Router {
         return page.file(path).isPresent();
     }
 
-    private Answer readiness() {
+    private BufferedResponse readiness() {
         Readiness readiness = source.readiness();
-        return readiness.ready() ? Answer.text(200, "OK") : Answer.text(503, "not ready - " + readiness.reason());
+        return readiness.ready()
+                ? BufferedResponse.text(200, "OK")
+                : BufferedResponse.text(503, "not ready - " + readiness.reason());
     }
 
-    private Answer workload(String name, Optional<String> namespace) {
+    private BufferedResponse workload(String name, Optional<String> namespace) {
         if (!NAME.matcher(name).matches() || name.length() > 320) {
-            return Answer.error(400, "expected the name of a workload, such as heartbeat or default/heartbeat");
+            return BufferedResponse.error(400,
+                    "expected the name of a workload, such as heartbeat or default/heartbeat");
         }
-        return documents.workload(name, namespace).map(Answer::success)
-                .orElseGet(() -> Answer.error(404, "no workload is called " + name));
+        return documents.workload(name, namespace).map(BufferedResponse::success)
+                .orElseGet(() -> BufferedResponse.error(404, "no workload is called " + name));
     }
 
-    private Answer file(String path) {
+    private BufferedResponse file(String path) {
         return page.file(path).orElseGet(
-                () -> Answer.error(404, "there is nothing at this path; see /api/status and /api/workloads"));
+                () -> BufferedResponse.error(404, "there is nothing at this path; see /api/status and /api/workloads"));
     }
 }

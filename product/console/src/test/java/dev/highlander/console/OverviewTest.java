@@ -47,7 +47,7 @@ class OverviewTest {
     @Test
     void theResponseStaysSmallWithFiveThousandWorkloads() {
         source.addWorkers(5000);
-        assertThat(overview.answer(new Fields()).body().length).isLessThan(20_000);
+        assertThat(overview.respond(new Fields()).body().length).isLessThan(20_000);
     }
 
     @Test
@@ -77,7 +77,7 @@ class OverviewTest {
         assertThat(data.get("counts").toString()).contains("\"failedOver\":1", "\"guarded\":2", "\"failed\":2");
 
         Overview later = new Overview(source, InstantSource.fixed(SampleSource.NOW.plusSeconds(3000)));
-        assertThat(new ObjectMapper().readTree(later.answer(new Fields()).body()).findValuesAsText("recent"))
+        assertThat(new ObjectMapper().readTree(later.respond(new Fields()).body()).findValuesAsText("recent"))
                 .containsExactly("hand-over");
     }
 
@@ -92,6 +92,6 @@ class OverviewTest {
     private JsonNode get(String name, String value) throws IOException {
         Fields query = new Fields();
         query.put(name, value);
-        return new ObjectMapper().readTree(overview.answer(query).body());
+        return new ObjectMapper().readTree(overview.respond(query).body());
     }
 }

@@ -94,7 +94,7 @@ final class BirthWebhook implements AutoCloseable {
                     place.host().equals(LOOPBACK)
                             ? new InetSocketAddress(InetAddress.getLoopbackAddress(), place.port())
                             : new InetSocketAddress(place.port()),
-                    new OwnKey(own.key(), List.of(own.certificate())), true, request -> answer(request, sharder));
+                    new OwnKey(own.key(), List.of(own.certificate())), true, request -> respond(request, sharder));
             BirthWebhook webhook = new BirthWebhook(client, place, server);
             try {
                 client.resource(webhook.configuration(Pem.encode(authority.certificate())))
@@ -140,7 +140,7 @@ final class BirthWebhook implements AutoCloseable {
         return new KubernetesSerialization().convertValue(RecordWriter.write(selector), LabelSelector.class);
     }
 
-    private static byte[] answer(byte[] body, LabelSharder sharder) throws IOException {
+    private static byte[] respond(byte[] body, LabelSharder sharder) throws IOException {
         JsonNode request = JSON.readTree(body).path("request");
         ObjectNode review = JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1")
                 .put("kind", "AdmissionReview");

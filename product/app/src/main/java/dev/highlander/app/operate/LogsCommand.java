@@ -106,9 +106,9 @@ public final class LogsCommand extends ConsoleCommand {
     }
 
     private void print(ConsoleClient console, Map<String, String> query) throws IOException, InterruptedException {
-        ConsoleClient.Response answer = console.text("api/logs/" + name, query);
-        tellWhich(answer);
-        LogTail.printAll(answer.body(), rawOut());
+        ConsoleClient.Response response = console.text("api/logs/" + name, query);
+        printLogSource(response);
+        LogTail.printAll(response.body(), rawOut());
     }
 
     /** Polls the log from its last position. That needs no lasting connection, and continues with the next pod. */
@@ -122,13 +122,13 @@ public final class LogsCommand extends ConsoleCommand {
             tail.from().ifPresent(time -> next.put("sinceTime", time));
             next.put("timestamps", "true");
             try {
-                ConsoleClient.Response answer = console.text("api/logs/" + name, next);
-                String writer = source(answer.headers());
+                ConsoleClient.Response response = console.text("api/logs/" + name, next);
+                String writer = source(response.headers());
                 if (!writer.equals(from)) {
-                    tellWhich(answer);
+                    printLogSource(response);
                     from = writer;
                 }
-                tail.printNew(answer.body());
+                tail.printNew(response.body());
                 waiting = false;
             } catch (IOException | UserError | ConsoleClient.RefusedException e) {
                 if (!isTransient(e, !from.isEmpty())) {
@@ -151,10 +151,10 @@ public final class LogsCommand extends ConsoleCommand {
                 : begun;
     }
 
-    private void tellWhich(ConsoleClient.Response answer) {
-        String pods = answer.headers().firstValue("X-Highlander-Pods").orElse("1");
+    private void printLogSource(ConsoleClient.Response response) {
+        String pods = response.headers().firstValue("X-Highlander-Pods").orElse("1");
         if (pod == null && !pods.equals("1") && !pods.equals("0")) {
-            err().println("highlander: log of " + source(answer.headers()) + "; choose another of the " + pods
+            err().println("highlander: log of " + source(response.headers()) + "; choose another of the " + pods
                     + " pods with --pod");
             err().flush();
         }

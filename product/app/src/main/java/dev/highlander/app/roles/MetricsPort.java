@@ -29,7 +29,7 @@ final class MetricsPort implements AutoCloseable {
         } catch (BindException e) {
             throw new UserError("port " + port + " is taken; choose another with --metrics-port");
         }
-        server.createContext("/metrics", exchange -> answer(exchange, registry));
+        server.createContext("/metrics", exchange -> respond(exchange, registry));
         server.start();
     }
 
@@ -37,7 +37,7 @@ final class MetricsPort implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
-    static void answer(HttpExchange exchange, PrometheusRegistry registry) throws IOException {
+    static void respond(HttpExchange exchange, PrometheusRegistry registry) throws IOException {
         try (exchange) {
             ExpositionFormatWriter writer = FORMATS.findWriter(exchange.getRequestHeaders().getFirst("Accept"));
             ByteArrayOutputStream text = new ByteArrayOutputStream();

@@ -76,7 +76,7 @@ public final class ShardManagerCommand implements Callable<Integer> {
                         () -> latest.get().filter(manager -> !manager.isLive())
                                 .map(_ -> "the work on a ShardConfig hangs"),
                         ready));
-                health.serve("/metrics", exchange -> MetricsPort.answer(exchange, registry));
+                health.serve("/metrics", exchange -> MetricsPort.respond(exchange, registry));
                 output.line("health on port " + health.port());
             }
             Consumer<String> lines = auditLog == null

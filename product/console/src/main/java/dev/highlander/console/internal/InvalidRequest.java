@@ -10,7 +10,7 @@ final class InvalidRequest extends RuntimeException {
         this.code = code;
     }
 
-    Answer answer() {
-        return Answer.error(code, String.valueOf(getMessage()));
+    BufferedResponse response() {
+        return BufferedResponse.error(code, String.valueOf(getMessage()));
     }
 }

@@ -25,8 +25,9 @@ public final class LocalRoutes {
 
     /** Responds to a GET, or to the POST of an order for one workload. Where a console would respond with 500, this throws the cause. */
     public Response respond(boolean post, String path, Map<String, String> parameters) {
-        Fields query = new Fields(true);
-        parameters.forEach(query::put);
+        Fields fields = new Fields(true);
+        parameters.forEach(fields::put);
+        QueryParameters query = new QueryParameters(fields);
         try {
             if (WorkloadRoutes.isLog(path)) {
                 WorkloadControl.Log log = routes.openLog(path, query);
@@ -36,33 +37,33 @@ public final class LocalRoutes {
                                 WorkloadRoutes.ROLE, List.of(log.role())),
                         log.text());
             }
-            return response(post ? Answer.success(routes.orderWorkload(path, query)) : read(path, query));
+            return response(post ? BufferedResponse.success(routes.orderWorkload(path, query)) : read(path, query));
         } catch (InvalidRequest e) {
-            return response(e.answer());
+            return response(e.response());
         } catch (RefusedException e) {
-            return response(Answer.error(409, String.valueOf(e.getMessage())));
+            return response(BufferedResponse.error(409, String.valueOf(e.getMessage())));
         }
     }
 
-    private Answer read(String path, Fields query) {
+    private BufferedResponse read(String path, QueryParameters query) {
         if (WorkloadRoutes.isRuns(path)) {
-            return Answer.success(routes.readRuns(path, query));
+            return BufferedResponse.success(routes.readRuns(path, query));
         }
         if (routes.isDetail(path)) {
-            return Answer.success(routes.readDetail(path, query));
+            return BufferedResponse.success(routes.readDetail(path, query));
         }
         if (WorkloadRoutes.isOutage(path)) {
             return routes.outage(path, query);
         }
         return switch (path) {
-            case "/api/status" -> Answer.success(Map.of("tenant", source.tenant()));
-            case "/api/workloads" -> Answer.success(StatusDocuments.workloads(source));
-            case "/api/workload-names" -> Answer.success(StatusDocuments.names(source));
-            default -> Answer.error(404, "only a controller's console serves " + path);
+            case "/api/status" -> BufferedResponse.success(Map.of("tenant", source.tenant()));
+            case "/api/workloads" -> BufferedResponse.success(StatusDocuments.workloads(source));
+            case "/api/workload-names" -> BufferedResponse.success(StatusDocuments.names(source));
+            default -> BufferedResponse.error(404, "only a controller's console serves " + path);
         };
     }
 
-    private static Response response(Answer answer) {
-        return new Response(answer.status(), Map.of(), new ByteArrayInputStream(answer.body()));
+    private static Response response(BufferedResponse result) {
+        return new Response(result.status(), Map.of(), new ByteArrayInputStream(result.body()));
     }
 }

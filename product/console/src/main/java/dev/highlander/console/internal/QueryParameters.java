@@ -5,20 +5,34 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.util.Fields;
 
 /** Parses the parameters of a query. An invalid value throws {@link InvalidRequest}. */
-final class QueryParameters {
+public final class QueryParameters {
     private static final Pattern TEXT = Pattern.compile("[a-z0-9][-a-z0-9.]{0,252}");
     private static final int MAX_NUMBER = 10_000_000;
 
-    private QueryParameters() {}
+    private final Fields query;
+
+    public QueryParameters(Fields query) {
+        this.query = query;
+    }
+
+    boolean has(String name) {
+        return query.get(name) != null;
+    }
+
+    /** The value without validation, or an empty string if the parameter is missing. */
+    String raw(String name) {
+        return Objects.requireNonNullElse(query.getValue(name), "");
+    }
 
     /** The fields {@code set.NAME=VALUE}. */
-    static Map<String, String> runParameters(Fields query) {
+    Map<String, String> runParameters() {
         Map<String, String> parameters = new LinkedHashMap<>();
         for (Fields.Field field : query) {
             String[] parts = field.getName().split("\\.", 2);
@@ -33,14 +47,14 @@ final class QueryParameters {
         return parameters;
     }
 
-    static WorkloadControl.LogPart logPart(Fields query) {
-        return new WorkloadControl.LogPart(text(query, "pod"), text(query, "container"), flag(query, "previous"),
-                number(query, "tail"), number(query, "sinceSeconds"),
-                time(query, "sinceTime"), flag(query, "timestamps"));
+    WorkloadControl.LogPart logPart() {
+        return new WorkloadControl.LogPart(text("pod"), text("container"), flag("previous"),
+                number("tail"), number("sinceSeconds"),
+                time("sinceTime"), flag("timestamps"));
     }
 
-    static Optional<Instant> time(Fields query, String name) {
-        return read(query, name, "a time such as 2026-03-14T12:00:00Z", text -> {
+    Optional<Instant> time(String name) {
+        return read(name, "a time such as 2026-03-14T12:00:00Z", text -> {
             try {
                 return Optional.of(Instant.parse(text));
             } catch (DateTimeParseException e) {
@@ -49,37 +63,37 @@ final class QueryParameters {
         });
     }
 
-    static Instant requiredTime(Fields query, String name) {
-        return time(query, name).orElseThrow(() -> new InvalidRequest(400,
+    Instant requiredTime(String name) {
+        return time(name).orElseThrow(() -> new InvalidRequest(400,
                 "the parameter " + name + " is missing; expected a time such as 2027-03-01T02:00:00Z"));
     }
 
-    static Optional<String> text(Fields query, String name) {
-        return read(query, name, "a name", text -> Optional.of(text).filter(it -> TEXT.matcher(it).matches()));
+    Optional<String> text(String name) {
+        return read(name, "a name", text -> Optional.of(text).filter(it -> TEXT.matcher(it).matches()));
     }
 
-    static Optional<Integer> number(Fields query, String name) {
-        return read(query, name, "a whole number from 0 to " + MAX_NUMBER,
+    Optional<Integer> number(String name) {
+        return read(name, "a whole number from 0 to " + MAX_NUMBER,
                 text -> text.matches("[0-9]{1,8}") && Integer.parseInt(text) <= MAX_NUMBER
                         ? Optional.of(Integer.valueOf(text))
                         : Optional.empty());
     }
 
-    static boolean flag(Fields query, String name) {
-        return read(query, name, "true or false", text -> switch (text) {
+    boolean flag(String name) {
+        return read(name, "true or false", text -> switch (text) {
             case "true" -> Optional.of(true);
             case "false" -> Optional.of(false);
             default -> Optional.<Boolean>empty();
         }).orElse(false);
     }
 
-    static <T> Optional<T> read(Fields query, String name, String expected,
-            Function<String, Optional<T>> reading) {
-        String text = query.getValue(name);
-        if (text == null || text.isEmpty()) {
+    <T> Optional<T> read(String name, String expected,
+            Function<String, Optional<T>> parser) {
+        String text = raw(name);
+        if (text.isEmpty()) {
             return Optional.empty();
         }
-        Optional<T> value = reading.apply(text);
+        Optional<T> value = parser.apply(text);
         if (value.isEmpty()) {
             throw new InvalidRequest(400, name + ": expected " + expected);
         }

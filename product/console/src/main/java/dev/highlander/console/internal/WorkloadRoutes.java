@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -29,7 +28,6 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.Fields;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,11 +98,11 @@ public final class WorkloadRoutes {
     }
 
     /** The document of {@code GET /api/workloads/NAME}, with the fields of its {@link WorkloadDetail}. */
-    public Answer detail(String path, Fields query) {
-        return show(path, () -> Answer.success(readDetail(path, query)));
+    public BufferedResponse detail(String path, QueryParameters query) {
+        return show(path, () -> BufferedResponse.success(readDetail(path, query)));
     }
 
-    Map<String, Object> readDetail(String path, Fields query) {
+    Map<String, Object> readDetail(String path, QueryParameters query) {
         WorkloadStatusView workload = status(DETAIL, path, query);
         Map<String, Object> document = StatusDocuments.workload(workload);
         ConsoleJson.tree(source.detail(workload)).properties()
@@ -113,46 +111,47 @@ public final class WorkloadRoutes {
     }
 
     /** A workload's timeline as an SVG image. */
-    public Answer timeline(String path, Fields query) {
+    public BufferedResponse timeline(String path, QueryParameters query) {
         return show(TIMELINE, path, query,
-                workload -> new Answer(200, "image/svg+xml",
+                workload -> new BufferedResponse(200, "image/svg+xml",
                         TimelineSvg.draw(workload, source.detail(workload).timeline(), clock.instant())
                                 .getBytes(StandardCharsets.UTF_8),
                         false));
     }
 
     /** The expected outage. It has its own route because, unlike the detail, it needs requests to the API server. */
-    public Answer outage(String path, Fields query) {
-        return show(OUTAGE, path, query, workload -> Answer.success(control.expectedOutage(workload.fullName())));
+    public BufferedResponse outage(String path, QueryParameters query) {
+        return show(OUTAGE, path, query,
+                workload -> BufferedResponse.success(control.expectedOutage(workload.fullName())));
     }
 
-    public Answer runs(String path, Fields query) {
-        return show(path, () -> Answer.success(readRuns(path, query)));
+    public BufferedResponse runs(String path, QueryParameters query) {
+        return show(path, () -> BufferedResponse.success(readRuns(path, query)));
     }
 
-    Object readRuns(String path, Fields query) {
+    Object readRuns(String path, QueryParameters query) {
         if (!path.equals(RunSearch.PATH)) {
-            return control.runs(find(RUNS, path, query), QueryParameters.text(query, "run"));
+            return control.runs(find(RUNS, path, query), query.text("run"));
         }
-        Set<String> results = QueryParameters.read(query, "result",
-                "some of " + String.join(",", RunSearch.RESULTS) + ", not \"" + query.getValue("result") + "\"",
+        Set<String> results = query.read("result",
+                "some of " + String.join(",", RunSearch.RESULTS) + ", not \"" + query.raw("result") + "\"",
                 RunSearch::parseResults).orElse(Set.of());
-        int limit = Math.min(QueryParameters.number(query, "limit").orElse(RunSearch.DEFAULT_LIMIT),
+        int limit = Math.min(query.number("limit").orElse(RunSearch.DEFAULT_LIMIT),
                 RunSearch.MAX_LIMIT);
-        return new RunSearch(QueryParameters.time(query, "since").orElse(Instant.MIN),
-                QueryParameters.time(query, "until").orElse(Instant.MAX),
+        return new RunSearch(query.time("since").orElse(Instant.MIN),
+                query.time("until").orElse(Instant.MAX),
                 results, limit).search(searchedJobs(query), control);
     }
 
     /** The workload with the query's {@code name}, or else the declared cron jobs that match its {@code namespace} and {@code filter}. */
-    private List<WorkloadControl.Name> searchedJobs(Fields query) {
-        Optional<String> name = QueryParameters.read(query, "name", "a name",
+    private List<WorkloadControl.Name> searchedJobs(QueryParameters query) {
+        Optional<String> name = query.read("name", "a name",
                 text -> text.matches(NAME) ? Optional.of(text) : Optional.empty());
         if (name.isPresent()) {
             return List.of(find(RUNS, RunSearch.PATH + "/" + name.get(), query));
         }
-        Optional<String> namespace = QueryParameters.text(query, "namespace");
-        String filter = Objects.requireNonNullElse(query.getValue("filter"), "").toLowerCase(Locale.ROOT);
+        Optional<String> namespace = query.text("namespace");
+        String filter = query.raw("filter").toLowerCase(Locale.ROOT);
         return source.workloads().stream()
                 .filter(job -> job.kind() == WorkloadStatusView.Kind.CRON_JOB && !job.details().containsKey("injected"))
                 .filter(job -> namespace.isEmpty() || namespace.get().equals(job.namespace()))
@@ -160,49 +159,50 @@ public final class WorkloadRoutes {
                 .map(WorkloadStatusView::fullName).toList();
     }
 
-    public Answer nodeLoss(Fields query) {
-        return Answer.success(control.nodeLoss(Objects.requireNonNullElse(query.getValue("node"), "")));
+    public BufferedResponse nodeLoss(QueryParameters query) {
+        return BufferedResponse.success(control.nodeLoss(query.raw("node")));
     }
 
-    private Answer show(Pattern pattern, String path, Fields query, Function<WorkloadStatusView, Answer> answer) {
-        return show(path, () -> answer.apply(status(pattern, path, query)));
+    private BufferedResponse show(Pattern pattern, String path, QueryParameters query,
+            Function<WorkloadStatusView, BufferedResponse> handler) {
+        return show(path, () -> handler.apply(status(pattern, path, query)));
     }
 
-    private static Answer show(String path, Supplier<Answer> answer) {
+    private static BufferedResponse show(String path, Supplier<BufferedResponse> handler) {
         try {
-            return answer.get();
+            return handler.get();
         } catch (InvalidRequest e) {
-            return e.answer();
+            return e.response();
         } catch (RefusedException e) {
-            return Answer.error(409, String.valueOf(e.getMessage()));
+            return BufferedResponse.error(409, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             log.error("event=detail-failed path=\"{}\"", path, e);
-            return Answer.error(500, "the workload could not be read; the controller's log says why");
+            return BufferedResponse.error(500, "the workload could not be read; the controller's log says why");
         }
     }
 
-    public Answer carryOut(String path, Fields query) {
+    public BufferedResponse carryOut(String path, QueryParameters query) {
         try {
             if (TENANT_ORDERS.contains(path)) {
-                return Answer.success(orderTenant(path, query));
+                return BufferedResponse.success(orderTenant(path, query));
             }
             Map<String, Object> done = orderWorkload(path, query);
             log.info("event=order order={} workload=\"{} {}/{}\" said=\"{}\"", order(path).toUpperCase(Locale.ROOT),
                     done.get("type"),
                     done.get("namespace"), done.get("name"), done.get("message"));
-            return Answer.success(done);
+            return BufferedResponse.success(done);
         } catch (InvalidRequest e) {
-            return e.answer();
+            return e.response();
         } catch (RefusedException e) {
-            return Answer.error(409, String.valueOf(e.getMessage()));
+            return BufferedResponse.error(409, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             log.error("event=order-failed path=\"{}\"", path, e);
-            return Answer.error(500, "the command failed; the controller's log says why");
+            return BufferedResponse.error(500, "the command failed; the controller's log says why");
         }
     }
 
-    private Map<String, Object> orderTenant(String path, Fields query) {
-        if (query.get("namespace") != null || query.get("kind") != null) {
+    private Map<String, Object> orderTenant(String path, QueryParameters query) {
+        if (query.has("namespace") || query.has("kind")) {
             throw new InvalidRequest(400, path + " covers the whole tenant, so it takes neither namespace nor kind");
         }
         String order = order(path).toUpperCase(Locale.ROOT);
@@ -212,10 +212,10 @@ public final class WorkloadRoutes {
         return Map.of("tenant", tenant, "message", message);
     }
 
-    Map<String, Object> orderWorkload(String path, Fields query) {
+    Map<String, Object> orderWorkload(String path, QueryParameters query) {
         String order = order(path).toUpperCase(Locale.ROOT);
         WorkloadControl.Name name = order.equals("UNPAUSE") ? findOrPaused(path, query) : find(ORDER, path, query);
-        Map<String, String> parameters = QueryParameters.runParameters(query);
+        Map<String, String> parameters = query.runParameters();
         if (!parameters.isEmpty() && !order.equals("RUN")) {
             throw new InvalidRequest(400, "only /run takes set.NAME=VALUE");
         }
@@ -229,13 +229,13 @@ public final class WorkloadRoutes {
                 yield run.message();
             }
             case "STOP" ->
-                control.stop(name, QueryParameters.text(query, "run")) + (source.isLeaderless()
+                control.stop(name, query.text("run")) + (source.isLeaderless()
                         ? ". No controller leads, and it runs on until one does"
                         : "");
-            case "SWITCHOVER" -> control.switchover(name, QueryParameters.text(query, "to"));
-            case "BACKFILL" -> control.backfill(name, QueryParameters.requiredTime(query, "from"),
-                    QueryParameters.requiredTime(query, "to"),
-                    QueryParameters.flag(query, "force"));
+            case "SWITCHOVER" -> control.switchover(name, query.text("to"));
+            case "BACKFILL" -> control.backfill(name, query.requiredTime("from"),
+                    query.requiredTime("to"),
+                    query.flag("force"));
             case "CANCEL" -> control.cancelBackfill(name);
             case "PAUSE", "UNPAUSE" -> pauseOrUnpause(order, Optional.of(name), query);
             default -> control.carryOut(WorkloadControl.Order.valueOf(order), name);
@@ -248,9 +248,9 @@ public final class WorkloadRoutes {
     }
 
     /** Agents see only their Lease, and it is the leader that writes a pause there. */
-    private String pauseOrUnpause(String order, Optional<WorkloadControl.Name> workload, Fields query) {
+    private String pauseOrUnpause(String order, Optional<WorkloadControl.Name> workload, QueryParameters query) {
         String message = order.equals("PAUSE")
-                ? control.pause(workload, Objects.requireNonNullElse(query.getValue("reason"), ""))
+                ? control.pause(workload, query.raw("reason"))
                 : control.unpause(workload);
         return source.isLeaderless()
                 ? message + ". No controller leads, and standbys learn of this only when one does"
@@ -262,20 +262,22 @@ public final class WorkloadRoutes {
      *
      * @return the error response if the log cannot be opened; empty if the response is complete
      */
-    public Optional<Answer> log(String path, Fields query, Response response, Callback callback) {
+    public Optional<BufferedResponse> log(String path, QueryParameters query, Response response, Callback callback) {
         WorkloadControl.Log found;
         try {
             found = openLog(path, query);
         } catch (InvalidRequest e) {
-            return Optional.of(e.answer());
+            return Optional.of(e.response());
         } catch (RefusedException e) {
-            return Optional.of(Answer.error(409, String.valueOf(e.getMessage())));
+            return Optional.of(BufferedResponse.error(409, String.valueOf(e.getMessage())));
         } catch (RuntimeException e) {
             log.error("event=log-failed path=\"{}\"", path, e);
-            return Optional.of(Answer.error(500, "the log could not be read; the controller's own log says why"));
+            return Optional
+                    .of(BufferedResponse.error(500, "the log could not be read; the controller's own log says why"));
         }
         response.setStatus(200);
-        response.getHeaders().put(HttpHeader.CONTENT_TYPE, Answer.TEXT).put(HttpHeader.CACHE_CONTROL, "no-store")
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, BufferedResponse.TEXT)
+                .put(HttpHeader.CACHE_CONTROL, "no-store")
                 .put(POD, found.pod()).put(PODS, found.pods());
         if (!found.role().isEmpty()) {
             response.getHeaders().put(ROLE, found.role());
@@ -290,11 +292,11 @@ public final class WorkloadRoutes {
         return Optional.empty();
     }
 
-    WorkloadControl.Log openLog(String path, Fields query) {
+    WorkloadControl.Log openLog(String path, QueryParameters query) {
         WorkloadControl.Name workload = find(LOG, path, query);
-        WorkloadControl.LogPart part = QueryParameters.logPart(query);
-        Optional<String> run = QueryParameters.text(query, "run");
-        Optional<Integer> attempt = QueryParameters.number(query, "attempt");
+        WorkloadControl.LogPart part = query.logPart();
+        Optional<String> run = query.text("run");
+        Optional<Integer> attempt = query.number("attempt");
         if (run.isEmpty() ? attempt.isPresent() : part.previous() || part.pod().isPresent()) {
             throw new InvalidRequest(400, "choose a log either by run and attempt, or by pod and previous");
         }
@@ -309,39 +311,39 @@ public final class WorkloadRoutes {
         return others.isEmpty() ? "no workload is called " + name : "no such workload; there is " + others;
     }
 
-    private WorkloadControl.Name find(Pattern pattern, String path, Fields query) {
+    private WorkloadControl.Name find(Pattern pattern, String path, QueryParameters query) {
         return status(pattern, path, query).fullName();
     }
 
     /** A pause outlives its workload. */
-    private WorkloadControl.Name findOrPaused(String path, Fields query) {
+    private WorkloadControl.Name findOrPaused(String path, QueryParameters query) {
         return choose(ORDER, path, query,
                 name -> Stream.concat(source.workloads(name).stream().map(WorkloadStatusView::fullName),
                         source.workloadPauses().keySet().stream()).distinct().toList(),
                 Function.identity());
     }
 
-    private WorkloadStatusView status(Pattern pattern, String path, Fields query) {
+    private WorkloadStatusView status(Pattern pattern, String path, QueryParameters query) {
         return choose(pattern, path, query, source::workloads, WorkloadStatusView::fullName);
     }
 
     /** Finds the one workload that a request names. Kind and namespace are needed only if the name is ambiguous. */
-    private <T> T choose(Pattern pattern, String path, Fields query, Function<String, List<T>> candidates,
+    private <T> T choose(Pattern pattern, String path, QueryParameters query, Function<String, List<T>> candidates,
             Function<T, WorkloadControl.Name> fullName) {
         Matcher matcher = pattern.matcher(path);
         if (!matcher.matches()) {
             throw new IllegalArgumentException(path);
         }
         String name = matcher.group(1);
-        Optional<String> namespace = QueryParameters.text(query, "namespace");
-        Optional<WorkloadStatusView.Kind> kind = QueryParameters.read(query, "kind",
+        Optional<String> namespace = query.text("namespace");
+        Optional<WorkloadStatusView.Kind> kind = query.read("kind",
                 "one of " + Arrays.stream(WorkloadStatusView.Kind.values()).map(WorkloadStatusView.Kind::type)
                         .collect(Collectors.joining(", ")),
                 text -> Arrays.stream(WorkloadStatusView.Kind.values()).filter(it -> it.type().equals(text))
                         .findFirst());
         List<T> named = candidates.apply(name.substring(name.indexOf('/') + 1));
         Predicate<WorkloadControl.Name> meant = called(name, named.stream().map(fullName).toList(),
-                namespace.or(() -> QueryParameters.text(query, "defaultNamespace")))
+                namespace.or(() -> query.text("defaultNamespace")))
                 .and(w -> (namespace.isEmpty() || namespace.get().equals(w.namespace()))
                         && (kind.isEmpty() || kind.get() == w.kind()));
         List<T> found = named.stream().filter(candidate -> meant.test(fullName.apply(candidate))).toList();

@@ -37,9 +37,9 @@ public final class HealthPort implements AutoCloseable {
         } catch (BindException e) {
             throw new UserError("port " + address.getPort() + " is taken; choose another with --health-port");
         }
-        server.createContext("/healthz", exchange -> answer(exchange, live));
-        server.createContext("/livez", exchange -> answer(exchange, live));
-        server.createContext("/readyz", exchange -> answer(exchange, () -> live.problem().or(ready::problem)));
+        server.createContext("/healthz", exchange -> respond(exchange, live));
+        server.createContext("/livez", exchange -> respond(exchange, live));
+        server.createContext("/readyz", exchange -> respond(exchange, () -> live.problem().or(ready::problem)));
         server.setExecutor(threads);
         server.start();
     }
@@ -66,7 +66,7 @@ public final class HealthPort implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
-    private static void answer(HttpExchange exchange, Check check) throws IOException {
+    private static void respond(HttpExchange exchange, Check check) throws IOException {
         try (exchange) {
             Optional<String> problem = check.problem();
             byte[] text = (problem.orElse("ok") + "\n").getBytes(StandardCharsets.UTF_8);

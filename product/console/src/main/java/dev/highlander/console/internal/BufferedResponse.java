@@ -3,7 +3,7 @@ package dev.highlander.console.internal;
 import java.nio.charset.StandardCharsets;
 
 /** An HTTP response with its whole body in memory. */
-public final class Answer {
+public final class BufferedResponse {
     static final String JSON = "application/json";
     static final String TEXT = "text/plain; charset=utf-8";
 
@@ -17,7 +17,7 @@ public final class Answer {
      *
      * @param cacheable whether a browser may cache it, and revalidate it by its {@code ETag}
      */
-    public Answer(int status, String contentType, byte[] body, boolean cacheable) {
+    public BufferedResponse(int status, String contentType, byte[] body, boolean cacheable) {
         this.status = status;
         this.contentType = contentType;
         this.body = body;
@@ -41,21 +41,21 @@ public final class Answer {
         return cacheable;
     }
 
-    public static Answer text(int status, String text) {
-        return new Answer(status, TEXT, text.getBytes(StandardCharsets.UTF_8), false);
+    public static BufferedResponse text(int status, String text) {
+        return new BufferedResponse(status, TEXT, text.getBytes(StandardCharsets.UTF_8), false);
     }
 
-    public static Answer json(Object document) {
-        return new Answer(200, JSON, ConsoleJson.bytes(document), false);
+    public static BufferedResponse json(Object document) {
+        return new BufferedResponse(200, JSON, ConsoleJson.bytes(document), false);
     }
 
     /** The envelope of everything under {@code /api}. */
-    public static Answer success(Object data) {
+    public static BufferedResponse success(Object data) {
         return json(new Envelope("success", data));
     }
 
-    public static Answer error(int status, String message) {
-        return new Answer(status, JSON, ConsoleJson.bytes(new Failure(message)), false);
+    public static BufferedResponse error(int status, String message) {
+        return new BufferedResponse(status, JSON, ConsoleJson.bytes(new Failure(message)), false);
     }
 
     private record Envelope(String status, Object data) {}
